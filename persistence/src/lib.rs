@@ -44,6 +44,7 @@ mod members;
 #[cfg(feature = "memory")]
 mod memory;
 mod open;
+mod order_contacts;
 mod orders;
 mod payments;
 mod postgres;
@@ -112,6 +113,7 @@ pub use members::{BirthDate, MEMBERS_MAX, MemberFilter, MemberRow, MemberStore, 
 #[cfg(feature = "memory")]
 pub use memory::{DatabaseCopy, Delivery, LateWrite, MemoryDatabase, StoreCall, StoreLink};
 pub use open::{check_postgres_address, inspect_store, open, open_with};
+pub use order_contacts::{OrderContactFilter, OrderContactKey, OrderContactRow, OrderContactStore, Payer};
 pub use orders::details::{
     ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails, ResaleDetails, TaxDetails,
 };
@@ -121,7 +123,7 @@ pub use postgres::PostgresStore;
 pub use receivers::{DELIVERIES_MAX, DeliveryRow, DeliveryState, ReceiverRow, ReceiverStore};
 pub use seals::{JournalHead, JournalHeads, Seal, SealStore};
 pub use shows::{LISTED_SALES_MAX, ListedSaleRow, ListingCursor, ShowChange, ShowRow, ShowStore};
-pub use sign_ins::{SignInRow, SignInStore};
+pub use sign_ins::{AddressRow, SignInRow, SignInStore};
 pub use sqlite::SqliteStore;
 pub use staff::{StaffRow, StaffStore};
 pub use store::{

@@ -21,6 +21,25 @@ pub struct SignInRow {
     /// The start of the period of the rate limit.
     pub counted_since: UnixMillis,
     pub codes_counted: u64,
+    /// Since the last right code.
+    pub wrong_codes: u64,
+}
+
+/// An address or an outside identity, and the buyer that it signs in as.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct AddressRow {
+    pub email_key: String,
+    pub buyer: BuyerId,
+    /// The account that it signed in as before a member import.
+    pub former: Option<BuyerId>,
+    pub generation: u64,
+}
+
+impl AddressRow {
+    #[must_use]
+    pub fn is_identity(&self) -> bool {
+        !self.email_key.contains('@')
+    }
 }
 
 /// Every method may fail with [`StoreError::Unavailable`]. A write may then have happened.
@@ -31,15 +50,33 @@ pub trait SignInStore: Debug + Send + Sync {
     /// Creates a row, or replaces one that still has this revision. Returns false if its revision is another.
     async fn put_sign_in(&self, id: &str, row: &SignInRow) -> Result<bool, StoreError>;
 
-    /// Deletes the rows that were issued earlier.
-    async fn prune_sign_ins(&self, before: UnixMillis) -> Result<(), StoreError>;
+    /// Deletes the rows that were issued earlier. For rows with wrong codes, the second time counts.
+    async fn prune_sign_ins(&self, before: UnixMillis, wrong_before: UnixMillis) -> Result<(), StoreError>;
 
-    /// The buyer of an address. An address without one gets `new`. A key without `@` stands for an outside identity: the two methods
-    /// below ignore it.
+    /// The buyer of an address. An address without one gets `new`. A key without `@` stands for an outside identity.
     async fn claim_address(&self, email_key: &str, new: &BuyerId) -> Result<BuyerId, StoreError>;
 
     /// Makes each address the only one of its buyer. The addresses must be distinct and sorted.
-    async fn put_addresses(&self, addresses: &[(String, BuyerId)]) -> Result<(), StoreError>;
+    ///
+    /// An address that signed in as an account of its own remembers that id, and returns to it when its member gets another address. A
+    /// member who loses an address also loses the outside identities. New and returning addresses get `generation`.
+    async fn put_addresses(&self, addresses: &[(String, BuyerId)], generation: u64)
+    -> Result<(), StoreError>;
+
+    /// The rows whose buyer or former id is one of the ids, or that have this key, by key.
+    async fn address_rows(
+        &self,
+        ids: &[BuyerId],
+        email_key: Option<&str>,
+    ) -> Result<Vec<AddressRow>, StoreError>;
+
+    /// Gives the rows of a buyer a generation, and perhaps another address. Returns false, and changes nothing, if that address is taken.
+    async fn update_account(
+        &self,
+        buyer: &BuyerId,
+        email_key: Option<&str>,
+        generation: u64,
+    ) -> Result<bool, StoreError>;
 
     async fn addresses_of(&self, buyer: &BuyerId) -> Result<Vec<String>, StoreError>;
 }

@@ -19,13 +19,21 @@ pub struct StaffRow {
     pub removed_at: Option<UnixMillis>,
 }
 
+impl StaffRow {
+    /// Empty for the house.
+    #[must_use]
+    pub fn organiser(&self) -> &str {
+        self.id.split_once("--").map_or("", |(organiser, _)| organiser)
+    }
+}
+
 /// Every method may fail with [`StoreError::Unavailable`], and may then be repeated.
 #[async_trait]
 pub trait StaffStore: Debug + Send + Sync {
     /// The accounts by id, at most [`PAGE_ROWS_MAX`](crate::PAGE_ROWS_MAX).
     async fn staff(&self, with_removed: bool) -> Result<Vec<StaffRow>, StoreError>;
 
-    /// Adds an account that is not removed. Returns false if its id or its address is taken.
+    /// Adds an account that is not removed. Returns false if its id is taken, or if its organiser has an account with its address.
     async fn add_staff(&self, account: &StaffRow) -> Result<bool, StoreError>;
 
     /// Removes an account, if there is one of that id, and forgets its address. The first time of removal stays.

@@ -22,6 +22,7 @@ use crate::jobs::JobStore;
 use crate::journal::JournalStore;
 use crate::mail::MailStore;
 use crate::members::MemberStore;
+use crate::order_contacts::OrderContactStore;
 use crate::orders::OrderStore;
 use crate::payments::PaymentStore;
 use crate::receivers::ReceiverStore;
@@ -45,7 +46,7 @@ combine!(AuditStore: SaleStore + ClockStore + OrderStore + SealStore, "For the a
 combine!(BillingStore: PaymentStore + DifferenceStore + OrderStore + CatalogStore, "For payments, refunds and reconciliation.");
 combine!(BuyerErasureStore: SaleStore + BallotStore + DifferenceStore + WaitingRoomStore, "For the job that erases a buyer.");
 combine!(CatalogCacheStore: CatalogStore + AdminChangeStore, "For the cache of venues and performances.");
-combine!(ContactBookStore: ContactStore + SignInStore + BookingPrefixStore, "For contacts and booking references.");
+combine!(ContactBookStore: ContactStore + OrderContactStore + OrderStore + SignInStore + BookingPrefixStore, "For contacts and booking references.");
 combine!(CouponExpiryStore: CouponStore + JobStore, "For the job that expires coupons and prunes old jobs.");
 combine!(FeedStore: CommitStore + JournalStore + OrderStore, "For the change feed.");
 combine!(JobRunnerStore: JobStore + ClusterStore, "For running jobs.");

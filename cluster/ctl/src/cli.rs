@@ -28,7 +28,7 @@ pub(crate) use self::box_office::{
     CampaignTerms, CouponsCommand, JobsCommand, OrderFilter, Recipients, RefundTerms, RowLimit, Waiting,
 };
 pub(crate) use self::codes::{CodeTerms, CodesCommand};
-pub(crate) use self::contacts::{ContactFields, ContactsCommand};
+pub(crate) use self::contacts::{ContactFields, ContactsCommand, OrderHolder};
 pub(crate) use self::counter::{
     AllotmentsCommand, CounterCommand, CounterSeats, ExchangeTerms, GiftTerms, SaleTerms,
 };

@@ -18,6 +18,7 @@ use earlybird_proto::v1::coupons_client::CouponsClient;
 use earlybird_proto::v1::jobs_client::JobsClient;
 use earlybird_proto::v1::mail_client::MailClient;
 use earlybird_proto::v1::members_client::MembersClient;
+use earlybird_proto::v1::order_contacts_client::OrderContactsClient;
 use earlybird_proto::v1::orders_client::OrdersClient;
 use earlybird_proto::v1::payments_client::PaymentsClient;
 use earlybird_proto::v1::seating_client::SeatingClient;
@@ -167,6 +168,10 @@ impl Node {
     /// The export of a buyer can exceed the default limit of a response.
     pub(crate) fn contacts(&self) -> ContactsClient<Channel> {
         ContactsClient::new(self.channel.clone()).max_decoding_message_size(usize::MAX)
+    }
+
+    pub(crate) fn order_contacts(&self) -> OrderContactsClient<Channel> {
+        OrderContactsClient::new(self.channel.clone())
     }
 
     pub(crate) fn mail(&self) -> MailClient<Channel> {

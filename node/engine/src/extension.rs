@@ -201,6 +201,20 @@ pub struct TermsExtension {
     #[prost(message, optional, tag = "45")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub resale_policy: Option<ResalePolicy>,
+    /// From format 11 on.
+    #[prost(message, optional, tag = "46")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub long_offers: Option<LongOffers>,
+}
+
+/// Lets an offer last one hour for each day until the start.
+#[derive(Clone, Copy, PartialEq, Eq, Message, Serialize)]
+pub struct LongOffers {
+    #[prost(uint64, tag = "1")]
+    pub ttl_ms_max: u64,
+    /// None while the performance has no start. Offers are short then.
+    #[prost(uint64, optional, tag = "2")]
+    pub start_ms: Option<u64>,
 }
 
 /// A start time that later terms have replaced.

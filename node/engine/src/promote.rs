@@ -267,7 +267,7 @@ impl<'s> Promotion<'s> {
             seats_per_buyer_max: limits.seats_per_buyer_max,
             seats_per_hold_max: limits.seats_per_hold_max,
             groups: GroupRound::default(),
-            deadline: state.hold_time(now).plus(limits.offer_ttl_ms.min(limits.hold_total_ms_max)),
+            deadline: state.hold_time(now).plus(settings.offer_life(now)),
             tags: state.seats.tags().clone(),
             binds_companions: settings.binds_companions(now),
             bars: has_bars.then(|| settings.limits_over_time()),

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::allotment::check_allotments;
 use crate::{
-    Allotment, CategoryIndex, Form, FormerStart, Grade, InvalidSetup, Layout, Millis, RefundPolicy,
-    Rejection, ReturnPolicy, SeatIndex, SeatPrice, TermsExtension, TicketType, Timestamp,
+    Allotment, CategoryIndex, Form, FormerStart, Grade, InvalidSetup, Layout, LongOffers, Millis,
+    RefundPolicy, Rejection, ReturnPolicy, SeatIndex, SeatPrice, TermsExtension, TicketType, Timestamp,
 };
 
 /// The rules of one performance. They change by [`crate::Event::TermsChanged`] alone.
@@ -169,19 +169,32 @@ impl Settings {
     #[must_use]
     pub fn form_of_extension(&self) -> Option<Form> {
         let extension = self.extension.as_ref()?;
-        Some(
-            if extension.remaining_seats_must_qualify
-                || extension.tax.is_some()
-                || !extension.former_starts.is_empty()
-                || !extension.refund_step_hours.is_empty()
-                || extension.transfer_policy.is_some()
-                || extension.resale_policy.is_some()
-            {
-                Form::V10
-            } else {
-                Form::V9
-            },
-        )
+        Some(if extension.long_offers.is_some() {
+            Form::V11
+        } else if extension.remaining_seats_must_qualify
+            || extension.tax.is_some()
+            || !extension.former_starts.is_empty()
+            || !extension.refund_step_hours.is_empty()
+            || extension.transfer_policy.is_some()
+            || extension.resale_policy.is_some()
+        {
+            Form::V10
+        } else {
+            Form::V9
+        })
+    }
+
+    #[must_use]
+    pub fn long_offers(&self) -> Option<LongOffers> {
+        self.extension.as_ref()?.long_offers
+    }
+
+    /// The life of an offer that is made at `now`.
+    pub(crate) fn offer_life(&self, now: Timestamp) -> Millis {
+        let long = self
+            .long_offers()
+            .and_then(|long| Some((long.start_ms?.saturating_sub(now.0) / 24).min(long.ttl_ms_max)));
+        self.limits.offer_ttl_ms.min(self.limits.hold_total_ms_max).max(Millis(long.unwrap_or(0)))
     }
 
     /// How long before the start buyers get the codes of their tickets; none for at once.

@@ -6,7 +6,7 @@ use earlybird_core::config::MailSender;
 use earlybird_core::mail::{Letter, LetterLine, LetterOrder, LetterPerformance, LetterSeat};
 use earlybird_print::TicketPage;
 use earlybird_proto::v1::mail_message::Kind;
-use earlybird_templates::{Language, derive_order_key, fill_in};
+use earlybird_templates::{Language, fill_in};
 use minijinja::value::Serde;
 use minijinja::{Error, Value, context};
 use serde::Serialize;
@@ -120,8 +120,11 @@ impl<'l> LetterWriter<'l> {
         MailSender { performance_url, order_url, transfer_url, ballot_url, .. }: &MailSender,
     ) -> Result<Option<TableRow>, Error> {
         let of_performance = || performance_url.replace("{performance}", &self.performance.id);
-        let (label, url) = match (self.letter.kind, &self.letter.order) {
-            (Kind::Offer, _) => ("open_offer", of_performance()),
+        let (label, url) = match (self.letter.kind, &self.letter.link) {
+            (Kind::Offer, Some(link)) => (
+                "open_offer",
+                add_query(&of_performance(), &format!("offer={}&secret={}", link.target, link.secret)),
+            ),
             (Kind::TransferOffered, _) => (
                 "open_transfer",
                 transfer_url
@@ -137,11 +140,17 @@ impl<'l> LetterWriter<'l> {
             (Kind::Invitation, _) => ("open_console", self.letter.console_url.clone()),
             (Kind::Postponed | Kind::DepositExpired, _) => ("open_event", of_performance()),
             (
-                Kind::Confirmation | Kind::Deposit | Kind::Tickets | Kind::Exchange | Kind::Listed,
-                Some(order),
-            ) if !order.name.is_empty() => {
-                let key = derive_order_key(&order.name, &order.buyer_id);
-                ("open_order", order_url.replace("{order}", &order.name).replace("{key}", &key))
+                Kind::Confirmation
+                | Kind::Deposit
+                | Kind::Tickets
+                | Kind::Exchange
+                | Kind::Listed
+                | Kind::TransferReceived
+                | Kind::OrderLink,
+                Some(link),
+            ) => {
+                let url = order_url.replace("{order}", &link.target).replace("{key}", &link.key);
+                ("open_order", add_query(&url, &format!("secret={}", link.secret)))
             }
             _ => return Ok(None),
         };
@@ -247,6 +256,17 @@ impl<'l> LetterWriter<'l> {
 
     fn seat(&self, seat: &LetterSeat) -> Result<String, Error> {
         fill_in(&self.language.templates, "formats.seat", Serde(seat).into())
+    }
+}
+
+/// An empty address stays empty. A query after `#` is that of a page's own router.
+fn add_query(url: &str, fields: &str) -> String {
+    let fragment = url.find('#').filter(|&start| !url[start..].contains('?'));
+    let (page, fragment) = url.split_at(fragment.unwrap_or(url.len()));
+    if url.is_empty() {
+        String::new()
+    } else {
+        format!("{page}{}{fields}{fragment}", if page.contains('?') { '&' } else { '?' })
     }
 }
 

@@ -72,7 +72,6 @@ if (opening) {
 
 /** The provider's return address must not have personal data, so the shop gets it first. */
 async function sendContact() {
-  if (!form.elements.email) return;
   const answer = await fetch(location.pathname.replace("/pay/", "/contact/"), { method: "POST", body: new URLSearchParams(new FormData(form)) });
   if (answer.status === 422) throw Object.assign(new Error(await answer.text()), { code: "CONTACT" });
   if (!answer.ok || answer.redirected) throw new Error("the contact was not stored");

@@ -1,5 +1,7 @@
 // The page with the seat map: sessions come from the backend, and what is held is paid for on a page of its own.
 
+import "./waitlist.js";
+
 const map = document.querySelector("earlybird-seat-map");
 map.addEventListener("earlybird-token", async () => {
   const response = await fetch(`/session/${map.getAttribute("performance")}`);

@@ -21,7 +21,7 @@ macro_rules! embed {
 }
 
 pub(crate) const BUILT_IN_FILES: &[(&str, &[u8])] = embed! {
-    "../public/": "shop.css", "exchange.js", "pay.js", "print.js", "queue.js", "seats.js", "stripe.js", "turn.js";
+    "../public/": "shop.css", "exchange.js", "pay.js", "print.js", "queue.js", "seats.js", "stripe.js", "turn.js", "waitlist.js";
     "../public/": "posters/first-light.svg", "posters/neon-tide.svg", "posters/paper-orchard.svg";
     "../../web/dist/demo/": "icon.svg";
     "../../web/dist/element/": "earlybird-seat-map.js";

@@ -52,6 +52,10 @@ impl Cookies {
         self.set(name, "", 0);
     }
 
+    pub(crate) fn forget_sent(&mut self) {
+        self.sent.clear();
+    }
+
     /// The values of the `Set-Cookie` headers.
     pub(crate) fn take_changes(&self) -> Vec<String> {
         self.changes.lock().drain(..).map(|(_, line)| line).collect()

@@ -6,6 +6,7 @@
 //!    └── <earlybird-seat-map>, with a session that the shop has opened ─────────► earlybird
 //! ```
 
+mod access;
 mod answer;
 mod assets;
 mod bank;
@@ -17,10 +18,10 @@ mod filters;
 mod form;
 pub mod node;
 mod openid;
-mod ownership;
 mod pages;
 mod routes;
 mod server;
+mod session;
 pub mod settings;
 mod shop;
 mod status;

@@ -6,8 +6,8 @@ use crate::answer::Answer;
 use crate::assets::BUILT_IN_FILES;
 use crate::node::Outcome;
 use crate::pages::{
-    access_codes, account, ballots, checkout, contact, event, exchanges, listing, orders, payment, refunds,
-    resale, seats, sign_in, tickets, transfers,
+    account, ballots, checkout, contact, correction, event, exchanges, listing, orders, payment, refunds,
+    resale, seats, sign_in, tickets, transfers, waitlist,
 };
 use crate::visit::Visit;
 
@@ -16,6 +16,8 @@ pub(crate) enum Audience {
     /// The page is the same for all, and sets no buyer's cookie.
     Public,
     Anybody,
+    /// Needs no node, so that a user can leave a browser during an outage.
+    Leaving,
     /// Needs a sign-in where the shop requires one.
     Booking,
     /// Exists only in a shop with sign-in.
@@ -48,7 +50,8 @@ pub(crate) const ROUTES: &[Route] = define_routes! {
     GET "/queue/performances/{performance}" Booking seats::show_waiting_room,
     GET "/turn/performances/{performance}" Booking seats::send_time_left,
     GET "/session/performances/{performance}" Booking seats::send_session,
-    POST "/code/performances/{performance}" Booking access_codes::enter_code,
+    POST "/code/performances/{performance}" Booking seats::enter_code,
+    POST "/waitlist/performances/{performance}" Booking waitlist::store_address,
     GET "/pay/performances/{performance}/holds/{hold}" Booking checkout::show_checkout,
     POST "/choice/performances/{performance}/holds/{hold}" Booking checkout::choose,
     POST "/contact/performances/{performance}/holds/{hold}" Booking contact::send_contact,
@@ -58,6 +61,9 @@ pub(crate) const ROUTES: &[Route] = define_routes! {
     POST "/cancel-payment/performances/{performance}/orders/{order}" Anybody payment::cancel_payment,
     GET "/orders" Anybody orders::show_orders,
     GET "/performances/{performance}/orders/{order}" Anybody orders::show_order,
+    GET "/address/performances/{performance}/orders/{order}" Anybody correction::show_form,
+    POST "/address/performances/{performance}/orders/{order}" Anybody correction::correct_address,
+    POST "/link/performances/{performance}/orders/{order}" Anybody correction::send_link,
     GET "/tickets/performances/{performance}/orders/{order}" Anybody tickets::show_tickets,
     GET "/pdf/performances/{performance}/orders/{order}" Anybody tickets::send_pdf,
     GET "/calendar/performances/{performance}/orders/{order}" Anybody tickets::send_calendar_file,
@@ -85,9 +91,14 @@ pub(crate) const ROUTES: &[Route] = define_routes! {
     POST "/sign-in/code" SigningIn sign_in::check_code,
     GET "/sign-in/openid" SigningIn sign_in::go_to_provider,
     GET "/sign-in/openid/return" SigningIn sign_in::return_from_provider,
-    POST "/sign-out" SigningIn sign_in::sign_out,
+    POST "/sign-out" Leaving sign_in::sign_out,
+    GET "/forget" Leaving sign_in::ask_to_forget,
+    POST "/forget" Leaving sign_in::sign_out,
     GET "/account" SignedIn account::show_account,
     POST "/account" SignedIn account::save_account,
+    GET "/account/address" SignedIn account::show_code_form,
+    POST "/account/address" SignedIn account::change_address,
+    POST "/account/sign-out" SignedIn account::sign_out_everywhere,
     GET "/account/export" SignedIn account::send_export,
     GET "/account/erasure" SignedIn account::ask_to_erase,
     POST "/account/erasure" SignedIn account::request_erasure,

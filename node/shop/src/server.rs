@@ -22,9 +22,9 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::{Instant, timeout};
 use tonic::Code;
 
+use crate::access::PAYER_ONLY;
 use crate::answer::Answer;
 use crate::catalogue::performance_of;
-use crate::cookies::YEAR_S;
 use crate::form::{Form, add_query};
 use crate::node::{Outcome, ShopError};
 use crate::routes::{Audience, ROUTES, Route};
@@ -168,19 +168,13 @@ async fn answer(shop: Arc<Shop>, route: Option<&'static Route>, head: Parts, bod
         Some(_) if fields.is_none() => {
             visit.tell(StatusCode::PAYLOAD_TOO_LARGE, "form_too_large", context! {})
         }
-        Some(route) => {
-            if route.audience != Audience::Public {
-                visit.cookies.set("guest", &visit.guest_secret, YEAR_S);
-                visit.query = if is_post { String::new() } else { visit.form.without_language() };
-            }
-            admit(&visit, route).await
-        }
+        Some(route) => admit(&mut visit, route).await,
     };
     let failed = |error| {
         Answer::new("text/plain", format!("{error}\n")).with_status(StatusCode::INTERNAL_SERVER_ERROR)
     };
     let mut response = outcome
-        .or_else(|error| explain_failure(&visit, &error))
+        .or_else(|error| explain_failure(&visit, route, &error))
         .unwrap_or_else(failed)
         .into_response(&head.headers);
     for cookie in visit.cookies.take_changes().into_iter().flat_map(HeaderValue::try_from) {
@@ -189,12 +183,16 @@ async fn answer(shop: Arc<Shop>, route: Option<&'static Route>, head: Parts, bod
     response
 }
 
-async fn admit(visit: &Visit, route: &Route) -> Outcome<Answer> {
+async fn admit(visit: &mut Visit, route: &Route) -> Outcome<Answer> {
+    if !matches!(route.audience, Audience::Public | Audience::Leaving) {
+        visit.query = if route.is_post { String::new() } else { visit.form.without_language() };
+        visit.identify_user().await?;
+    }
     match (route.audience, visit.shop.settings.sign_in, &visit.account) {
         (Audience::SigningIn | Audience::SignedIn, SignInRule::Off, _) => Err(ShopError::not_found()),
         (Audience::SignedIn, _, None) | (Audience::Booking, SignInRule::Required, None) => {
             let next = match (route.is_post, route.audience) {
-                (false, _) => visit.path.clone(),
+                (false, _) => add_query(&visit.path, &[("offer", visit.form.text("offer"))]),
                 (true, Audience::SignedIn) => "/account".to_owned(),
                 (true, _) => format!("/{}", performance_of(visit.name())),
             };
@@ -204,21 +202,37 @@ async fn admit(visit: &Visit, route: &Route) -> Outcome<Answer> {
     }
 }
 
-fn explain_failure(visit: &Visit, error: &ShopError) -> Outcome<Answer> {
+fn explain_failure(visit: &Visit, route: Option<&Route>, error: &ShopError) -> Outcome<Answer> {
+    let page = if route.is_some_and(|route| route.is_post) && visit.name().contains("/orders/") {
+        format!("/{}", visit.name())
+    } else {
+        visit.path.clone()
+    };
+    let sign_in = visit.offer_sign_in(&page);
+    if error.reason == PAYER_ONLY {
+        return visit.tell(StatusCode::FORBIDDEN, "payer_only", context! { sign_in });
+    }
+    if error.reason == Reason::LinkOutdated {
+        let values = context! { name => visit.name(), key => visit.form.text("key"), sign_in };
+        return Ok(visit.render("old-link.html", values)?.with_status(StatusCode::FORBIDDEN));
+    }
     if error.code == Code::NotFound
         || error.reason == Reason::NotHolder
         || error.reason == Reason::InvalidField
     {
-        // The session of the owner may have expired.
         let is_personal = visit.name() != performance_of(visit.name());
-        let may_sign_in =
-            is_personal && visit.account.is_none() && visit.shop.settings.sign_in != SignInRule::Off;
-        let sign_in = may_sign_in.then(|| add_query("/sign-in", &[("next", &visit.path)]));
-        return visit.tell(StatusCode::NOT_FOUND, "not_found", context! { sign_in });
+        let values = context! { note => is_personal.then_some("find_booking"), sign_in => sign_in.filter(|_| is_personal) };
+        return visit.tell(StatusCode::NOT_FOUND, "not_found", values);
     }
-    tracing::error!("{}: {error}", visit.path);
+    // The path of a transfer has its secret.
+    tracing::error!(
+        "{}: {error}",
+        route.map(|route| route.path).filter(|path| path.contains("{token}")).unwrap_or(&visit.path)
+    );
     let note = error.is_outcome_unknown().then_some("unreachable");
-    visit.tell(StatusCode::SERVICE_UNAVAILABLE, "failed", context! { note })
+    let may_leave =
+        route.is_some_and(|route| route.path == "/orders" || route.audience == Audience::SignedIn);
+    visit.tell(StatusCode::SERVICE_UNAVAILABLE, "failed", context! { note, may_leave })
 }
 
 /// The provider's window needs its own hosts, and styles in its markup. Only the pages that open it allow them.

@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use anyhow::ensure;
+use earlybird_proto::v1::CheckSessionResponse;
 use earlybird_templates::Texts;
 
 use crate::answer::Answer;
@@ -35,6 +36,7 @@ pub(crate) struct Shop {
     pub(crate) built_in_texts: Texts,
     pub(crate) files: HashMap<String, Answer>,
     pub(crate) public_pages: Cache<Answer>,
+    pub(crate) sessions: Cache<CheckSessionResponse>,
     pub(crate) cache_age_max: Duration,
 }
 
@@ -70,6 +72,7 @@ impl Shop {
             built_in_texts: Texts::built_in(&BUILT_IN_TEXTS),
             files: load_files(&settings)?,
             public_pages: Cache::default(),
+            sessions: Cache::default(),
             cache_age_max,
             node,
             settings,

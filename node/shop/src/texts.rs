@@ -13,9 +13,11 @@ pub(crate) const BUILT_IN_TEXTS: BuiltInTexts = BuiltInTexts {
     layouts: embed_templates![
         "accept.html",
         "account.html",
+        "address.html",
         "ballot.html",
         "cancel.html",
         "checkout.html",
+        "correction.html",
         "document.html",
         "erasure.html",
         "event.html",
@@ -23,8 +25,10 @@ pub(crate) const BUILT_IN_TEXTS: BuiltInTexts = BuiltInTexts {
         "exchange-confirm.html",
         "exchange-seats.html",
         "exchange-tickets.html",
+        "forget.html",
         "layout.html",
         "message.html",
+        "old-link.html",
         "order.html",
         "orders.html",
         "parts.html",
@@ -34,7 +38,8 @@ pub(crate) const BUILT_IN_TEXTS: BuiltInTexts = BuiltInTexts {
         "seats.html",
         "sign-in.html",
         "tickets.html",
-        "transfer.html"
+        "transfer.html",
+        "waitlist.html"
     ],
     prepare: crate::filters::add_filters,
 };

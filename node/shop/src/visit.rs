@@ -3,30 +3,31 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use earlybird_proto::v1;
 use earlybird_templates::{Language, fill_in};
+use earlybird_text::buyers::GUEST_ID_DIGITS;
 use http::header::{ACCEPT_LANGUAGE, CACHE_CONTROL, VARY};
 use http::{HeaderMap, StatusCode};
 use minijinja::value::Serde;
 use minijinja::{Value, context};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 use crate::answer::Answer;
 use crate::cookies::{Cookies, YEAR_S, draw_secret, hash};
 use crate::documents::find_document;
-use crate::form::Form;
+use crate::form::{Form, add_query};
 use crate::node::{Outcome, ShopError};
 use crate::settings::SignInRule;
 use crate::shop::Shop;
 
-const SESSION_LASTS_S: u64 = 30 * 86_400;
-const GUEST_ID_DIGITS: usize = 20;
-
 /// A buyer who has signed in.
-#[derive(Deserialize, Serialize)]
+#[derive(Serialize)]
 pub(crate) struct Account {
     pub(crate) buyer: String,
     /// Verified, and in lower case. Empty for an identity without one.
     pub(crate) email: String,
+    #[serde(skip)]
+    pub(crate) former: Option<String>,
 }
 
 pub(crate) struct Visit {
@@ -39,6 +40,8 @@ pub(crate) struct Visit {
     /// The buyer id of this browser. It says nothing of `guest_secret`.
     pub(crate) guest: String,
     pub(crate) guest_secret: String,
+    /// The secrets and keys of the links that this browser has followed.
+    pub(crate) links: Vec<String>,
     /// The query of a page's link to itself in another language.
     pub(crate) query: String,
 }
@@ -55,19 +58,16 @@ impl Visit {
         if form.find("language").is_some() {
             cookies.set("language", &language.tag, YEAR_S);
         }
-        let signer = shop.signer.as_ref().filter(|_| shop.settings.sign_in != SignInRule::Off);
-        let account = signer
-            .zip(cookies.get("session"))
-            .and_then(|(signer, session)| signer.verify("session", session));
         let guest_secret = cookies.get("guest").map_or_else(draw_secret, str::to_owned);
-        let guest = format!("guest-{}", &hash(&guest_secret)[..GUEST_ID_DIGITS]);
+        let guest = derive_guest_id(&guest_secret);
         Self {
             shop,
             path: path.to_owned(),
             form,
             cookies,
             language,
-            account,
+            account: None,
+            links: Vec::new(),
             guest,
             guest_secret,
             query: String::new(),
@@ -83,15 +83,36 @@ impl Visit {
         self.account.as_ref().map_or(&self.guest, |account| &account.buyer)
     }
 
-    /// The buyer, and after a sign-in also the guest that this browser was before.
+    /// The buyer, its id from before a member import, and the guest that this browser was before a sign-in.
     pub(crate) fn buyers(&self) -> Vec<&str> {
-        self.account.iter().map(|account| account.buyer.as_str()).chain([self.guest.as_str()]).collect()
+        let of_account =
+            self.account.iter().flat_map(|account| [&account.buyer].into_iter().chain(&account.former));
+        of_account.chain([&self.guest]).map(String::as_str).collect()
     }
 
-    pub(crate) fn open_session(&self, account: &Account) {
-        if let Some(signer) = &self.shop.signer {
-            self.cookies.set("session", &signer.sign("session", account, SESSION_LASTS_S), SESSION_LASTS_S);
-        }
+    /// The id that a page may show for a buyer. Behind a link or an address, the visitor's own id stands in for it.
+    pub(crate) fn choose_alias<'v>(&'v self, buyer: &'v str) -> &'v str {
+        if self.buyers().contains(&buyer) { buyer } else { self.buyer() }
+    }
+
+    pub(crate) fn verified_email(&self) -> Option<&str> {
+        self.account.as_ref().map(|account| account.email.as_str()).filter(|email| !email.is_empty())
+    }
+
+    /// The field `visitor` of a request.
+    pub(crate) fn describe_visitor(&self) -> Option<v1::Visitor> {
+        Some(v1::Visitor {
+            account_id: self.account.as_ref().map(|account| account.buyer.clone()).unwrap_or_default(),
+            verified_email: self.verified_email().unwrap_or_default().to_owned(),
+            guest_id: self.guest.clone(),
+            link_secrets: self.links.clone(),
+        })
+    }
+
+    /// The link to the sign-in, if that could help the visitor.
+    pub(crate) fn offer_sign_in(&self, next: &str) -> Option<String> {
+        (self.account.is_none() && self.shop.settings.sign_in != SignInRule::Off)
+            .then(|| add_query("/sign-in", &[("next", next)]))
     }
 
     pub(crate) fn find_document(&self, name: &str) -> Option<PathBuf> {
@@ -154,9 +175,6 @@ impl Visit {
     }
 }
 
-/// Whether a buyer id is one of the shop's random ones.
-pub(crate) fn is_guest(buyer: &str) -> bool {
-    buyer.strip_prefix("guest-").is_some_and(|digits| {
-        digits.len() == GUEST_ID_DIGITS && digits.bytes().all(|digit| digit.is_ascii_hexdigit())
-    })
+pub(crate) fn derive_guest_id(secret: &str) -> String {
+    format!("guest-{}", &hash(secret)[..GUEST_ID_DIGITS])
 }

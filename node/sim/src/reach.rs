@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use earlybird_proto::methods::METHODS;
 
 /// Each with the reason why no client calls it.
-const UNCALLED_METHODS: [(&str, &str); 16] = [
+const UNCALLED_METHODS: [(&str, &str); 21] = [
     (
         "Browsers/CreateBrowserSession",
         "it stores nothing, and its token is for the port for browsers, which is not simulated",
@@ -25,6 +25,14 @@ const UNCALLED_METHODS: [(&str, &str); 16] = [
     ("SignIn/BeginSignIn", NEEDS_MAIL),
     ("SignIn/CompleteSignIn", NEEDS_MAIL),
     ("SignIn/SignInWithIdentity", OUTSIDE_THE_SALE),
+    ("SignIn/EndSessions", OUTSIDE_THE_SALE),
+    ("SignIn/ChangeAddress", NEEDS_MAIL),
+    ("OrderContacts/SetOrderContact", OUTSIDE_THE_SALE),
+    ("OrderContacts/SendOrderLink", NEEDS_MAIL),
+    (
+        "OrderContacts/CorrectOrderContact",
+        "it changes a sale only by the commands of ReissueTicket and CancelTransfer, which clients send",
+    ),
 ];
 const OUTSIDE_THE_SALE: &str = "it writes one row that no decision about seats or money reads";
 const NEEDS_MAIL: &str =

@@ -29,6 +29,7 @@ use earlybird_proto::v1::coupons_server::CouponsServer;
 use earlybird_proto::v1::jobs_server::JobsServer;
 use earlybird_proto::v1::mail_server::MailServer;
 use earlybird_proto::v1::members_server::MembersServer;
+use earlybird_proto::v1::order_contacts_server::OrderContactsServer;
 use earlybird_proto::v1::orders_server::OrdersServer;
 use earlybird_proto::v1::payments_server::PaymentsServer;
 use earlybird_proto::v1::shows_server::ShowsServer;
@@ -136,6 +137,7 @@ impl GrpcServer {
         api.add(CouponsServer::new(services.clone()).max_decoding_message_size(max));
         api.add(TicketsServer::new(services.clone()).max_decoding_message_size(max));
         api.add(ContactsServer::new(services.clone()).max_decoding_message_size(max));
+        api.add(OrderContactsServer::new(services.clone()).max_decoding_message_size(max));
         api.add(SignInServer::new(services.clone()).max_decoding_message_size(max));
         api.add(BallotsServer::new(services.clone()).max_decoding_message_size(max));
         api.add(StaffServer::new(services.clone()).max_decoding_message_size(max));

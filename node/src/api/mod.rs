@@ -70,6 +70,14 @@ impl Api {
         let is_begun = self.node.cluster.journal_form().form_to_write() >= earlybird_engine::Form::V10;
         if is_begun { Ok(()) } else { Err(errors::Problem::needs_format_10(what)) }
     }
+
+    fn has_format_11(&self) -> bool {
+        self.node.cluster.journal_form().form_to_write() >= earlybird_engine::Form::V11
+    }
+
+    fn require_format_11(&self, what: &str) -> Result<(), errors::Problem> {
+        if self.has_format_11() { Ok(()) } else { Err(errors::Problem::needs_format(11, what)) }
+    }
 }
 
 /// One handle that implements every service but `Catalog`.

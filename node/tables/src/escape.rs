@@ -20,12 +20,21 @@ pub fn escape_controls(text: &str) -> String {
     escaped
 }
 
-/// A quoted CSV field. Text that a spreadsheet would run as a formula gets a leading apostrophe.
+/// A quoted CSV field. Text that a spreadsheet would run as a formula gets a leading apostrophe. A spreadsheet that splits at
+/// semicolons or tabs ignores these quotes, so the same holds after each of those, and after a line break.
 #[must_use]
 pub fn quote_csv_text(text: &str) -> String {
-    let is_formula = text.starts_with(['\t', '\r'])
-        || text.trim_start().starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']);
-    format!("\"{}{}\"", if is_formula { "'" } else { "" }, text.replace('"', "\"\""))
+    let mut quoted = String::from('"');
+    for (index, part) in text.split_inclusive([';', '\t', '\r', '\n']).enumerate() {
+        let start = part.trim_start_matches(|sign: char| sign.is_whitespace() || index > 0 && sign == '"');
+        if index == 0 && part.starts_with(['\t', '\r'])
+            || start.starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠'])
+        {
+            quoted.push('\'');
+        }
+        quoted += &part.replace('"', "\"\"");
+    }
+    quoted + "\""
 }
 
 #[cfg(test)]
@@ -44,6 +53,7 @@ mod tests {
         for text in ["=1+1", "+1", "-1", "@SUM(A1)", " =1", "\tx"] {
             assert_eq!(quote_csv_text(text), format!("\"'{text}\""));
         }
+        assert_eq!(quote_csv_text("Zq;=1+2; @a\n-b;c"), "\"Zq;'=1+2;' @a\n'-b;c\"");
         assert_eq!(quote_csv_text("A+ \"best\""), "\"A+ \"\"best\"\"\"");
     }
 }

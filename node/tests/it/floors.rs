@@ -31,7 +31,7 @@ const PERSISTENCE_LAYERS: Layers = &[
     &["admin_changes"],
     &["coupons", "erasures", "members"],
     &["commits", "seals"],
-    &["journal"],
+    &["journal", "order_contacts"],
     &[
         "admin_log",
         "api_keys",

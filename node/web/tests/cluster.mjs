@@ -14,7 +14,7 @@ import { findFreePort, PLANS, PROGRAMS } from "./house.mjs";
 export const skip = process.env.EARLYBIRD_SKIP_POSTGRES === "1" && "it needs PostgreSQL";
 if (skip && process.env.CI === "true") throw new Error("EARLYBIRD_SKIP_POSTGRES=1 is not accepted when CI=true");
 
-async function startPostgres() {
+export async function startPostgres() {
   const server = spawn(join(PROGRAMS, "temp-postgres"), { stdio: ["pipe", "pipe", "inherit"] });
   const exit = once(server, "exit");
   const fail = exit.then(() => Promise.reject(new Error("there is no PostgreSQL")));

@@ -23,10 +23,12 @@ export async function openInbox(flags = []) {
   return {
     port,
     take,
+    listUnread: address => messages.filter(({ recipients }) => recipients.includes(address)).map(({ headers }) => `${address}: ${headers.subject}`),
     nodeSettings: shop => ({
       EARLYBIRD_MAIL__SMTP_URL: `smtp://127.0.0.1:${port}`,
       EARLYBIRD_MAIL__FROM: "tickets@example.com",
       EARLYBIRD_MAIL__TRANSFER_URL: `${shop}/performances/{performance}/transfers/{token}`,
+      EARLYBIRD_MAIL__PERFORMANCE_URL: `${shop}/performances/{performance}`,
       EARLYBIRD_MAIL__BALLOT_URL: `${shop}/ballots/{ballot}`,
       EARLYBIRD_MAIL__ORDER_URL: `${shop}/{order}?key={key}`,
     }),

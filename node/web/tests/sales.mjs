@@ -113,11 +113,11 @@ export async function startShop(program, args, env) {
  * Starts node, provider and shop, with a folder for their files and another one for their programs. `config` is the shop's settings file.
  * By default the shop caches nothing, so that a test sees its changes at once. `nodeSettings` gives further variables of the node.
  */
-export async function openHouse({ folder, programs, port, tossClientKey, stripe, config = "cache_ms = 0", nodeSettings = () => ({}) }) {
+export async function openHouse({ folder, programs, port, tossClientKey, stripe, store = `sqlite://${folder}/earlybird.db`, config = "cache_ms = 0", nodeSettings = () => ({}) }) {
   const url = `http://127.0.0.1:${port}`;
   const provider = await start(join(programs, stripe ? "stripe-sim" : "toss-sim"), ["--listen", "127.0.0.1:0"], join(folder, "provider.json"), { RUST_LOG: "error" });
   const startNode = (ports = { grpc: "127.0.0.1:0", browsers: "127.0.0.1:0" }) =>
-    start(join(programs, "earlybird"), ["serve", "--grpc-listen", ports.grpc, "--http-listen", "127.0.0.1:0", "--store", `sqlite://${folder}/earlybird.db`], join(folder, "node.json"), {
+    start(join(programs, "earlybird"), ["serve", "--grpc-listen", ports.grpc, "--http-listen", "127.0.0.1:0", "--store", store], join(folder, "node.json"), {
       EARLYBIRD_LOG__LEVEL: "error",
       EARLYBIRD_BROWSERS__LISTEN: ports.browsers,
       EARLYBIRD_BROWSERS__ORIGINS: JSON.stringify([url]),

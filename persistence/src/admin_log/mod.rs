@@ -45,7 +45,7 @@ pub trait AdminLogStore: Debug + Send + Sync {
 }
 
 /// The fields of a request that name a person.
-const PERSON: [&str; 4] = ["buyer_id: ", "member_id: ", "arguments.buyer: ", PEOPLE];
+const PERSON: [&str; 5] = ["buyer_id: ", "recipient_id: ", "member_id: ", "arguments.buyer: ", PEOPLE];
 /// The one that may name several, with a line for each.
 const PEOPLE: &str = "arguments.members: ";
 

@@ -91,7 +91,8 @@ macro_rules! additions {
             "contacts",
             "mail",
             "staff",
-            "ballots"
+            "ballots",
+            "order_contacts"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -89,7 +89,7 @@ macro_rules! erasure_queries {
                 .bind(buyer)
                 .bind(alias);
             orders.execute(&mut *transaction).await.map_err(store_error)?;
-            for table in ["mail", "waitlist_buyer"] {
+            for table in ["mail", "order_contact", "waitlist_buyer"] {
                 let sql = format!("DELETE FROM {table} WHERE buyer_id = $1 AND performance_id = $2");
                 let delete = sqlx::query(&sql).bind(buyer).bind(performance);
                 delete.execute(&mut *transaction).await.map_err(store_error)?;
@@ -189,7 +189,15 @@ macro_rules! erasure_queries {
             execute_with_cause(&mut transaction, member, &job.as_cause()).await?;
             let sign_ins = sqlx::query(include_str!("../../sql/shared/forget_sign_ins_of_buyer.sql"));
             sign_ins.bind(person).execute(&mut *transaction).await.map_err(store_error)?;
-            for table in ["contact", "erasure_request", "mail", "sign_in_address", "waitlist_buyer"] {
+            let of_orders = sqlx::query(include_str!("../../sql/shared/clear_order_contacts.sql"));
+            of_orders.bind(person).bind(alias).execute(&mut *transaction).await.map_err(store_error)?;
+            let former = sqlx::query(include_str!("../../sql/shared/request_erasure_of_former_id.sql"));
+            former.bind(person).bind(job.as_str()).execute(&mut *transaction).await.map_err(store_error)?;
+            let successor = sqlx::query("UPDATE sign_in_address SET former_id = NULL WHERE former_id = $1");
+            successor.bind(person).execute(&mut *transaction).await.map_err(store_error)?;
+            for table in
+                ["contact", "erasure_request", "mail", "order_contact", "sign_in_address", "waitlist_buyer"]
+            {
                 let sql = format!("DELETE FROM {table} WHERE buyer_id = $1");
                 sqlx::query(&sql).bind(person).execute(&mut *transaction).await.map_err(store_error)?;
             }

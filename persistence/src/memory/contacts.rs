@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use async_trait::async_trait;
+use earlybird_text::buyers::is_random_id;
 use earlybird_text::contacts::email_key;
 use earlybird_text::search::BuyerSearch;
 
@@ -10,8 +11,9 @@ use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, PerformanceId, UnixMillis};
 use crate::booking_prefixes::BookingPrefixStore;
 use crate::contacts::{ContactRow, ContactStore};
+use crate::order_contacts::{OrderContactKey, OrderContactRow};
 use crate::orders::OrderRow;
-use crate::sign_ins::{SignInRow, SignInStore};
+use crate::sign_ins::{AddressRow, SignInRow, SignInStore};
 
 use super::MemoryStore;
 use super::pages::{rows_after, take_page};
@@ -21,7 +23,8 @@ pub(super) struct ContactTables {
     contacts: BTreeMap<(BuyerId, String), ContactRow>,
     erasure_requests: BTreeMap<BuyerId, UnixMillis>,
     prefixes: BTreeMap<PerformanceId, String>,
-    addresses: BTreeMap<String, BuyerId>,
+    pub(super) of_orders: BTreeMap<OrderContactKey, OrderContactRow>,
+    addresses: BTreeMap<String, AddressRow>,
     sign_ins: BTreeMap<String, SignInRow>,
 }
 
@@ -34,30 +37,81 @@ impl ContactTables {
     }
 
     /// Whether the text is in a contact or in the booking reference of the order.
-    pub(super) fn finds_order(&self, search: &BuyerSearch, order: &OrderRow) -> bool {
+    pub(super) fn finds_order(&self, search: &BuyerSearch, is_for_organiser: bool, order: &OrderRow) -> bool {
+        let sees_house =
+            !is_for_organiser || is_random_id(order.buyer.as_str()) || order.is_paid_at_provider();
+        let key = OrderContactKey {
+            buyer: order.buyer.clone(),
+            performance: order.performance.clone(),
+            hold: order.hold,
+        };
+        let own = self.of_orders.get(&key).map(|row| &row.contact);
         let applies = |row: &&ContactRow| {
-            row.organiser.is_empty()
+            row.organiser.is_empty() && sees_house
                 || order.performance.as_str().starts_with(&format!("{}--", row.organiser))
         };
         let reference = self
             .prefixes
             .get(&order.performance)
             .map(|prefix| format!("{prefix}-{}", order.order).to_lowercase());
-        self.of_buyer(&order.buyer).filter(applies).any(|row| search.finds_contact(&row.search_text()))
+        self.of_buyer(&order.buyer)
+            .filter(applies)
+            .chain(own)
+            .any(|row| search.finds_contact(&row.search_text()))
             || reference
                 .zip(search.reference_part())
                 .is_some_and(|(reference, part)| reference.contains(part))
     }
 
-    pub(super) fn forget_buyer(&mut self, buyer: &BuyerId) {
-        let mut emails: Vec<String> =
-            self.addresses.extract_if(.., |_, owner| owner == buyer).map(|(email, _)| email).collect();
+    pub(super) fn forget_buyer(&mut self, buyer: &BuyerId, alias: &BuyerId, now: UnixMillis) {
+        let (mut emails, rows): (Vec<_>, Vec<_>) =
+            self.addresses.extract_if(.., |_, row| row.buyer == *buyer).unzip();
+        for former in rows.into_iter().filter_map(|row| row.former) {
+            self.erasure_requests.entry(former).or_insert(now);
+        }
+        self.addresses.values_mut().for_each(|row| drop(row.former.take_if(|former| former == buyer)));
+        self.of_orders.retain(|key, _| key.buyer != *buyer);
+        for OrderContactRow { contact, payer, secret, corrections, .. } in self.of_orders.values_mut() {
+            let payer = payer.as_mut().filter(|payer| payer.id == *buyer);
+            if payer.is_some() || emails.contains(&email_key(&contact.email)) {
+                [&mut contact.name, &mut contact.email, &mut contact.phone, corrections]
+                    .into_iter()
+                    .for_each(String::clear);
+                *secret = alias.to_string();
+                payer.into_iter().for_each(|payer| payer.id = alias.clone());
+            }
+        }
         emails.extend(
             self.contacts.extract_if(.., |_, row| row.buyer == *buyer).map(|(_, row)| email_key(&row.email)),
         );
         self.sign_ins.retain(|_, row| !emails.contains(&email_key(&row.email)));
         self.erasure_requests.remove(buyer);
     }
+
+    fn put_address(&mut self, key: &str, buyer: &BuyerId, generation: u64) {
+        let is_drawn = |id: &BuyerId| id.as_str().starts_with("buyer-") && id.as_str().len() == 38;
+        let is_replaced =
+            |row: &AddressRow| row.buyer == *buyer && row.email_key != key && !row.is_identity();
+        let is_lost = |row: &&AddressRow| {
+            is_replaced(row) || row.email_key == key && row.buyer != *buyer && !is_drawn(&row.buyer)
+        };
+        let losers: Vec<BuyerId> =
+            self.addresses.values().filter(is_lost).map(|row| row.buyer.clone()).collect();
+        for row in self.addresses.values_mut().filter(|row| is_replaced(row)) {
+            if let Some(former) = row.former.take() {
+                (row.buyer, row.generation) = (former, generation);
+            }
+        }
+        self.addresses
+            .retain(|_, row| !(is_replaced(row) || row.is_identity() && losers.contains(&row.buyer)));
+        let row = self.addresses.entry(key.to_owned()).or_insert_with(|| new_address(key, buyer, generation));
+        let before = std::mem::replace(&mut row.buyer, buyer.clone());
+        row.former = Some(before).filter(is_drawn).or(row.former.take()).filter(|former| former != buyer);
+    }
+}
+
+fn new_address(email_key: &str, buyer: &BuyerId, generation: u64) -> AddressRow {
+    AddressRow { email_key: email_key.to_owned(), buyer: buyer.clone(), former: None, generation }
 }
 
 #[async_trait]
@@ -142,27 +196,72 @@ impl SignInStore for MemoryStore {
         .await
     }
 
-    async fn prune_sign_ins(&self, before: UnixMillis) -> Result<(), StoreError> {
+    async fn prune_sign_ins(&self, before: UnixMillis, wrong_before: UnixMillis) -> Result<(), StoreError> {
         self.change("prune_sign_ins", |tables| {
-            tables.contacts.sign_ins.retain(|_, row| row.issued_at >= before)
+            tables.contacts.sign_ins.retain(|_, row| {
+                row.issued_at >= before || row.wrong_codes > 0 && row.issued_at >= wrong_before
+            })
         })
         .await
     }
 
     async fn claim_address(&self, email_key: &str, new: &BuyerId) -> Result<BuyerId, StoreError> {
         self.change("claim_address", |tables| {
-            tables.contacts.addresses.entry(email_key.to_owned()).or_insert_with(|| new.clone()).clone()
+            tables
+                .contacts
+                .addresses
+                .entry(email_key.to_owned())
+                .or_insert_with(|| new_address(email_key, new, 0))
+                .buyer
+                .clone()
         })
         .await
     }
 
-    async fn put_addresses(&self, addresses: &[(String, BuyerId)]) -> Result<(), StoreError> {
+    async fn put_addresses(
+        &self,
+        addresses: &[(String, BuyerId)],
+        generation: u64,
+    ) -> Result<(), StoreError> {
         self.change("put_addresses", |tables| {
-            tables
-                .contacts
-                .addresses
-                .retain(|key, owner| !key.contains('@') || addresses.iter().all(|(_, buyer)| buyer != owner));
-            tables.contacts.addresses.extend(addresses.iter().cloned());
+            addresses.iter().for_each(|(key, buyer)| tables.contacts.put_address(key, buyer, generation));
+        })
+        .await
+    }
+
+    async fn address_rows(
+        &self,
+        ids: &[BuyerId],
+        email_key: Option<&str>,
+    ) -> Result<Vec<AddressRow>, StoreError> {
+        let is_wanted = |row: &&AddressRow| {
+            email_key == Some(&row.email_key)
+                || row.former.iter().chain([&row.buyer]).any(|id| ids.contains(id))
+        };
+        self.read("address_rows", |tables, _| {
+            Ok(tables.contacts.addresses.values().filter(is_wanted).cloned().collect())
+        })
+        .await
+    }
+
+    async fn update_account(
+        &self,
+        buyer: &BuyerId,
+        email_key: Option<&str>,
+        generation: u64,
+    ) -> Result<bool, StoreError> {
+        self.change("update_account", |tables| {
+            let rows = &mut tables.contacts.addresses;
+            if let Some(key) = email_key {
+                if rows.contains_key(key) {
+                    return false;
+                }
+                let old = rows.extract_if(.., |_, row| row.buyer == *buyer && !row.is_identity());
+                let former = old.filter_map(|(_, row)| row.former).max();
+                rows.insert(key.to_owned(), AddressRow { former, ..new_address(key, buyer, 0) });
+            }
+            rows.values_mut().filter(|row| row.buyer == *buyer).for_each(|row| row.generation = generation);
+            true
         })
         .await
     }
@@ -173,7 +272,7 @@ impl SignInStore for MemoryStore {
                 .contacts
                 .addresses
                 .iter()
-                .filter(|(key, owner)| *owner == buyer && key.contains('@'))
+                .filter(|(_, row)| row.buyer == *buyer && !row.is_identity())
                 .map(|(email, _)| email.clone())
                 .collect())
         })

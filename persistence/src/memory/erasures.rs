@@ -72,13 +72,14 @@ impl Tables {
                 order.buyer = alias.clone();
             }
         }
+        self.contacts.of_orders.retain(|key, _| (&key.buyer, &key.performance) != (buyer, performance));
         self.mail.forget_buyer(buyer, Some(performance));
         Ok(true)
     }
 
     fn erase_person(&mut self, person: &BuyerId, alias: &BuyerId, job: &JobId, now: UnixMillis) {
         self.delete_member(person, now, &job.as_cause());
-        self.contacts.forget_buyer(person);
+        self.contacts.forget_buyer(person, alias, now);
         self.ballots.unlink_buyer(person);
         self.mail.forget_buyer(person, None);
         self.coupons.rename_member(person, alias);

@@ -29,6 +29,7 @@ mod link;
 mod locks;
 mod mail;
 mod members;
+mod order_contacts;
 mod orders;
 mod outbox;
 mod pages;

@@ -32,7 +32,7 @@ impl Tables {
         if list.is_search() {
             search_end = rows.get(SEARCHED_MAX - 1).copied();
             rows.truncate(SEARCHED_MAX);
-            rows.retain(|row| matches_search(filter, row) && self.has_text(&list, row));
+            rows.retain(|row| matches_search(filter, row) && self.has_text(&list, filter, row));
         }
         let is_full = rows.len() > limit;
         rows.truncate(limit);
@@ -40,10 +40,13 @@ impl Tables {
         OrderPage { orders: rows.into_iter().cloned().map(Ok).collect(), next: next.map(OrderCursor::from) }
     }
 
-    fn has_text(&self, list: &OrderList<'_>, row: &OrderRow) -> bool {
+    fn has_text(&self, list: &OrderList<'_>, filter: &OrderFilter, row: &OrderRow) -> bool {
         let texts = [row.buyer.as_str(), row.performance.as_str()].into_iter();
         list.matches_text(texts.chain(row.payment_key.as_deref()).chain(row.reference.as_deref()))
-            || list.search.as_ref().is_some_and(|search| self.contacts.finds_order(search, row))
+            || list
+                .search
+                .as_ref()
+                .is_some_and(|search| self.contacts.finds_order(search, filter.is_for_organiser, row))
     }
 }
 

@@ -23,8 +23,10 @@ impl StaffStore for MemoryStore {
 
     async fn add_staff(&self, account: &StaffRow) -> Result<bool, StoreError> {
         self.change("add_staff", |tables| {
-            tables.staff.values().all(|other| other.id != account.id && other.email != account.email)
-                && tables.staff.insert(account.id.clone(), account.clone()).is_none()
+            tables.staff.values().all(|other| {
+                other.id != account.id
+                    && (&other.email, other.organiser()) != (&account.email, account.organiser())
+            }) && tables.staff.insert(account.id.clone(), account.clone()).is_none()
         })
         .await
     }

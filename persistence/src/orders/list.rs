@@ -99,8 +99,12 @@ impl<'f> OrderList<'f> {
         if let Some(search) = &search {
             let number = searched.add_text(before, pattern(&search.key));
             let phone = searched.add_text(before, pattern(&search.phone_key));
-            linked_sql =
-                format!(include_str!("../../sql/shared/has_contact_with.sql"), text = number, phone = phone);
+            linked_sql = format!(
+                include_str!("../../sql/shared/has_contact_with.sql"),
+                text = number,
+                phone = phone,
+                is_for_house = !filter.is_for_organiser
+            );
             if search.reference_part().is_some() {
                 linked_sql +=
                     &format!(include_str!("../../sql/shared/or_booking_reference_with.sql"), text = number);

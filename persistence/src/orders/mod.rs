@@ -52,6 +52,15 @@ pub struct OrderRow {
     pub details: OrderDetails,
 }
 
+impl OrderRow {
+    /// Whether the payment provider has taken money for it. An organiser cannot make such an order for free.
+    #[must_use]
+    pub fn is_paid_at_provider(&self) -> bool {
+        let OrderDetails { paid_at_ms, settle_by_ms, channel, .. } = &self.details;
+        self.amount_minor > 0 && paid_at_ms.is_some() && settle_by_ms.is_none() && channel.is_none()
+    }
+}
+
 /// The fields of an order that the change feed reports.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct OrderSummary {
@@ -88,8 +97,10 @@ pub struct OrderFilter {
     /// Orders of one of these sales channels, in the API's words; none of them for all.
     pub channels: Vec<&'static str>,
     /// Orders that have this text, ignoring case, accents and width, in their buyer, performance, payment key, reference or booking
-    /// reference, or in a contact of their buyer: see [`BuyerSearch`](earlybird_text::search::BuyerSearch).
+    /// reference, in their own contact or one of their buyer: see [`BuyerSearch`](earlybird_text::search::BuyerSearch).
     pub text: Option<Box<str>>,
+    /// Whether the text is searched in the house's contact only if the buyer's id is random, or [`OrderRow::is_paid_at_provider`].
+    pub is_for_organiser: bool,
     /// Whether the oldest come first, and not the newest.
     pub oldest_first: bool,
 }

@@ -61,6 +61,7 @@ mod differences;
 mod jobs;
 mod mail;
 mod members;
+mod order_contacts;
 mod orders;
 mod payments;
 mod receivers;

@@ -2,19 +2,28 @@
 
 use async_trait::async_trait;
 use earlybird_text::contacts::email_key;
-use sqlx::Connection as _;
+use sqlx::{Connection as _, FromRow, Row as _};
 
 use crate::base::columns::{corrupt, saturating, store_error, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, UnixMillis};
 use crate::base::json_rows::encode_rows;
-use crate::sign_ins::{SignInRow, SignInStore};
+use crate::sign_ins::{AddressRow, SignInRow, SignInStore};
 
-type SignInColumns = (i64, String, String, String, i64, i64, i64, i64);
+type SignInColumns = (i64, String, String, String, i64, i64, i64, i64, i64);
 
 fn read_sign_in(columns: SignInColumns) -> Result<SignInRow, StoreError> {
-    let (revision, email, language, mail_id, issued_at, attempts_left, counted_since, codes_counted) =
-        columns;
+    let (
+        revision,
+        email,
+        language,
+        mail_id,
+        issued_at,
+        attempts_left,
+        counted_since,
+        codes_counted,
+        wrong_codes,
+    ) = columns;
     let number = |column: i64| unsigned(column, "a row of sign_in");
     Ok(SignInRow {
         revision: number(revision)?,
@@ -25,10 +34,22 @@ fn read_sign_in(columns: SignInColumns) -> Result<SignInRow, StoreError> {
         attempts_left: number(attempts_left)?,
         counted_since: UnixMillis(number(counted_since)?),
         codes_counted: number(codes_counted)?,
+        wrong_codes: number(wrong_codes)?,
     })
 }
 
 with_own_statements!(
+    impl FromRow<'_, SqlRow> for AddressRow {
+        fn from_row(row: &SqlRow) -> sqlx::Result<Self> {
+            Ok(Self {
+                email_key: row.try_get("email_key")?,
+                buyer: row.try_get::<String, _>("buyer_id")?.into(),
+                former: row.try_get::<Option<String>, _>("former_id")?.map(Into::into),
+                generation: row.try_get::<i64, _>("generation")?.unsigned_abs(),
+            })
+        }
+    }
+
     #[async_trait]
     impl SignInStore for SqlStore {
         async fn sign_in(&self, id: &str) -> Result<Option<SignInRow>, StoreError> {
@@ -47,12 +68,14 @@ with_own_statements!(
                 .bind(saturating(row.issued_at.0))
                 .bind(saturating(row.attempts_left))
                 .bind(saturating(row.counted_since.0))
-                .bind(saturating(row.codes_counted));
+                .bind(saturating(row.codes_counted))
+.bind(saturating(row.wrong_codes));
             Ok(run!(self.workers, query.execute)?.rows_affected() == 1)
         }
 
-        async fn prune_sign_ins(&self, before: UnixMillis) -> Result<(), StoreError> {
-            let query = sqlx::query("DELETE FROM sign_in WHERE issued_at_ms < $1").bind(saturating(before.0));
+        async fn prune_sign_ins(&self, before: UnixMillis, wrong_before: UnixMillis) -> Result<(), StoreError> {
+            let sql = "DELETE FROM sign_in WHERE issued_at_ms < $1 AND (wrong_codes = 0 OR issued_at_ms < $2)";
+let query = sqlx::query(sql).bind(saturating(before.0)).bind(saturating(wrong_before.0));
             run!(self.workers, query.execute).map(drop)
         }
 
@@ -67,9 +90,11 @@ with_own_statements!(
                 .ok_or_else(|| corrupt("sign_in_address", format_args!("has returned no row")))
         }
 
-        async fn put_addresses(&self, addresses: &[(String, BuyerId)]) -> Result<(), StoreError> {
-            let rows = encode_rows(addresses.iter().map(|(email, buyer)| (email, buyer.as_str())));
+        async fn put_addresses(&self, addresses: &[(String, BuyerId)], generation: u64) -> Result<(), StoreError> {
+            let rows = encode_rows(addresses.iter().map(|(email, buyer)| (email, buyer.as_str(), generation)));
             let statements = [
+include_str!("../../sql/shared/drop_identities.sql"),
+include_str!("../../sql/shared/restore_former_ids.sql"),
                 include_str!("../../sql/shared/drop_other_addresses.sql"),
                 include_str!("../../sql/shared/put_addresses.sql"),
             ];
@@ -79,6 +104,30 @@ with_own_statements!(
                     sqlx::query(&sql).bind(&rows).execute(&mut *transaction).await.map_err(store_error)?;
                 }
                 transaction.commit().await.map_err(store_error)
+            })
+        }
+
+        async fn address_rows(&self, ids: &[BuyerId], email_key: Option<&str>) -> Result<Vec<AddressRow>, StoreError> {
+            let sql = with_rows(include_str!("../../sql/shared/address_rows.sql"));
+            let query = sqlx::query_as(&sql).bind(encode_rows(ids.iter().map(|id| [id.as_str()]))).bind(email_key);
+            run!(self.readers, query.fetch_all)
+        }
+
+        async fn update_account(&self, buyer: &BuyerId, email_key: Option<&str>, generation: u64) -> Result<bool, StoreError> {
+            const DROP_OLD: &str = "DELETE FROM sign_in_address WHERE buyer_id = $1 AND email_key LIKE '%@%' AND email_key <> $2";
+            let prepare = |sql| sqlx::query(sql).bind(buyer.as_str());
+            on!(self.workers, |connection| async {
+                let mut transaction = connection.begin().await.map_err(store_error)?;
+                if let Some(email_key) = email_key {
+                    let add = prepare(include_str!("../../sql/shared/add_new_address.sql")).bind(email_key);
+                    if add.execute(&mut *transaction).await.map_err(store_error)?.rows_affected() == 0 {
+                        return transaction.rollback().await.map(|()| false).map_err(store_error);
+                    }
+                    prepare(DROP_OLD).bind(email_key).execute(&mut *transaction).await.map_err(store_error)?;
+                }
+                let end = prepare("UPDATE sign_in_address SET generation = $2 WHERE buyer_id = $1");
+                end.bind(saturating(generation)).execute(&mut *transaction).await.map_err(store_error)?;
+                transaction.commit().await.map(|()| true).map_err(store_error)
             })
         }
 

@@ -15,7 +15,7 @@ fn read_account(columns: StaffColumns) -> Result<StaffRow, StoreError> {
     let (created_at, removed_at) = (time(created_at)?, removed_at.map(time).transpose()?);
     Ok(StaffRow {
         id,
-        email: email.unwrap_or_default(),
+        email: email.unwrap_or_default().rsplit(' ').next().unwrap_or_default().to_owned(),
         display_name,
         role,
         created_by,
@@ -35,9 +35,16 @@ with_own_statements!(
         }
 
         async fn add_staff(&self, account: &StaffRow) -> Result<bool, StoreError> {
+            let mut others = self.staff(false).await?;
+            others.retain(|other| other.email == account.email);
+            if others.iter().any(|other| other.organiser() == account.organiser()) {
+                return Ok(false);
+            }
+            // The column is unique, so a further account has its organiser and a space before the address.
+            let prefix = if others.is_empty() { String::new() } else { format!("{} ", account.organiser()) };
             let query = sqlx::query(include_str!("../../sql/shared/add_staff.sql"))
                 .bind(&account.id)
-                .bind(&account.email)
+                .bind(prefix + &account.email)
                 .bind(&account.display_name)
                 .bind(&account.role)
                 .bind(&account.created_by)

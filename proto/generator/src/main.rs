@@ -16,7 +16,7 @@ use protox::prost_reflect::DescriptorPool;
 use crate::names::in_rust;
 use crate::unary_calls::{shorten_client_calls, shorten_unary_calls};
 
-const FILES: [&str; 27] = [
+const FILES: [&str; 28] = [
     "catalog",
     "shows",
     "seating",
@@ -42,6 +42,7 @@ const FILES: [&str; 27] = [
     "staff",
     "mail",
     "contacts",
+    "order_contacts",
     "sign_in",
     "reason",
 ];

@@ -32,7 +32,7 @@ fn write_fields(method: &MethodDescriptor, rules: &DynamicMessage) -> Result<Str
     // A boolean field is present only if it is true.
     let [organisers, browsers, read_only, admin_log] =
         ["organisers", "browsers", "read_only", "admin_log"].map(|flag| rules.has_field_by_name(flag));
-    if (browsers || admin_log) && role != "Buyer" {
+    if (browsers || admin_log && role != "Public") && role != "Buyer" {
         return Err("browsers and admin_log need the role BUYER".into());
     }
     let name = format!("{}/{}", method.parent_service().name(), method.name());

@@ -429,6 +429,10 @@ pub struct Performance {
     /// Lets buyers resell seats at the organiser's price; not set for no resale. Needs format version 10.
     #[prost(message, optional, tag = "33")]
     pub resale_policy: ::core::option::Option<ResalePolicy>,
+    /// Makes waitlist offers longer while the start is far away: one hour for each day until `start_time`, at most this long, and at least
+    /// `limits.offer_ttl`. 1 s to 24 h; not set for `offer_ttl` alone. Needs format version 11.
+    #[prost(message, optional, tag = "34")]
+    pub offer_ttl_max: ::core::option::Option<::prost_types::Duration>,
 }
 /// A start that `UpdatePerformance` or `PostponePerformance` has replaced.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2032,7 +2036,7 @@ pub struct Order {
     /// A short name that is unique across performances and never changes, such as `CMRT-17`. It is not a secret.
     #[prost(string, tag = "35")]
     pub booking_reference: ::prost::alloc::string::String,
-    /// The name of the buyer's contact. Only `ListOrders` with `with_names` sets it.
+    /// The name in the order's contact. Only `ListOrders` with `with_names` sets it.
     #[prost(string, tag = "36")]
     pub buyer_name: ::prost::alloc::string::String,
     /// The seats of `seats_left` whose tickets another buyer holds.
@@ -4103,7 +4107,8 @@ pub struct UpdatePerformanceRequest {
     pub performance: ::core::option::Option<Performance>,
     /// Which fields to change: `display_name`, `start_time`, `prices`, `ticket_types`, `seat_prices`, `booking_fee_minor`, `phases`, `limits`,
     /// `refund_policy`, `return_policy`, `deposit_ttl`, `allotments`, `companion_release_time`, `exchanges_max`, `reveal_before_start`,
-    /// `tax_rates`, `default_tax_rate`, `fee_tax_rate`, `transfer_policy`, `resale_policy`. Each is replaced as a whole; what is not set in it gets its default.
+    /// `tax_rates`, `default_tax_rate`, `fee_tax_rate`, `transfer_policy`, `resale_policy`,
+    /// `offer_ttl_max`. Each is replaced as a whole; what is not set in it gets its default.
     #[prost(message, optional, tag = "2")]
     pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
     /// Makes a retry harmless; a UUID.
@@ -4748,7 +4753,7 @@ pub mod members_client {
                 .insert(GrpcMethod::new("earlybird.v1.Members", "ImportMembers"));
             self.inner.streaming(req, path, codec).await
         }
-        /// Returns a member. `NOT_FOUND` (`MEMBER_NOT_FOUND`).
+        /// Returns a member. The staff and the shop of an organiser get no `birth_date`. `NOT_FOUND` (`MEMBER_NOT_FOUND`).
         pub async fn get_member(
             &mut self,
             request: impl tonic::IntoRequest<super::GetMemberRequest>,
@@ -7167,6 +7172,103 @@ pub mod browsers_client {
         }
     }
 }
+/// How to address and reach a person. Each field has the form of that in `Contact`, and may be empty.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ContactDetails {
+    /// The name on the tickets and on the door list.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The address that gets the tickets.
+    #[prost(string, tag = "2")]
+    pub email: ::prost::alloc::string::String,
+    /// The phone number.
+    #[prost(string, tag = "3")]
+    pub phone: ::prost::alloc::string::String,
+    /// The language of mail and tickets.
+    #[prost(string, tag = "4")]
+    pub language: ::prost::alloc::string::String,
+}
+/// The contact of one hold and its order, of the tickets that a recipient has of that order, or of a buyer's waitlists in one performance.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct OrderContact {
+    /// `performances/{performance}/holds/{hold}`, or `performances/{performance}` for waitlists.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The buyer of the hold, the recipient, or the waiter.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The details.
+    #[prost(message, optional, tag = "3")]
+    pub details: ::core::option::Option<ContactDetails>,
+    /// Where they come from.
+    #[prost(enumeration = "order_contact::Source", tag = "4")]
+    pub source: i32,
+    /// The `account_id` of the visitor who stored them, or else the `guest_id`; empty at the counter.
+    #[prost(string, tag = "5")]
+    pub payer_id: ::prost::alloc::string::String,
+    /// The version of the terms that the buyer has accepted; may be empty.
+    #[prost(string, tag = "6")]
+    pub terms_version: ::prost::alloc::string::String,
+    /// When the details last changed; set with `OWN`.
+    #[prost(message, optional, tag = "7")]
+    pub update_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Whether the node sends no mail.
+    #[prost(bool, tag = "8")]
+    pub mail_off: bool,
+    /// Whether the mail server has refused the latest message about the order to this address. Lists do not set it.
+    #[prost(bool, tag = "9")]
+    pub undeliverable: bool,
+}
+/// Nested message and enum types in `OrderContact`.
+pub mod order_contact {
+    /// Where the details come from.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Source {
+        /// Not given.
+        Unspecified = 0,
+        /// They were stored for this hold, recipient or waiter. Without an address, or at the counter, the buyer's contact fills the gaps.
+        Own = 1,
+        /// None were stored, so they are those of the buyer's contact.
+        Buyer = 2,
+        /// As `BUYER`, and none can be stored before format version 11.
+        OlderFormat = 3,
+    }
+    impl Source {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "SOURCE_UNSPECIFIED",
+                Self::Own => "OWN",
+                Self::Buyer => "BUYER",
+                Self::OlderFormat => "OLDER_FORMAT",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "SOURCE_UNSPECIFIED" => Some(Self::Unspecified),
+                "OWN" => Some(Self::Own),
+                "BUYER" => Some(Self::Buyer),
+                "OLDER_FORMAT" => Some(Self::OlderFormat),
+                _ => None,
+            }
+        }
+    }
+}
 /// A valid ticket.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct IssuedTicket {
@@ -7441,6 +7543,10 @@ pub struct AcceptTransferRequest {
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "4")]
     pub request_id: ::prost::alloc::string::String,
+    /// The recipient's own contact for these tickets. All tickets that a buyer id has of one order share an address. Before format version 11,
+    /// it changes the buyer's contact.
+    #[prost(message, optional, tag = "5")]
+    pub contact: ::core::option::Option<ContactDetails>,
 }
 /// Request of `CancelTransfer`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8386,7 +8492,8 @@ pub struct Change {
     pub performance: ::prost::alloc::string::String,
     /// Who has caused it: the role and the subject of a token, such as `admin:kim`; `caller` for buyers who act for themselves, and for all while
     /// tokens are not checked; `server` if nobody has asked for it, as when a hold lapses or the payment provider answers. For members and
-    /// coupons also a job, such as `job:coupon-expiry-1767225600000`; empty where an older release has changed them.
+    /// coupons also a job, such as `job:coupon-expiry-1767225600000`; empty where an older release has changed them. A correction of an
+    /// order's contact has `correction` in place of the role.
     #[prost(string, tag = "5")]
     pub caused_by: ::prost::alloc::string::String,
     /// Whose hold, order or place in line it is. `ReadChanges` tells it with `HELD`, `OFFERED`, `PAID`, `REFUNDED` and `EXCHANGED`, and of places
@@ -9828,6 +9935,10 @@ pub struct SellHoldRequest {
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "8")]
     pub request_id: ::prost::alloc::string::String,
+    /// The order's own contact. An empty field keeps the value of the hold's contact, or else uses the buyer's. Before format version 11, it
+    /// changes the buyer's contact.
+    #[prost(message, optional, tag = "9")]
+    pub contact: ::core::option::Option<ContactDetails>,
 }
 /// Request of `IssueComplimentary`. It has either `seats` or `count`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9859,6 +9970,9 @@ pub struct IssueComplimentaryRequest {
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "9")]
     pub request_id: ::prost::alloc::string::String,
+    /// As in `SellHold`.
+    #[prost(message, optional, tag = "10")]
+    pub contact: ::core::option::Option<ContactDetails>,
 }
 /// Request of `CreateLongHold`. It has either `seats` or `count`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9866,7 +9980,7 @@ pub struct CreateLongHoldRequest {
     /// `performances/{performance}`.
     #[prost(string, tag = "1")]
     pub performance: ::prost::alloc::string::String,
-    /// The customer. `Contacts.UpdateContact` stores the name.
+    /// The customer.
     #[prost(string, tag = "2")]
     pub buyer_id: ::prost::alloc::string::String,
     /// The seats, each once; at most 100.
@@ -9890,6 +10004,9 @@ pub struct CreateLongHoldRequest {
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "9")]
     pub request_id: ::prost::alloc::string::String,
+    /// As in `SellHold`.
+    #[prost(message, optional, tag = "10")]
+    pub contact: ::core::option::Option<ContactDetails>,
 }
 /// Request of `ListLongHolds`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -11522,6 +11639,9 @@ pub struct ApiKey {
     /// The bearer token: `ebk_` and 52 lower-case letters and digits. Only `CreateApiKey` returns it.
     #[prost(string, tag = "8")]
     pub secret: ::prost::alloc::string::String,
+    /// Only `RevokeApiKey` sets it.
+    #[prost(message, optional, tag = "9")]
+    pub remaining_access: ::core::option::Option<RemainingAccess>,
 }
 /// Request of `CreateApiKey`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -11556,6 +11676,19 @@ pub struct RevokeApiKeyRequest {
     /// `apiKeys/{key}`.
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
+}
+/// Access that a revoked key or a removed account has granted, directly or through others, and that has not ended with it.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RemainingAccess {
+    /// `apiKeys/{key}` that are neither revoked nor expired.
+    #[prost(string, repeated, tag = "1")]
+    pub api_keys: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// `staff/{staff}` that are not removed.
+    #[prost(string, repeated, tag = "2")]
+    pub staff: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// `performances/{performance}` in which a scanner was paired within the last 31 days.
+    #[prost(string, repeated, tag = "3")]
+    pub scanner_performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Generated client implementations.
 pub mod api_keys_client {
@@ -11734,7 +11867,7 @@ pub struct SignInWithIdentityRequest {
     #[prost(string, tag = "3")]
     pub verified_email: ::prost::alloc::string::String,
 }
-/// Response of `CompleteSignIn` and `SignInWithIdentity`.
+/// Response of `CompleteSignIn` and `SignInWithIdentity`. A shop keeps it as the session.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CompleteSignInResponse {
     /// The buyer that the address signs in as; empty for staff.
@@ -11743,6 +11876,49 @@ pub struct CompleteSignInResponse {
     /// The verified address, in lower case; empty for an identity without one.
     #[prost(string, tag = "2")]
     pub email: ::prost::alloc::string::String,
+    /// Changes when the account's sessions end; 0 for a session that was opened without this field.
+    #[prost(uint64, tag = "3")]
+    pub generation: u64,
+}
+/// Request of `CheckSession`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CheckSessionRequest {
+    /// The response of the sign-in, unchanged.
+    #[prost(message, optional, tag = "1")]
+    pub session: ::core::option::Option<CompleteSignInResponse>,
+}
+/// Response of `CheckSession`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CheckSessionResponse {
+    /// The id to buy with. It is the member's once an import has named the account's address.
+    #[prost(string, tag = "1")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The id from before that import; may be empty.
+    #[prost(string, tag = "2")]
+    pub former_buyer_id: ::prost::alloc::string::String,
+}
+/// Request of `EndSessions`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EndSessionsRequest {
+    /// As in `CheckSession`.
+    #[prost(message, optional, tag = "1")]
+    pub session: ::core::option::Option<CompleteSignInResponse>,
+}
+/// Response of `EndSessions`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EndSessionsResponse {}
+/// Request of `ChangeAddress`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChangeAddressRequest {
+    /// As in `CheckSession`.
+    #[prost(message, optional, tag = "1")]
+    pub session: ::core::option::Option<CompleteSignInResponse>,
+    /// The new address.
+    #[prost(string, tag = "2")]
+    pub email: ::prost::alloc::string::String,
+    /// The code that `BeginSignIn` has mailed there for `SIGN_IN_NEW_ADDRESS`.
+    #[prost(string, tag = "3")]
+    pub code: ::prost::alloc::string::String,
 }
 /// The use of a sign-in code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -11754,6 +11930,8 @@ pub enum SignInPurpose {
     SignInBuyer = 1,
     /// A staff member proves an address. No buyer is created.
     SignInStaff = 2,
+    /// An account proves its new address, for `ChangeAddress`. Not for a token that names an organiser.
+    SignInNewAddress = 3,
 }
 impl SignInPurpose {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -11765,6 +11943,7 @@ impl SignInPurpose {
             Self::Unspecified => "SIGN_IN_PURPOSE_UNSPECIFIED",
             Self::SignInBuyer => "SIGN_IN_BUYER",
             Self::SignInStaff => "SIGN_IN_STAFF",
+            Self::SignInNewAddress => "SIGN_IN_NEW_ADDRESS",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -11773,6 +11952,7 @@ impl SignInPurpose {
             "SIGN_IN_PURPOSE_UNSPECIFIED" => Some(Self::Unspecified),
             "SIGN_IN_BUYER" => Some(Self::SignInBuyer),
             "SIGN_IN_STAFF" => Some(Self::SignInStaff),
+            "SIGN_IN_NEW_ADDRESS" => Some(Self::SignInNewAddress),
             _ => None,
         }
     }
@@ -11874,7 +12054,7 @@ pub mod sign_in_client {
         }
         /// Mails a new code, which replaces the one before. The response is the same whether the address is known or not.
         ///
-        /// Errors: `RESOURCE_EXHAUSTED` (`LIMIT_REACHED` with `RetryInfo`: `sign_ins_per_address`, `sign_ins_per_minute_max`);
+        /// Errors: `RESOURCE_EXHAUSTED` (`LIMIT_REACHED` with `RetryInfo`: `sign_ins_per_address`, `wrong_codes`, `sign_ins_per_minute_max`);
         /// `FAILED_PRECONDITION` (`MAIL_OFF`, `OLDER_NODES`).
         pub async fn begin_sign_in(
             &mut self,
@@ -11916,6 +12096,49 @@ pub mod sign_in_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.SignIn/SignInWithIdentity", request);
             crate::unary_client::decode_reply(reply.await)
         }
+        /// Checks a session that a shop keeps, and returns its present buyer ids. Reuse the answer for less than a minute.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`SESSION_ENDED`).
+        pub async fn check_session(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CheckSessionRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CheckSessionResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.SignIn/CheckSession", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Ends all sessions of an account. It changes nothing if this session has ended already.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
+        pub async fn end_sessions(
+            &mut self,
+            request: impl tonic::IntoRequest<super::EndSessionsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::EndSessionsResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.SignIn/EndSessions", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Moves an account and the orders of its address to a new address, tells the former one, and ends all sessions. Returns a new session.
+        /// If the response is lost, sign in again.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`SESSION_ENDED`, `SIGN_IN_CODE_INVALID`, `OLDER_NODES`); `ALREADY_EXISTS` (`ADDRESS_TAKEN`).
+        pub async fn change_address(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ChangeAddressRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CompleteSignInResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.SignIn/ChangeAddress", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
     }
 }
 /// A staff account.
@@ -11950,6 +12173,9 @@ pub struct StaffAccount {
     /// that the call has revoked.
     #[prost(string, repeated, tag = "9")]
     pub api_keys: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Only `RemoveStaff` sets it.
+    #[prost(message, optional, tag = "10")]
+    pub remaining_access: ::core::option::Option<RemainingAccess>,
 }
 /// Request of `InviteStaff`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -12011,7 +12237,7 @@ pub struct CompleteStaffSignInRequest {
     pub code: ::prost::alloc::string::String,
 }
 /// Response of `CompleteStaffSignIn`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct StaffSession {
     /// The bearer token. It begins with `ebs_`.
     #[prost(string, tag = "1")]
@@ -12019,6 +12245,12 @@ pub struct StaffSession {
     /// When it stops working.
     #[prost(message, optional, tag = "2")]
     pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// If the address has several accounts: a token for each, by the account's name. `token` is that of the oldest.
+    #[prost(map = "string, string", tag = "3")]
+    pub account_tokens: ::std::collections::HashMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
 }
 /// Request of `GetCaller`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -12131,7 +12363,8 @@ pub mod staff_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Creates an account, and mails an invitation. An address has one account. A repetition returns it, and mails nothing.
+        /// Creates an account, and mails an invitation. An address has one account for each organiser. A repetition returns it, and mails
+        /// nothing.
         ///
         /// Errors: `ALREADY_EXISTS` (`STAFF_EXISTS`); `FAILED_PRECONDITION` (`MAIL_OFF`, `OLDER_NODES`); `RESOURCE_EXHAUSTED`
         /// (`LIMIT_REACHED`: `staff`).
@@ -12306,6 +12539,10 @@ pub mod mail_message {
         BallotLost = 24,
         /// The notice to a winner whose date is cancelled during the ballot.
         BallotVoid = 25,
+        /// The notice to the former address of an order, a contact or an account.
+        AddressChanged = 26,
+        /// The present link to an order.
+        OrderLink = 27,
     }
     impl Kind {
         /// String value of the enum field names used in the ProtoBuf definition.
@@ -12340,6 +12577,8 @@ pub mod mail_message {
                 Self::BallotReminder => "BALLOT_REMINDER",
                 Self::BallotLost => "BALLOT_LOST",
                 Self::BallotVoid => "BALLOT_VOID",
+                Self::AddressChanged => "ADDRESS_CHANGED",
+                Self::OrderLink => "ORDER_LINK",
             }
         }
         /// Creates an enum from field names used in the ProtoBuf definition.
@@ -12371,6 +12610,8 @@ pub mod mail_message {
                 "BALLOT_REMINDER" => Some(Self::BallotReminder),
                 "BALLOT_LOST" => Some(Self::BallotLost),
                 "BALLOT_VOID" => Some(Self::BallotVoid),
+                "ADDRESS_CHANGED" => Some(Self::AddressChanged),
+                "ORDER_LINK" => Some(Self::OrderLink),
                 _ => None,
             }
         }
@@ -12638,7 +12879,7 @@ pub mod mail_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Mail/ListMail", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Returns a message as it would be sent now. A sign-in code is masked.
+        /// Returns a message as it would be sent now. Sign-in codes and the secrets of links are masked.
         ///
         /// Errors: `NOT_FOUND` (`MAIL_NOT_FOUND`); `FAILED_PRECONDITION` (`MAIL_NOT_SENDABLE`: it is no longer true, or has no address).
         pub async fn preview_mail(
@@ -12649,7 +12890,7 @@ pub mod mail_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Mail/PreviewMail", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Queues a copy of a message with a `Message-ID` of its own, for the buyer's present address. Returns the copy.
+        /// Queues a copy of a message with a `Message-ID` of its own, for the present address. Returns the copy.
         ///
         /// Errors: `NOT_FOUND` (`MAIL_NOT_FOUND`); `FAILED_PRECONDITION` (`MAIL_NOT_SENDABLE`: it has a sign-in code).
         pub async fn resend_mail(
@@ -12709,6 +12950,9 @@ pub struct Contact {
     /// When it last changed. Set by the server.
     #[prost(message, optional, tag = "7")]
     pub update_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The `name` of an `OrderContact` that `SearchContacts` has found; empty for a buyer's contact.
+    #[prost(string, tag = "8")]
+    pub order_contact: ::prost::alloc::string::String,
 }
 /// Request of `UpdateContact`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -12851,6 +13095,12 @@ pub struct BuyerExport {
     /// The applications in ballots.
     #[prost(message, repeated, tag = "11")]
     pub applications: ::prost::alloc::vec::Vec<Application>,
+    /// The contacts of the buyer's orders, and those that have the buyer as their payer or a sign-in address as their address.
+    #[prost(message, repeated, tag = "12")]
+    pub order_contacts: ::prost::alloc::vec::Vec<OrderContact>,
+    /// The orders of `order_contacts` that were made under another buyer id, without that id.
+    #[prost(message, repeated, tag = "13")]
+    pub other_orders: ::prost::alloc::vec::Vec<Order>,
 }
 /// Request of `RequestErasure`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -12923,7 +13173,7 @@ pub mod contacts_client {
     /// Names and addresses of buyers, and the data of an account page.
     ///
     /// A buyer has one contact for each organiser, and one for the house. A token that names an organiser reaches only that organiser's contacts.
-    /// Mail, tickets and orders of a performance use the contact of its organiser, or else that of the house.
+    /// An order without its own contact (see `OrderContacts`) uses that of its organiser, or else that of the house.
     #[derive(Debug, Clone)]
     pub struct ContactsClient<T> {
         inner: tonic::client::Grpc<T>,
@@ -13007,7 +13257,7 @@ pub mod contacts_client {
             self
         }
         /// Creates or changes a contact. A contact whose fields are all empty is deleted. This never changes who can sign in as the buyer. The
-        /// permissions are those of `Orders.ListOrders` for this buyer.
+        /// permissions are those of `Orders.ListOrders` for this buyer. If staff change the address, the former one is told.
         ///
         /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
         pub async fn update_contact(
@@ -13028,7 +13278,7 @@ pub mod contacts_client {
             crate::unary_client::decode_reply(reply.await)
         }
         /// Finds contacts, ordered by buyer id. A page looks at 50,000 contacts at most, so it may be empty and still have a `next_page_token`.
-        /// Needs the role `bff`, `cashier` or `admin`.
+        /// Without `email`, it also finds the contacts of orders. Needs the role `bff`, `cashier` or `admin`.
         pub async fn search_contacts(
             &mut self,
             request: impl tonic::IntoRequest<super::SearchContactsRequest>,
@@ -13060,7 +13310,7 @@ pub mod contacts_client {
             crate::unary_client::decode_reply(reply.await)
         }
         /// Records that a buyer wants to be erased. An administrator confirms it by starting the job `buyer-erasure`. A repetition returns the
-        /// first request.
+        /// first request. A token that names an organiser can do it only for that organiser's customers.
         ///
         /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
         pub async fn request_erasure(
@@ -13093,6 +13343,333 @@ pub mod contacts_client {
         > {
             let request = crate::unary_client::encode_request(request.into_request());
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Contacts/DismissErasureRequest", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+    }
+}
+/// What a shop knows of the person at a browser. Every field may be empty.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Visitor {
+    /// The buyer id of the account that is signed in.
+    #[prost(string, tag = "1")]
+    pub account_id: ::prost::alloc::string::String,
+    /// The account's verified address. Never send an address that was only typed.
+    #[prost(string, tag = "2")]
+    pub verified_email: ::prost::alloc::string::String,
+    /// The buyer id of this browser. Derive it from a secret cookie, and replace that at sign-out.
+    #[prost(string, tag = "3")]
+    pub guest_id: ::prost::alloc::string::String,
+    /// The values of `secret` and `{key}` in the links that this browser has followed; at most 32. A key opens nothing.
+    #[prost(string, repeated, tag = "4")]
+    pub link_secrets: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Request of `SetOrderContact`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SetOrderContactRequest {
+    /// `performances/{performance}/holds/{hold}`, or `performances/{performance}` for waitlists.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// For waitlists: the waiter, which must be one of the visitor's ids.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The person who pays or waits. Needs an `account_id` or a `guest_id`.
+    #[prost(message, optional, tag = "3")]
+    pub visitor: ::core::option::Option<Visitor>,
+    /// The details.
+    #[prost(message, optional, tag = "4")]
+    pub contact: ::core::option::Option<ContactDetails>,
+    /// The version of the terms that the visitor has accepted; at most 200 characters.
+    #[prost(string, tag = "5")]
+    pub terms_version: ::prost::alloc::string::String,
+}
+/// Request of `GetOrderContact`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetOrderContactRequest {
+    /// The name of an order or a hold, or `performances/{performance}` for waitlists.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// A recipient of the order's tickets, or the waiter. Empty for the buyer of the order or hold.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+}
+/// Request of `CorrectOrderContact`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CorrectOrderContactRequest {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// A recipient of the order's tickets; empty for the order's buyer.
+    #[prost(string, tag = "2")]
+    pub recipient_id: ::prost::alloc::string::String,
+    /// The new details. An empty field keeps its value.
+    #[prost(message, optional, tag = "3")]
+    pub contact: ::core::option::Option<ContactDetails>,
+    /// Whether to void the codes of this holder's tickets, and to issue new ones. This, or a new address, also cancels open transfers.
+    #[prost(bool, tag = "4")]
+    pub reissue_tickets: bool,
+    /// Set for a correction by the buyer, which needs `OrderAccess.may_correct`.
+    #[prost(message, optional, tag = "5")]
+    pub visitor: ::core::option::Option<Visitor>,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "6")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Response of `CorrectOrderContact`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CorrectOrderContactResponse {}
+/// Request of `OpenHold`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct OpenHoldRequest {
+    /// `performances/{performance}/holds/{hold}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The visitor.
+    #[prost(message, optional, tag = "2")]
+    pub visitor: ::core::option::Option<Visitor>,
+}
+/// Request of `OpenOrder`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct OpenOrderRequest {
+    /// The name of an order, or that of a hold for its latest order.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The visitor.
+    #[prost(message, optional, tag = "2")]
+    pub visitor: ::core::option::Option<Visitor>,
+}
+/// The part of an order that a visitor may see. Its buyer ids are for further calls: never show one that is not the visitor's own.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct OrderAccess {
+    /// Not set for a visitor who has only received tickets of it.
+    #[prost(message, optional, tag = "1")]
+    pub order: ::core::option::Option<Order>,
+    /// The contact of `order`.
+    #[prost(message, optional, tag = "2")]
+    pub contact: ::core::option::Option<OrderContact>,
+    /// Whether the visitor may move the order's money: refund, resell, or cancel its payment. The terms of the sale still apply.
+    #[prost(bool, tag = "3")]
+    pub may_refund: bool,
+    /// Whether the visitor has paid within the last 30 minutes, and the order has had fewer than five corrections.
+    #[prost(bool, tag = "4")]
+    pub may_correct: bool,
+    /// The recipients whose tickets the visitor may see. `Tickets.ListTickets` has them.
+    #[prost(string, repeated, tag = "5")]
+    pub recipient_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Request of `ListVisitorOrders`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListVisitorOrdersRequest {
+    /// The visitor.
+    #[prost(message, optional, tag = "1")]
+    pub visitor: ::core::option::Option<Visitor>,
+}
+/// Response of `ListVisitorOrders`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListVisitorOrdersResponse {
+    /// The orders, the newest first.
+    #[prost(message, repeated, tag = "1")]
+    pub orders: ::prost::alloc::vec::Vec<OrderAccess>,
+    /// Holds, offers, waitlist entries and received tickets. They are left out while a node does not answer.
+    #[prost(message, optional, tag = "2")]
+    pub claims: ::core::option::Option<BuyerClaims>,
+    /// The ids that the account's export and erasure cover: its own, and those of guests who have bought for nobody else.
+    #[prost(string, repeated, tag = "3")]
+    pub own_buyer_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Request of `SendOrderLink`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SendOrderLinkRequest {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// A visitor with the order's `{key}`.
+    #[prost(message, optional, tag = "2")]
+    pub visitor: ::core::option::Option<Visitor>,
+}
+/// Response of `SendOrderLink`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SendOrderLinkResponse {}
+/// Generated client implementations.
+pub mod order_contacts_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// The contact of each order, and the rule for who may open it. A shop says who its visitor is, and the node decides.
+    #[derive(Debug, Clone)]
+    pub struct OrderContactsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl OrderContactsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> OrderContactsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> OrderContactsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            OrderContactsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Stores the contact of a hold before its payment, or that of a buyer's waitlists. It replaces the one before. Before format version 11,
+        /// it changes the buyer's contact instead.
+        ///
+        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `PAYMENT_IN_PROGRESS`; `RESOURCE_EXHAUSTED`
+        /// (`LIMIT_REACHED`: `seats_per_buyer_max`, counted over all buyer ids under which the account has bought).
+        pub async fn set_order_contact(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SetOrderContactRequest>,
+        ) -> std::result::Result<tonic::Response<super::OrderContact>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/SetOrderContact", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Returns a contact. Needs the role `bff`, `cashier` or `admin`.
+        ///
+        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`, `ORDER_NOT_FOUND`, `TICKET_NOT_FOUND`: the buyer holds none of the order's tickets).
+        pub async fn get_order_contact(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetOrderContactRequest>,
+        ) -> std::result::Result<tonic::Response<super::OrderContact>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/GetOrderContact", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Changes the contact of an order, ends its links, tells the former address, and mails the tickets again. Needs the role `cashier` or
+        /// `admin`, or the role `bff` with a `visitor`. An order remembers the request ids of its last 20 corrections.
+        ///
+        /// Errors: those of `GetOrderContact`; `FAILED_PRECONDITION` (`CORRECTION_NOT_ALLOWED`, `OLDER_NODES`).
+        pub async fn correct_order_contact(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CorrectOrderContactRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CorrectOrderContactResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/CorrectOrderContact", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Checks that a visitor may pay a hold. Returns its `buyer_id`, and the details that the checkout may show to this visitor.
+        ///
+        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`).
+        pub async fn open_hold(
+            &mut self,
+            request: impl tonic::IntoRequest<super::OpenHoldRequest>,
+        ) -> std::result::Result<tonic::Response<super::OrderContact>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/OpenHold", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Returns the part of an order that a visitor may see.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`, also for another person's order; `LINK_OUTDATED`).
+        pub async fn open_order(
+            &mut self,
+            request: impl tonic::IntoRequest<super::OpenOrderRequest>,
+        ) -> std::result::Result<tonic::Response<super::OrderAccess>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/OpenOrder", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Lists what a visitor may open without a link: the latest 200 orders of each own buyer id, and those of the latest 1,000 contacts. It
+        /// asks every node, so call it for a page view and do not poll it.
+        pub async fn list_visitor_orders(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListVisitorOrdersRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListVisitorOrdersResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/ListVisitorOrders", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Mails the present link to the order's address, for a visitor whose link is outdated. It sends one message in each hour at most.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `FAILED_PRECONDITION` (`MAIL_OFF`, `MAIL_NOT_SENDABLE`: there is no address or no
+        /// `mail.order_url`; `OLDER_NODES`).
+        pub async fn send_order_link(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SendOrderLinkRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SendOrderLinkResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/SendOrderLink", request);
             crate::unary_client::decode_reply(reply.await)
         }
     }
@@ -13365,6 +13942,14 @@ pub enum Reason {
     BallotClosed = 130,
     /// The buyer has not applied.
     ApplicationNotFound = 131,
+    /// The link has the order's key, but not its present secret. `SendOrderLink` mails a new one.
+    LinkOutdated = 132,
+    /// Only staff can correct this order's contact now.
+    CorrectionNotAllowed = 133,
+    /// The account was erased, has another address, or has signed out everywhere.
+    SessionEnded = 134,
+    /// Another account signs in with this address.
+    AddressTaken = 135,
     /// What is stored cannot be what was written.
     StoreCorrupt = 74,
     /// A fault of the server.
@@ -13507,6 +14092,10 @@ impl Reason {
             Self::BallotExists => "BALLOT_EXISTS",
             Self::BallotClosed => "BALLOT_CLOSED",
             Self::ApplicationNotFound => "APPLICATION_NOT_FOUND",
+            Self::LinkOutdated => "LINK_OUTDATED",
+            Self::CorrectionNotAllowed => "CORRECTION_NOT_ALLOWED",
+            Self::SessionEnded => "SESSION_ENDED",
+            Self::AddressTaken => "ADDRESS_TAKEN",
             Self::StoreCorrupt => "STORE_CORRUPT",
             Self::Internal => "INTERNAL",
         }
@@ -13644,6 +14233,10 @@ impl Reason {
             "BALLOT_EXISTS" => Some(Self::BallotExists),
             "BALLOT_CLOSED" => Some(Self::BallotClosed),
             "APPLICATION_NOT_FOUND" => Some(Self::ApplicationNotFound),
+            "LINK_OUTDATED" => Some(Self::LinkOutdated),
+            "CORRECTION_NOT_ALLOWED" => Some(Self::CorrectionNotAllowed),
+            "SESSION_ENDED" => Some(Self::SessionEnded),
+            "ADDRESS_TAKEN" => Some(Self::AddressTaken),
             "STORE_CORRUPT" => Some(Self::StoreCorrupt),
             "INTERNAL" => Some(Self::Internal),
             _ => None,

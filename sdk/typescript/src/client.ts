@@ -15,6 +15,7 @@ import { Coupons } from "./generated/earlybird/v1/coupons_pb.js";
 import { Jobs } from "./generated/earlybird/v1/jobs_pb.js";
 import { Mail } from "./generated/earlybird/v1/mail_pb.js";
 import { Members } from "./generated/earlybird/v1/members_pb.js";
+import { OrderContacts } from "./generated/earlybird/v1/order_contacts_pb.js";
 import { Orders } from "./generated/earlybird/v1/orders_pb.js";
 import { Payments } from "./generated/earlybird/v1/payments_pb.js";
 import { Seating } from "./generated/earlybird/v1/seating_pb.js";
@@ -47,6 +48,7 @@ export class Earlybird {
   readonly jobs: ServiceClient<typeof Jobs>;
   readonly mail: ServiceClient<typeof Mail>;
   readonly members: ServiceClient<typeof Members>;
+  readonly orderContacts: ServiceClient<typeof OrderContacts>;
   readonly orders: ServiceClient<typeof Orders>;
   readonly payments: ServiceClient<typeof Payments>;
   readonly seating: ServiceClient<typeof Seating>;
@@ -81,6 +83,7 @@ export class Earlybird {
     this.jobs = createService(Jobs, caller);
     this.mail = createService(Mail, caller);
     this.members = createService(Members, caller);
+    this.orderContacts = createService(OrderContacts, caller);
     this.orders = createService(Orders, caller);
     this.payments = createService(Payments, caller);
     this.seating = createService(Seating, caller);

@@ -8,8 +8,10 @@ import { ApiKeys } from "./generated/earlybird/v1/api_keys_pb.js";
 import { CheckIns } from "./generated/earlybird/v1/check_ins_pb.js";
 import { Contacts } from "./generated/earlybird/v1/contacts_pb.js";
 import { rules } from "./generated/earlybird/v1/options_pb.js";
+import { OrderContacts } from "./generated/earlybird/v1/order_contacts_pb.js";
 import { Reason } from "./generated/earlybird/v1/reason_pb.js";
 import { Ballots } from "./generated/earlybird/v1/ballots_pb.js";
+import { SignIn } from "./generated/earlybird/v1/sign_in_pb.js";
 import { Staff } from "./generated/earlybird/v1/staff_pb.js";
 import { WaitingRooms } from "./generated/earlybird/v1/waiting_rooms_pb.js";
 
@@ -67,6 +69,9 @@ const REPEATABLE: readonly DescMethod[] = [
   Contacts.method.updateContact,
   Contacts.method.requestErasure,
   Contacts.method.dismissErasureRequest,
+  OrderContacts.method.setOrderContact,
+  OrderContacts.method.sendOrderLink,
+  SignIn.method.endSessions,
   Ballots.method.createBallot,
   Ballots.method.updateBallot,
   Ballots.method.cancelBallot,

@@ -1,5 +1,6 @@
 //! Arguments of the commands for contacts.
 
+use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Subcommand};
 use earlybird_text::contacts::{parse_email, parse_language, parse_name, parse_phone};
 
@@ -24,6 +25,18 @@ pub(crate) enum ContactsCommand {
         #[arg(long, value_name = "NAME")]
         organiser: Option<String>,
     },
+    /// Shows the contact of an order, and whether its mail was refused
+    Show(OrderHolder),
+    /// Changes the given fields of an order's contact, ends its links, and mails the tickets again
+    Correct {
+        #[command(flatten)]
+        holder: OrderHolder,
+        #[command(flatten)]
+        fields: ContactFields,
+        /// Also voids the codes of the tickets, in case a stranger has them [default: ask after a new address; no with --yes]
+        #[arg(long)]
+        reissue: bool,
+    },
     /// Prints the data that is stored about a buyer, as JSON
     Export {
         /// Buyer id
@@ -43,6 +56,16 @@ pub(crate) enum ContactsCommand {
         /// Buyer id
         buyer: String,
     },
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct OrderHolder {
+    /// Order or booking reference, such as swan-lake/7 or CMRT-7
+    #[arg(value_parser = NonEmptyStringValueParser::new())]
+    pub(crate) order: String,
+    /// The buyer id of a recipient of its tickets [default: the order's buyer]
+    #[arg(long, value_name = "ID", value_parser = NonEmptyStringValueParser::new())]
+    pub(crate) recipient: Option<String>,
 }
 
 #[derive(Clone, Debug, Args)]

@@ -3,7 +3,7 @@
 use earlybird_proto::v1::IssueComplimentaryRequest;
 use uuid::Uuid;
 
-use super::contacts::store_contact;
+use super::contacts::prepare_counter_contact;
 use super::counter::{Counter, choose_buyer};
 use super::retry::call_until_known;
 use crate::cli::{GiftTerms, Manner};
@@ -16,7 +16,7 @@ use crate::rows::{Receipt, label_ranges, pick_seats};
 pub(super) async fn comp(on: &Node, manner: Manner, terms: GiftTerms) -> Result<(), Failure> {
     let GiftTerms { seats: choice, note } = terms;
     let counter = Counter::open(on, &choice.performance).await?;
-    let request = IssueComplimentaryRequest {
+    let mut request = IssueComplimentaryRequest {
         performance: choice.performance.clone(),
         buyer_id: choose_buyer(&choice),
         seats: counter.find_seats(&choice.labels)?,
@@ -25,6 +25,7 @@ pub(super) async fn comp(on: &Node, manner: Manner, terms: GiftTerms) -> Result<
         zone: choice.zone.clone().unwrap_or_default(),
         allotment: choice.allotment.clone().unwrap_or_default(),
         note,
+        contact: None,
         request_id: Uuid::new_v4().to_string(),
     };
     let seats = match choice.count {
@@ -32,7 +33,7 @@ pub(super) async fn comp(on: &Node, manner: Manner, terms: GiftTerms) -> Result<
         None => label_ranges(&pick_seats(counter.seats.all(), &request.seats)).join("; "),
     };
     confirm(manner, &format!("Give away seats of {} ({seats})?", short(&choice.performance)))?;
-    store_contact(on, &request.buyer_id, "", &choice.contact).await?;
+    request.contact = prepare_counter_contact(on, &request.buyer_id, &choice.contact).await?;
     let issued =
         call_until_known(async || on.box_office().issue_complimentary(on.quick(request.clone())).await).await;
     let order = issued.map_err(|status| {

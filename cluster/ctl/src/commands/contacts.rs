@@ -2,12 +2,13 @@
 
 use earlybird_proto::reflection::write_export_json;
 use earlybird_proto::v1::{
-    Contact, DismissErasureRequestRequest, ExportBuyerRequest, ListErasureRequestsRequest,
-    SearchContactsRequest, UpdateContactRequest,
+    Contact, ContactDetails, DismissErasureRequestRequest, ExportBuyerRequest, GetContactRequest,
+    ListErasureRequestsRequest, SearchContactsRequest, UpdateContactRequest,
 };
 use prost_types::FieldMask;
 
 use super::jobs::jobs;
+use super::order_contact::{correct_contact, show_contact, to_details};
 use super::pages::read_first;
 use super::retry::call_until_known;
 use crate::cli::{ContactFields, ContactsCommand, JobsCommand, Manner};
@@ -37,7 +38,16 @@ pub(super) async fn contacts(on: &Node, manner: Manner, command: ContactsCommand
             let stored = stored.ok_or_else(|| {
                 Failure::usage("give at least one of --name, --email, --phone and --language")
             })?;
+            if fields.email.is_some() {
+                eprintln!(
+                    "An order with its own contact keeps its address. `earlybirdctl contacts correct ORDER` changes that."
+                );
+            }
             output.print(&Listing::new(vec![ContactRow::from(stored)], ""))
+        }
+        ContactsCommand::Show(holder) => show_contact(on, output, &holder).await,
+        ContactsCommand::Correct { holder, fields, reissue } => {
+            correct_contact(on, manner, holder, &fields, reissue).await
         }
         ContactsCommand::Export { buyer } => {
             let export =
@@ -70,8 +80,28 @@ pub(super) async fn contacts(on: &Node, manner: Manner, command: ContactsCommand
     }
 }
 
+/// The contact for an order at the counter. Only a buyer who has no contact yet also keeps it for later sales.
+pub(super) async fn prepare_counter_contact(
+    on: &Node,
+    buyer: &str,
+    fields: &ContactFields,
+) -> Result<Option<ContactDetails>, Failure> {
+    let Some(details) = Some(to_details(fields)).filter(|details| *details != ContactDetails::default())
+    else {
+        return Ok(None);
+    };
+    let request = GetContactRequest { buyer_id: buyer.to_owned(), organiser: String::new() };
+    match on.contacts().get_contact(on.quick(request)).await {
+        Err(status) if status.code() == tonic::Code::NotFound => {
+            drop(store_contact(on, buyer, "", fields).await?)
+        }
+        known => drop(known?),
+    }
+    Ok(Some(details))
+}
+
 /// Changes the given fields. Sends nothing if none is given.
-pub(super) async fn store_contact(
+async fn store_contact(
     on: &Node,
     buyer: &str,
     organiser: &str,

@@ -2,7 +2,7 @@
 
 use std::time::SystemTime;
 
-use earlybird_proto::v1::{CreateApiKeyRequest, ListApiKeysRequest, RevokeApiKeyRequest};
+use earlybird_proto::v1::{CreateApiKeyRequest, ListApiKeysRequest, RemainingAccess, RevokeApiKeyRequest};
 
 use crate::cli::{KeysCommand, Manner};
 use crate::confirm::confirm;
@@ -36,8 +36,24 @@ pub(super) async fn keys(on: &Node, manner: Manner, command: KeysCommand) -> Res
         }
         KeysCommand::Revoke { name } => {
             confirm(manner, &format!("Revoke the key {} for good?", id_of(&name)))?;
-            vec![on.api_keys().revoke_api_key(on.quick(RevokeApiKeyRequest { name })).await?.into_inner()]
+            let mut key =
+                on.api_keys().revoke_api_key(on.patient(RevokeApiKeyRequest { name })).await?.into_inner();
+            warn_of_remaining(key.remaining_access.take());
+            vec![key]
         }
     };
     manner.output.print(&Listing::new(keys.into_iter().map(KeyRow::from).collect(), "no keys"))
+}
+
+pub(super) fn warn_of_remaining(access: Option<RemainingAccess>) {
+    let RemainingAccess { api_keys, staff, scanner_performances } = access.unwrap_or_default();
+    for (names, text) in [
+        (api_keys, "Keys that it created still work"),
+        (staff, "Staff accounts that it invited still work"),
+        (scanner_performances, "Scanners that it paired may still work in these performances"),
+    ] {
+        if !names.is_empty() {
+            eprintln!("{text}: {}", names.iter().map(|name| id_of(name)).collect::<Vec<_>>().join(", "));
+        }
+    }
 }

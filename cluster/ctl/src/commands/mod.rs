@@ -26,6 +26,7 @@ mod look;
 mod mail;
 mod member_lookup;
 mod members;
+mod order_contact;
 mod orders;
 mod pages;
 mod place;

@@ -8,7 +8,7 @@ use earlybird_text::money::format_amount;
 use earlybird_text::names::find_name;
 use uuid::Uuid;
 
-use super::contacts::store_contact;
+use super::contacts::prepare_counter_contact;
 use super::counter::{Counter, choose_buyer};
 use super::retry::call_until_known;
 use super::seats::name_seats;
@@ -137,8 +137,8 @@ async fn sell_hold(
         format!("{} {}", format_amount(quote.payable_minor, &quote.currency_code), quote.currency_code);
     confirm_unless_interrupted(manner, format!("{charges}\n{apart}Has the customer paid {amount} {way}?"))
         .await?;
-    store_contact(on, &hold.buyer_id, "", &terms.seats.contact).await?;
     let request = SellHoldRequest {
+        contact: prepare_counter_contact(on, &hold.buyer_id, &terms.seats.contact).await?,
         hold: request.hold,
         buyer_id: request.buyer_id,
         amount_minor: quote.payable_minor,

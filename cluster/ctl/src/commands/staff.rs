@@ -2,6 +2,7 @@
 
 use earlybird_proto::v1::{InviteStaffRequest, ListStaffRequest, RemoveStaffRequest, StaffAccount};
 
+use super::keys::warn_of_remaining;
 use crate::cli::{Manner, StaffCommand};
 use crate::confirm::confirm;
 use crate::connect::Node;
@@ -36,7 +37,10 @@ pub(super) async fn staff(on: &Node, manner: Manner, command: StaffCommand) -> R
                 format!(", and revoke its keys {}", keys.join(", "))
             };
             confirm(manner, &format!("Remove {}{loss}?", id_of(&name)))?;
-            vec![on.staff().remove_staff(on.quick(RemoveStaffRequest { name })).await?.into_inner()]
+            let mut account =
+                on.staff().remove_staff(on.patient(RemoveStaffRequest { name })).await?.into_inner();
+            warn_of_remaining(account.remaining_access.take());
+            vec![account]
         }
     };
     manner

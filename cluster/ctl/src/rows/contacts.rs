@@ -1,6 +1,6 @@
 //! Contacts, and requests for erasure.
 
-use earlybird_proto::v1::{Contact, ErasureRequest};
+use earlybird_proto::v1::{Contact, ContactDetails, ErasureRequest, OrderContact};
 use serde::Serialize;
 
 use super::times::write_utc;
@@ -15,11 +15,24 @@ pub(crate) struct ContactRow {
     phone: String,
     language: String,
     update_time: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    order_contact: String,
 }
 
 impl From<Contact> for ContactRow {
-    fn from(Contact { buyer_id, organiser, name, email, phone, language, update_time }: Contact) -> Self {
-        Self { buyer_id, organiser, name, email, phone, language, update_time: write_utc(update_time) }
+    fn from(
+        Contact { buyer_id, organiser, name, email, phone, language, update_time, order_contact }: Contact,
+    ) -> Self {
+        Self {
+            buyer_id,
+            organiser,
+            name,
+            email,
+            phone,
+            language,
+            update_time: write_utc(update_time),
+            order_contact,
+        }
     }
 }
 
@@ -28,6 +41,38 @@ impl Row for ContactRow {
 
     fn cells(&self) -> Vec<String> {
         [&self.buyer_id, &self.name, &self.email, &self.phone, &self.language, &self.organiser]
+            .map(String::clone)
+            .into()
+    }
+}
+
+#[derive(Serialize)]
+pub(crate) struct OrderContactRow {
+    order: String,
+    buyer_id: String,
+    name: String,
+    email: String,
+    phone: String,
+    language: String,
+    payer_id: String,
+    terms_version: String,
+    undeliverable: bool,
+}
+
+impl OrderContactRow {
+    pub(crate) fn new(order: String, contact: OrderContact) -> Self {
+        let OrderContact { buyer_id, details, payer_id, terms_version, undeliverable, .. } = contact;
+        let ContactDetails { name, email, phone, language } = details.unwrap_or_default();
+        Self { order, buyer_id, name, email, phone, language, payer_id, terms_version, undeliverable }
+    }
+}
+
+impl Row for OrderContactRow {
+    const HEADER: &'static [&'static str] = &["name", "address", "phone", "language", "paid by", "terms"];
+
+    fn cells(&self) -> Vec<String> {
+        let address = format!("{}{}", self.email, if self.undeliverable { " (mail refused)" } else { "" });
+        [&self.name, &address, &self.phone, &self.language, &self.payer_id, &self.terms_version]
             .map(String::clone)
             .into()
     }

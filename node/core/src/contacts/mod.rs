@@ -1,23 +1,33 @@
-//! Contacts of buyers, and booking references. Both are tables outside the journal, and no hold reads them.
+//! Contacts of buyers and orders, accounts, and booking references. All are tables outside the journal, and no hold reads them.
 
+mod access;
+mod accounts;
+mod holder;
 mod references;
 mod search;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use earlybird_persistence::{BuyerId, ContactBookStore, ContactRow, PerformanceId, StoreError};
+use earlybird_persistence::{BuyerId, ContactBookStore, ContactRow, PerformanceId, StoreError, UnixMillis};
 use earlybird_proto::names::organiser_of;
 use earlybird_text::contacts::email_key;
 use quick_cache::sync::Cache;
+use ring::hmac;
+use tokio::sync::{Mutex, MutexGuard};
 
-pub use search::{ContactFilter, ContactPage};
+pub use access::{Visitor, derive_order_key};
+pub use accounts::BuyerAccount;
+pub use holder::{ContactReader, HolderContact, TicketHolder};
+pub use search::{ContactFilter, ContactPage, FoundContact};
 
 const PREFIXES_CACHED_MAX: usize = 10_000;
 
 pub struct Contacts {
     store: Arc<dyn ContactBookStore>,
     prefixes: Cache<PerformanceId, Arc<str>>,
+    link_key: hmac::Key,
+    changing: Mutex<()>,
 }
 
 /// The contacts of some buyers, by buyer and organiser.
@@ -30,8 +40,7 @@ impl BuyerContacts {
     }
 
     /// The contact of the performance's organiser, with the house's values in its empty fields.
-    #[must_use]
-    pub fn for_performance(&self, buyer: &BuyerId, performance: &str) -> ContactRow {
+    fn for_performance(&self, buyer: &BuyerId, performance: &str) -> ContactRow {
         let organiser = organiser_of(performance).unwrap_or_default();
         let own = self
             .get(buyer, organiser)
@@ -43,8 +52,13 @@ impl BuyerContacts {
 
 impl Contacts {
     #[must_use]
-    pub fn new(store: Arc<dyn ContactBookStore>) -> Self {
-        Self { store, prefixes: Cache::new(PREFIXES_CACHED_MAX) }
+    pub fn new(store: Arc<dyn ContactBookStore>, link_key: hmac::Key) -> Self {
+        Self { store, prefixes: Cache::new(PREFIXES_CACHED_MAX), link_key, changing: Mutex::default() }
+    }
+
+    /// Serialises this node's changes to the contacts of existing orders, which take several steps. No checkout waits for it.
+    pub async fn lock_changes(&self) -> MutexGuard<'_, ()> {
+        self.changing.lock().await
     }
 
     /// # Errors
@@ -74,11 +88,15 @@ impl Contacts {
     }
 
     /// Stores the house's contacts of imported members, and lets their addresses sign in as them. An empty field keeps its stored value.
-    /// Returns the number of contacts that have changed.
+    /// Returns the number of contacts that have changed, and the former contacts of those whose address has.
     ///
     /// # Errors
     /// The store does not answer. The call may be repeated.
-    pub async fn import(&self, contacts: Vec<ContactRow>) -> Result<u64, StoreError> {
+    pub async fn import(
+        &self,
+        contacts: Vec<ContactRow>,
+        now: UnixMillis,
+    ) -> Result<(u64, Vec<ContactRow>), StoreError> {
         let stored =
             self.of_buyers(&contacts.iter().map(|row| row.buyer.clone()).collect::<Vec<_>>()).await?;
         let (mut merged, mut addresses) = (BTreeMap::new(), BTreeMap::new());
@@ -98,17 +116,21 @@ impl Contacts {
         };
         let changed: Vec<ContactRow> = merged.into_values().filter(is_changed).collect();
         if !addresses.is_empty() {
-            self.store.put_addresses(&Vec::from_iter(addresses)).await?;
+            self.store.put_addresses(&Vec::from_iter(addresses), now.0).await?;
         }
         if !changed.is_empty() {
             self.store.put_contacts(&changed).await?;
         }
-        Ok(changed.len() as u64)
+        let find_former = |row: &ContactRow| {
+            stored.get(&row.buyer, "").filter(|old| email_key(&old.email) != email_key(&row.email)).cloned()
+        };
+        Ok((changed.len() as u64, changed.iter().filter_map(find_former).collect()))
     }
 }
 
 /// The contact with the values of `other` in its empty fields.
-pub(crate) fn fill_gaps(mut contact: ContactRow, other: Option<&ContactRow>) -> ContactRow {
+#[must_use]
+pub fn fill_gaps(mut contact: ContactRow, other: Option<&ContactRow>) -> ContactRow {
     let Some(other) = other else { return contact };
     let fields = [&mut contact.name, &mut contact.email, &mut contact.phone, &mut contact.language];
     for (field, value) in fields.into_iter().zip([&other.name, &other.email, &other.phone, &other.language]) {

@@ -87,8 +87,4 @@ impl Mail {
         );
         MailRow { buyer: win.buyer.as_ref().map(ToString::to_string).unwrap_or_default(), ..row }
     }
-
-    async fn queue_if_on(&self, rows: Vec<MailRow>) -> Result<(), StoreError> {
-        if rows.is_empty() || self.require_mailer().is_err() { Ok(()) } else { self.queue(rows).await }
-    }
 }

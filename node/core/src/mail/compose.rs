@@ -4,14 +4,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_engine::{HoldId, Millis, SeatIndex, State, Timestamp};
-use earlybird_persistence::{BuyerId, MailRow, PerformanceId};
+use earlybird_persistence::{MailRow, PerformanceId};
 use earlybird_proto::v1::mail_message::Kind;
 
 use super::Mail;
 use super::error::MailError;
-use super::letter::{Letter, LetterPerformance, LetterRefund, LetterSeat};
+use super::letter::{Letter, LetterPerformance, LetterRefund, LetterSeat, MASK};
 use super::row::{MailDetails, is_for_all_holders, kind_of};
 use crate::catalog::StoredVenue;
+use crate::contacts::ContactReader;
 use crate::runtime::time::from_store;
 use crate::sale::directory::ActivateError;
 use crate::sale::shard::Shard;
@@ -45,7 +46,7 @@ impl LetterSource {
 }
 
 impl Mail {
-    pub(super) async fn compose(&self, row: &MailRow) -> Result<Letter, MailError> {
+    pub(super) async fn compose(&self, row: &MailRow, reader: ContactReader) -> Result<Letter, MailError> {
         let (kind, now) = (kind_of(row), self.parts.clock.now());
         let mut letter = Letter {
             id: row.id.clone(),
@@ -54,7 +55,25 @@ impl Mail {
             written_at: now.0,
             ..Letter::default()
         };
-        let details = match MailDetails::read(row)? {
+        let (addressee, details) = match MailDetails::read(row)? {
+            MailDetails::For(addressee, details) => (Some(addressee), *details),
+            details => (None, details),
+        };
+        let details = match details {
+            MailDetails::FormerAddress { email, language } => {
+                if row.order != 0 {
+                    letter.text = self
+                        .parts
+                        .contacts
+                        .booking_reference(&row.performance.as_str().into(), row.order)
+                        .await?;
+                }
+                return Ok(Letter {
+                    email: if reader == ContactReader::House { email } else { MASK.to_owned() },
+                    language,
+                    ..letter
+                });
+            }
             MailDetails::SignIn(id) => return self.compose_sign_in(&id, letter).await,
             MailDetails::Invitation { staff, console_url, language } => {
                 return self.address_invitation(&staff, Letter { console_url, language, ..letter }).await;
@@ -71,10 +90,7 @@ impl Mail {
         };
         let facts_by = from_store(row.created_at).plus(LATE_FACTS_WITHIN);
         if !is_for_all_holders(row) {
-            self.address_letter(&mut letter, &row.buyer, &row.performance).await?;
-            if let MailDetails::TransferLink { email, .. } = &details {
-                letter.email.clone_from(email);
-            }
+            self.address_letter(&mut letter, (row, addressee, &details), reader).await?;
             if letter.email.is_empty() {
                 const WHY: &str = "the buyer has no address";
                 // The pauses double, so that an address which is one second late delays the message by about a second.
@@ -98,7 +114,12 @@ impl Mail {
         if is_cancelled
             && !matches!(
                 kind,
-                Kind::Cancelled | Kind::Refund | Kind::Announcement | Kind::TransferVoid | Kind::BallotVoid
+                Kind::Cancelled
+                    | Kind::Refund
+                    | Kind::Announcement
+                    | Kind::TransferVoid
+                    | Kind::BallotVoid
+                    | Kind::OrderLink
             )
         {
             return Err(MailError::Outdated("the performance is cancelled"));
@@ -146,18 +167,6 @@ impl Mail {
 
     pub(super) async fn find_shard(&self, row: &MailRow) -> Result<Arc<Shard>, MailError> {
         self.parts.directory.get_shard(&row.performance.as_str().into()).await.map_err(MailError::Performance)
-    }
-
-    pub(super) async fn address_letter(
-        &self,
-        letter: &mut Letter,
-        buyer: &str,
-        performance: &str,
-    ) -> Result<(), MailError> {
-        let buyers = [BuyerId::from(buyer)];
-        let contact = self.parts.contacts.of_buyers(&buyers).await?.for_performance(&buyers[0], performance);
-        (letter.name, letter.email, letter.language) = (contact.name, contact.email, contact.language);
-        Ok(())
     }
 
     pub(super) async fn describe_performance(

@@ -34,6 +34,9 @@ pub enum MailError {
     TooManySignIns { limit: &'static str, retry_after: Duration },
     #[error("the code is wrong, used or expired; request a new one after five wrong attempts")]
     WrongCode,
+    /// No code can be tried at present. A caller must not be able to tell this from a wrong code.
+    #[error("{}", Self::WrongCode)]
+    NoCode,
     #[error("the performance is not available on this node")]
     Performance(ActivateError),
     #[error(transparent)]

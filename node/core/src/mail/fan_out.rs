@@ -3,62 +3,91 @@
 use std::collections::BTreeSet;
 
 use earlybird_engine::{OrderId, OrderStateName, OrderView, State, Timestamp};
-use earlybird_persistence::MailRow;
+use earlybird_persistence::{MailRow, PerformanceId};
+use earlybird_proto::v1::mail_message::Kind;
+use earlybird_text::contacts::email_key;
 
 use super::Mail;
+use super::addressee::find_other_account;
 use super::error::MailError;
-use super::row::{MailDetails, Urgency, kind_of, new_row, queue_of};
+use super::row::{Addressee, MailDetails, Urgency, kind_of, new_row, queue_of};
+use crate::contacts::{ContactReader, HolderContact, TicketHolder};
 use crate::runtime::time::from_store;
 
 const ORDERS_PER_LOCK: usize = 500;
 
 impl Mail {
-    /// The id of a copy follows from its buyer, so a buyer with several orders gets one, and a repetition adds none.
+    /// Each address gets one copy. Its id follows from its holder, so a repetition adds none.
     pub(super) async fn fan_out(&self, row: &MailRow) -> Result<(), MailError> {
-        self.compose(row).await?;
-        let shard = self.find_shard(row).await?;
-        if kind_of(row) == earlybird_proto::v1::mail_message::Kind::Cancelled {
+        self.compose(row, ContactReader::House).await?;
+        let (shard, at) = (self.find_shard(row).await?, from_store(row.created_at));
+        if kind_of(row) == Kind::Cancelled {
             self.tell_winners_of_cancellation(&row.performance).await?;
         }
+        let (id, mut holders) = (&shard.performance().id, Vec::new());
         // Order numbers have gaps of up to billions after a restore or a promotion, so each batch starts at an order that exists.
         let (mut next, last) = (Some(OrderId(1)), shard.read_state(State::last_order));
         while let Some(first) = next.filter(|first| *first <= last) {
-            let buyers;
-            (buyers, next) = shard.read_state(|state| list_holders(state, first, from_store(row.created_at)));
-            self.queue_copies(row, buyers).await?;
+            next = shard.read_state(|state| add_holders(state, (id, first), at, &mut holders));
+            tokio::task::yield_now().await;
         }
-        let keeps_seats = |state: &State| {
-            let earlier = state.long_holds().filter(|hold| hold.created_at <= from_store(row.created_at));
-            earlier.map(|hold| hold.buyer.0.to_string()).collect()
-        };
-        self.queue_copies(row, shard.read_state(keeps_seats)).await
+        // Only the copy for a payer names the refund, so payers come first.
+        holders.sort_by_key(|holder| holder.received_order.is_some());
+        shard.read_state(|state| {
+            let earlier = state.long_holds().filter(|hold| hold.created_at <= at);
+            holders.extend(earlier.map(|hold| TicketHolder::of_hold(id, hold.hold, &hold.buyer.0)));
+        });
+        let mut addresses = BTreeSet::new();
+        for holders in holders.chunks(ORDERS_PER_LOCK) {
+            let mut copies = Vec::new();
+            for found in self.parts.contacts.of_holders(holders).await? {
+                let account = find_other_account(&found).filter(|_| kind_of(row) != Kind::Announcement);
+                for (person, is_account) in
+                    [(&found.contact, false)].into_iter().chain(account.map(|account| (account, true)))
+                {
+                    // A buyer without an address may still get one.
+                    if addresses.insert((
+                        email_key(&person.email),
+                        person.email.is_empty().then(|| person.buyer.clone()),
+                    )) {
+                        copies.push(self.write_copy(row, &found, is_account));
+                    }
+                }
+            }
+            self.queue(copies).await?;
+        }
+        Ok(())
     }
 
-    async fn queue_copies(&self, row: &MailRow, buyers: BTreeSet<String>) -> Result<(), MailError> {
-        let (details, now) = (MailDetails::CopyOf(row.id.clone()), self.parts.clock.now());
-        let copy = |buyer: String| {
-            let copy = new_row(&format!("{}/{buyer}", row.id), kind_of(row), &row.performance, &details, now);
-            MailRow { buyer, queue: queue_of(Urgency::Bulk, &row.performance), ..copy }
-        };
-        Ok(self.queue(buyers.into_iter().map(copy).collect()).await?)
+    fn write_copy(&self, row: &MailRow, found: &HolderContact, is_account: bool) -> MailRow {
+        let (buyer, hold) = (found.holder.key.buyer.to_string(), found.holder.key.hold.0);
+        let (mut cause, mut details) = (format!("{}/{buyer}", row.id), MailDetails::CopyOf(row.id.clone()));
+        if found.own.is_some() {
+            (cause, details) = (
+                format!("{hold}/{is_account}/{cause}"),
+                MailDetails::For(Addressee { hold, is_account }, Box::new(details)),
+            );
+        }
+        let copy = new_row(&cause, kind_of(row), &row.performance, &details, self.parts.clock.now());
+        MailRow { buyer, queue: queue_of(Urgency::Bulk, &row.performance), ..copy }
     }
 }
 
-/// The ticket holders of one batch of orders, and the first order of the next batch.
-fn list_holders(state: &State, first: OrderId, at: Timestamp) -> (BTreeSet<String>, Option<OrderId>) {
+/// Adds the ticket holders of one batch of orders. Returns the first order of the next batch.
+fn add_holders(
+    state: &State,
+    (id, first): (&PerformanceId, OrderId),
+    at: Timestamp,
+    holders: &mut Vec<TicketHolder>,
+) -> Option<OrderId> {
     let mut orders = state.orders_from(first);
-    let buyers = orders
-        .by_ref()
-        .take(ORDERS_PER_LOCK)
-        .filter(|order| is_concerned(state, order, at))
-        .flat_map(|order| {
-            // The recipients of a cancelled performance have paid nothing, and get a message of their own.
-            let recipients = state.recipients_of(order.order).filter(|_| state.cancelled_at().is_none());
-            recipients.map(|(_, holder)| holder).chain([order.buyer])
-        })
-        .map(|buyer| buyer.0.to_string())
-        .collect();
-    (buyers, orders.next().map(|order| order.order))
+    for order in orders.by_ref().take(ORDERS_PER_LOCK).filter(|order| is_concerned(state, order, at)) {
+        // The recipients of a cancelled performance have paid nothing, and get a message of their own.
+        let recipients = state.recipients_of(order.order).filter(|_| state.cancelled_at().is_none());
+        let buyers = recipients.map(|(_, holder)| holder).chain([order.buyer]);
+        holders.extend(buyers.map(|buyer| TicketHolder::of_order(id, &order, &buyer.0)));
+    }
+    orders.next().map(|order| order.order)
 }
 
 /// Whether an order from before `at` has seats or is being paid. After a cancellation, its state at that moment counts, because its refund

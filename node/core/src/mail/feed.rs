@@ -13,6 +13,7 @@ use prost::Message as _;
 use tokio::time::{Instant, sleep};
 
 use super::Mail;
+use super::correction::BY_CORRECTION;
 use super::row::{MailDetails, Urgency, new_row, queue_of};
 use crate::changes::{BY_TRANSFER, ChangeBatch, ChangeFilter, ChangesError, parse_change_id};
 use crate::runtime::time::to_store;
@@ -128,7 +129,11 @@ impl Mail {
         let (kind, details) = match change.r#type() {
             Type::Paid => (Kind::Confirmation, MailDetails::None),
             Type::Exchanged => (Kind::Exchange, seats()),
-            Type::TicketReissued if change.reason == BY_TRANSFER => return Ok(()),
+            Type::TicketReissued
+                if change.reason == BY_TRANSFER || change.caused_by.starts_with(BY_CORRECTION) =>
+            {
+                return Ok(());
+            }
             Type::TicketReissued => (Kind::Reissue, seats()),
             Type::Listed => (Kind::Listed, seats()),
             Type::ListingEnded => (Kind::ListingEnded, MailDetails::None),

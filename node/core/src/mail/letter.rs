@@ -3,6 +3,9 @@
 use earlybird_proto::v1::mail_message::Kind;
 use serde::{Deserialize, Serialize};
 
+/// Stands for a value that a preview must not show.
+pub(super) const MASK: &str = "******";
+
 /// It has no `Debug`, which keeps addresses and codes out of logs.
 #[derive(Clone, Default, Serialize)]
 pub struct Letter {
@@ -31,7 +34,8 @@ pub struct Letter {
     pub old_start: Option<u64>,
     /// The subject of an announcement.
     pub subject: String,
-    /// The text of an announcement, the reason for a cancellation or a postponement, or the name of a transfer's sender.
+    /// The text of an announcement, the reason for a cancellation or a postponement, the name of a transfer's sender, or the
+    /// booking reference of an order whose address has changed.
     pub text: String,
     pub sign_in_code: String,
     pub transfer_token: String,
@@ -40,6 +44,20 @@ pub struct Letter {
     /// The address of the console in an invitation; may be empty.
     pub console_url: String,
     pub ballot: BallotNews,
+    #[serde(skip)]
+    pub link: Option<LetterLink>,
+    /// The order's hold, if the account that paid has another address.
+    #[serde(skip)]
+    pub account_copy: Option<u64>,
+}
+
+/// The parts of the link to an order or an offer.
+#[derive(Clone, Default)]
+pub struct LetterLink {
+    /// The name of the order, or the number of the offer's hold.
+    pub target: String,
+    pub key: String,
+    pub secret: String,
 }
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -65,10 +83,8 @@ pub struct LetterPerformance {
 
 #[derive(Clone, Default, Serialize)]
 pub struct LetterOrder {
-    /// `performances/{performance}/orders/{order}`. Empty for the recipient of a transfer, who gets no link to it.
+    /// `performances/{performance}/orders/{order}`. Empty for the recipient of a transfer.
     pub name: String,
-    #[serde(skip)]
-    pub buyer_id: String,
     pub booking_reference: String,
     pub lines: Vec<LetterLine>,
     pub booking_fees_minor: i64,
@@ -139,9 +155,13 @@ impl Letter {
         Self {
             kind,
             written_at: now_ms,
-            performance: (!matches!(kind, Kind::SignIn | Kind::Invitation | Kind::BallotLost))
-                .then_some(performance),
+            performance: (!matches!(
+                kind,
+                Kind::SignIn | Kind::Invitation | Kind::BallotLost | Kind::AddressChanged
+            ))
+            .then_some(performance),
             order: Some(order),
+            link: Some(LetterLink::default()),
             tickets: vec![LetterTicket { line, code: "SAMPLE".repeat(22) }],
             seats: vec![seat],
             deadline: Some(now_ms),

@@ -9,8 +9,10 @@
 //! The id of a row follows from its cause, so each cause has one row. A sender that dies after the server has accepted a message leaves
 //! a lease that ends, and the message is sent again with the same `Message-ID`.
 
+mod addressee;
 mod ballot;
 mod compose;
+mod correction;
 mod error;
 mod fan_out;
 mod feed;
@@ -33,12 +35,14 @@ use parking_lot::Mutex;
 use ring::hmac;
 use tokio::sync::Semaphore;
 
+pub use correction::BY_CORRECTION;
 pub use error::MailError;
 pub use letter::{
-    BallotNews, Letter, LetterAccount, LetterLine, LetterOrder, LetterPerformance, LetterRefund, LetterSeat,
-    LetterTicket,
+    BallotNews, Letter, LetterAccount, LetterLine, LetterLink, LetterOrder, LetterPerformance, LetterRefund,
+    LetterSeat, LetterTicket,
 };
 pub use mailer::{Mailer, RenderedMail, SmtpAnswer, SmtpOutcome};
+pub use row::is_for_order_address;
 pub use sender::MAIL_OUTCOMES;
 pub use sign_in::SignInScope;
 
@@ -48,6 +52,7 @@ use crate::config::MailConfig;
 use crate::contacts::Contacts;
 use crate::runtime::clock::Clock;
 use crate::sale::directory::Directory;
+use crate::sale::ownership::JournalForm;
 use crate::tickets::TicketKeys;
 
 pub(crate) struct MailParts {
@@ -60,6 +65,7 @@ pub(crate) struct MailParts {
     pub contacts: Arc<Contacts>,
     pub directory: Arc<Directory>,
     pub ticket_keys: Arc<TicketKeys>,
+    pub journal_form: Arc<JournalForm>,
 }
 
 pub struct Mail {
@@ -96,6 +102,10 @@ impl Mail {
 
     async fn queue(&self, rows: Vec<MailRow>) -> Result<(), StoreError> {
         self.parts.store.queue_mail(&MailBatch { rows, ..MailBatch::default() }).await.map(drop)
+    }
+
+    async fn queue_if_on(&self, rows: Vec<MailRow>) -> Result<(), StoreError> {
+        if rows.is_empty() || self.require_mailer().is_err() { Ok(()) } else { self.queue(rows).await }
     }
 
     /// Runs the work of the mailer at low priority, since a PDF takes milliseconds.

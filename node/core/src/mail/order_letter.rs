@@ -17,6 +17,7 @@ use super::error::MailError;
 use super::letter::{Letter, LetterAccount, LetterLine, LetterOrder, LetterRefund, LetterTicket};
 use super::row::MailDetails;
 use crate::changes::sum_taxes;
+use crate::contacts::ContactReader;
 use crate::payments::read_deposit_deadline;
 use crate::sale::shard::{Shard, refund_reason_name, tax_details};
 use crate::tickets::{PerformanceHash, TicketClaims};
@@ -34,11 +35,14 @@ impl Mail {
         shard: Arc<Shard>,
         (order, buyer): (OrderId, &str),
         language: String,
-        is_staff: bool,
+        (is_staff, reader): (bool, ContactReader),
     ) -> Result<TicketsPdf, MailError> {
         let mut letter = Letter { kind: Kind::Tickets, ..Letter::default() };
         let source = self.describe_performance(shard, &mut letter).await?;
-        self.address_letter(&mut letter, buyer, source.shard.performance().id.as_str()).await?;
+        let performance = source.shard.performance().id.to_string();
+        let row =
+            store::MailRow { performance, buyer: buyer.to_owned(), order: order.0, ..Default::default() };
+        self.address_letter(&mut letter, (&row, None, &MailDetails::None), reader).await?;
         if !language.is_empty() {
             letter.language = language;
         }
@@ -67,6 +71,7 @@ impl Mail {
             (_, MailDetails::Refund(refund)) => {
                 shard.read_state(|state| describe_refund(source, state, RefundId(*refund), letter))?
             }
+            (Kind::OrderLink, _) => {}
             (Kind::Deposit, _) => {
                 let is_awaited = state == OrderStateName::Paying
                     && !shard.read_state(|state| state.is_deposit_cancelled(order));
@@ -208,7 +213,6 @@ fn describe_line(source: &LetterSource, line: &OrderLine<'_>) -> LetterLine {
 fn describe_receipt(source: &LetterSource, order: &OrderView<'_>) -> LetterOrder {
     LetterOrder {
         name: String::new(),
-        buyer_id: order.buyer.0.to_string(),
         booking_reference: String::new(),
         lines: order.lines.iter().map(|line| describe_line(source, &line)).collect(),
         booking_fees_minor: order.lines.iter().map(|line| line.charge.fee_minor).sum(),

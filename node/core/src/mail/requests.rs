@@ -7,17 +7,24 @@ use uuid::Uuid;
 
 use super::Mail;
 use super::error::MailError;
-use super::letter::Letter;
+use super::letter::{Letter, MASK};
 use super::mailer::SmtpAnswer;
 use super::row::{MailDetails, kind_of, new_row};
+use crate::contacts::ContactReader;
 
 impl Mail {
     /// # Errors
     /// Mail is off, or the message cannot be sent now.
-    pub async fn preview(&self, row: &MailRow) -> Result<MailPreview, MailError> {
+    pub async fn preview(&self, row: &MailRow, reader: ContactReader) -> Result<MailPreview, MailError> {
         self.require_mailer()?;
-        let mut letter = self.compose(row).await?;
-        letter.sign_in_code = "*".repeat(letter.sign_in_code.len());
+        let mut letter = self.compose(row, reader).await?;
+        let of_link = letter.link.iter_mut().flat_map(|link| [&mut link.key, &mut link.secret]);
+        for secret in of_link
+            .chain([&mut letter.sign_in_code, &mut letter.transfer_token])
+            .filter(|secret| !secret.is_empty())
+        {
+            MASK.clone_into(secret);
+        }
         self.render(letter, |mailer, letter| mailer.preview(letter)).await
     }
 

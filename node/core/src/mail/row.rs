@@ -50,6 +50,20 @@ pub(super) enum MailDetails {
         console_url: String,
         language: String,
     },
+    /// From format 11 on.
+    FormerAddress {
+        email: String,
+        language: String,
+    },
+    /// From format 11 on.
+    For(Addressee, Box<MailDetails>),
+}
+
+/// The contact that the row's buyer has for a hold, or the account that paid it.
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+pub(super) struct Addressee {
+    pub(super) hold: u64,
+    pub(super) is_account: bool,
 }
 
 impl MailDetails {
@@ -73,7 +87,7 @@ pub(super) fn new_row(
 ) -> MailRow {
     let urgency = match kind {
         Kind::SignIn | Kind::Offer => Urgency::Expiring,
-        Kind::Tickets | Kind::BallotLost => Urgency::Bulk,
+        Kind::Tickets | Kind::BallotLost | Kind::AddressChanged => Urgency::Bulk,
         _ => Urgency::Normal,
     };
     MailRow {
@@ -110,4 +124,13 @@ pub(super) fn kind_of(row: &MailRow) -> Kind {
 
 pub(super) fn is_for_all_holders(row: &MailRow) -> bool {
     row.buyer.is_empty() && matches!(kind_of(row), Kind::Postponed | Kind::Cancelled | Kind::Announcement)
+}
+
+/// Whether a message about an order goes to the order's address, and not to one that its details name.
+#[must_use]
+pub fn is_for_order_address(row: &MailRow) -> bool {
+    !matches!(
+        MailDetails::read(row),
+        Ok(MailDetails::For(..) | MailDetails::FormerAddress { .. } | MailDetails::TransferLink { .. })
+    )
 }

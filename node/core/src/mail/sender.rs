@@ -13,6 +13,7 @@ use super::Mail;
 use super::error::MailError;
 use super::mailer::{Mailer, SmtpAnswer, SmtpOutcome};
 use super::row::{MailDetails, is_for_all_holders, new_row, split_queue};
+use crate::contacts::ContactReader;
 use crate::runtime::backoff::Backoff;
 use crate::runtime::clock::millis;
 use crate::runtime::time::to_store;
@@ -129,7 +130,8 @@ impl Mail {
             return self.fan_out(row).await.map(|()| None);
         }
         self.copy_for_recipients(row).await?;
-        let letter = self.compose(row).await?;
+        let letter = self.compose(row, ContactReader::House).await?;
+        self.copy_for_account(row, &letter).await?;
         if let Some(reveal_time) = letter.reveal_time {
             // The row is due at once and postpones itself, so it cannot miss an update of the performance.
             let cause = format!("{}/{}/{}/tickets/{reveal_time}", row.performance, row.order, row.buyer);

@@ -27,6 +27,8 @@ const ATTEMPTS_MAX: u64 = 5;
 pub(super) const COUNTED_FOR: Millis = Millis(60 * 60_000);
 const CODES_MAX: u64 = 5;
 const MINUTE: Millis = Millis(60_000);
+/// At this delay, a year of guessing has a chance of 0.7%.
+const DELAY_MAX: Millis = Millis(6 * 3_600_000);
 
 /// The address, purpose and organiser that a code is bound to.
 pub struct SignInScope {
@@ -66,6 +68,13 @@ impl Mail {
                     retry_after: time_left(now, counted_until),
                 });
             }
+            let delayed_until = from_store(row.issued_at).plus(find_delay(row.wrong_codes));
+            if row.wrong_codes > 0 && now < delayed_until {
+                return Err(MailError::TooManySignIns {
+                    limit: "wrong_codes",
+                    retry_after: time_left(now, delayed_until),
+                });
+            }
             self.count_sign_in(now).map_err(|retry_after| MailError::TooManySignIns {
                 limit: "sign_ins_per_minute_max",
                 retry_after,
@@ -86,7 +95,7 @@ impl Mail {
         }
     }
 
-    /// Checks a code. Returns the buyer of the address, or none for staff.
+    /// Checks a code. Returns the buyer of the address, or none for another purpose than a buyer's sign-in.
     ///
     /// # Errors
     /// The code is not valid, or the store does not answer.
@@ -104,15 +113,17 @@ impl Mail {
                 .sign_in(&id)
                 .await?
                 .filter(|row| self.is_open(row))
-                .ok_or(MailError::WrongCode)?;
+                .ok_or(MailError::NoCode)?;
             let is_right = bool::from(self.derive_code(&row.mail_id).as_bytes().ct_eq(typed.as_bytes()));
             // The attempt is stored before its result is told, so parallel guesses share the five attempts.
-            let row = SignInRow { attempts_left: if is_right { 0 } else { row.attempts_left - 1 }, ..row };
+            let (attempts_left, wrong_codes) =
+                if is_right { (0, 0) } else { (row.attempts_left - 1, row.wrong_codes + 1) };
+            let row = SignInRow { attempts_left, wrong_codes, ..row };
             if self.parts.store.put_sign_in(&id, &row).await? {
                 break is_right.then_some(row).ok_or(MailError::WrongCode)?;
             }
         };
-        if scope.purpose == SignInPurpose::SignInStaff {
+        if scope.purpose != SignInPurpose::SignInBuyer {
             return Ok(None);
         }
         let buyer = self.parts.store.claim_address(&email_key(&row.email), &self.draw_buyer()).await?;
@@ -136,6 +147,9 @@ impl Mail {
         }
         let identity = digest(&SHA256, format!("{} {issuer} {subject}", issuer.len()).as_bytes());
         let buyer = self.parts.store.claim_address(&HEXLOWER.encode(identity.as_ref()), &first).await?;
+        // The identity follows its address to a member's id.
+        let buyer =
+            if self.parts.contacts.find_account(&buyer).await?.ids[0] == first { first } else { buyer };
         self.fill_contact(&buyer, "", email.to_owned(), String::new()).await?;
         Ok(buyer)
     }
@@ -204,5 +218,24 @@ impl Mail {
         let tag = hmac::sign(&self.sign_in_key, format!("code {mail_id}").as_bytes());
         let number = tag.as_ref()[..8].iter().fold(0, |number, &byte| (number << 8) | u64::from(byte));
         format!("{:06}", number % 1_000_000)
+    }
+}
+
+/// The least time between two codes. It is a minute after ten wrong codes in a row, and doubles with each further five.
+fn find_delay(wrong_codes: u64) -> Millis {
+    let doublings = (wrong_codes / ATTEMPTS_MAX).checked_sub(2);
+    doublings.map_or(Millis(0), |doublings| Millis(MINUTE.0 << doublings.min(16)).min(DELAY_MAX))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn delay_doubles_up_to_six_hours() {
+        assert_eq!(
+            [9, 10, 15, 20, 55, u64::MAX].map(|wrong| find_delay(wrong).0 / MINUTE.0),
+            [0, 1, 2, 4, 360, 360]
+        );
     }
 }

@@ -34,7 +34,12 @@ impl Mail {
         metrics::gauge!("earlybird_mail_oldest_seconds")
             .set(oldest.map_or(0, |at| now.0.saturating_sub(at.0)) as f64 / 1e3);
         if is_postmaster && prunes {
-            store.prune_sign_ins(UnixMillis(now.0.saturating_sub(COUNTED_FOR.0))).await?;
+            store
+                .prune_sign_ins(
+                    UnixMillis(now.0.saturating_sub(COUNTED_FOR.0)),
+                    UnixMillis(now.0.saturating_sub(KEPT_FOR_MS)),
+                )
+                .await?;
             store.prune_mail(UnixMillis(now.0.saturating_sub(KEPT_FOR_MS)), PRUNED_AT_ONCE_MAX).await?;
         }
         Ok(())

@@ -36,6 +36,7 @@ use crate::payments::webhooks::Webhooks;
 use crate::runtime::clock::{Clock, RESYNCHRONISE_EVERY, SLEW_EVERY, interval};
 use crate::runtime::machine::{Machine, TickerGuard};
 use crate::sale::DueSettlement;
+use crate::sale::contact_retention::ContactRetention;
 use crate::sale::directory::snapshots;
 use crate::sale::directory::{Directory, DirectoryParts};
 use crate::sale::erasure::BuyerErasureJob;
@@ -174,7 +175,14 @@ impl Node {
         tasks.spawn(measure_stalls(store.clone(), Arc::clone(&clock)));
         let deliveries = Deliveries::new(store.clone(), &clock, &changes, receivers, config.webhooks.clone());
         tasks.spawn(Arc::clone(&deliveries).run(Arc::clone(&directory)));
-        let contacts = Arc::new(Contacts::new(store.clone()));
+        let contacts = Arc::new(Contacts::new(store.clone(), ticket_keys.derive_key("links to orders")));
+        let retention = Arc::new(ContactRetention {
+            store: store.clone(),
+            clock: Arc::clone(&clock),
+            catalog: Arc::clone(&catalog),
+            contacts: Arc::clone(&contacts),
+        });
+        tasks.spawn(Arc::clone(&retention).keep_reviewing(Arc::clone(&directory)));
         let mail = Mail::new(MailParts {
             config: config.mail.clone(),
             mailer,
@@ -185,6 +193,7 @@ impl Node {
             contacts: Arc::clone(&contacts),
             directory: Arc::clone(&directory),
             ticket_keys: Arc::clone(&ticket_keys),
+            journal_form: cluster.journal_form(),
         });
         mail.fix_cursor().await.context("cannot read the position of mail in the change feed")?;
         tasks.spawn(Arc::clone(&mail).run());
@@ -218,7 +227,8 @@ impl Node {
         });
         tasks.spawn(Arc::clone(&waiting_rooms).keep_tidy());
         let reconciliation = Reconciliation::new(Arc::clone(&payments));
-        let mut kinds = job_kinds(&store, &directory, &payments, &reconciliation, &cluster, &waiting_rooms);
+        let mut kinds =
+            job_kinds(&store, &directory, &payments, &reconciliation, &cluster, &waiting_rooms, retention);
         kinds.extend(coupons.job_kinds(store.clone(), config));
         let id = NodeId::from(config.node.id.as_str());
         let jobs = Jobs::new(id, store.clone(), Arc::clone(&clock), config.jobs.clone(), kinds);
@@ -302,6 +312,7 @@ fn job_kinds(
     reconciliation: &Reconciliation,
     cluster: &Arc<Cluster>,
     waiting_rooms: &Arc<WaitingRooms>,
+    retention: Arc<ContactRetention>,
 ) -> Vec<Arc<dyn JobKind>> {
     let cancellation = PerformanceCancellationJob {
         directory: Arc::downgrade(directory),
@@ -315,6 +326,7 @@ fn job_kinds(
         store: store.clone(),
         journal_form: cluster.journal_form(),
         rooms,
+        retention,
     };
     vec![Arc::new(ReconciliationJob::new(reconciliation.clone())), Arc::new(cancellation), Arc::new(erasure)]
 }

@@ -66,7 +66,8 @@ pub trait Machine: Debug + Send + Sync {
 }
 
 impl dyn Machine {
-    pub(crate) fn draw_uuid(&self) -> Uuid {
+    #[must_use]
+    pub fn draw_uuid(&self) -> Uuid {
         let bits = Uuid::from_u64_pair(self.draw_u64(), self.draw_u64());
         uuid::Builder::from_random_bytes(bits.into_bytes()).into_uuid()
     }

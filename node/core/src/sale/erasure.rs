@@ -28,6 +28,7 @@ use earlybird_persistence::{
 use earlybird_proto::names;
 use earlybird_proto::v1::payment_difference::Kind;
 
+use super::contact_retention::ContactRetention;
 use super::directory::{ActivateError, Directory};
 use super::entrant_erasure::{EntrantMemory, erase_in_rooms};
 use super::ownership::JournalForm;
@@ -54,6 +55,7 @@ pub(crate) struct BuyerErasureJob {
     pub journal_form: Arc<JournalForm>,
     /// The waiting rooms of all nodes.
     pub rooms: Arc<dyn EntrantMemory>,
+    pub retention: Arc<ContactRetention>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -171,6 +173,7 @@ impl JobKind for BuyerErasureJob {
         }
 
         // 4. After the last one, erase what is kept beside performances, unless the name is still needed.
+        cursor.needed_in.extend(self.retention.find_open_business(&buyer).await?);
         if !cursor.needed_in.is_empty() {
             let names = join_names(&cursor.needed_in, ", ");
             let what = "the buyer has a ticket, a hold, an admission or a refund there: start the job again when that is over";

@@ -10,6 +10,7 @@
 //! `hold_ack: MEMORY` is acknowledged before its entry is in the journal.
 
 pub(crate) mod actor;
+pub mod contact_retention;
 pub mod directory;
 mod due;
 pub mod entrant_erasure;

@@ -11,8 +11,7 @@ pub(super) fn decide(state: &State, now: Timestamp, id: HoldId) -> Result<Events
     if let Some(order) = hold.paying {
         return Err(Rejection::PaymentInProgress(order.into()));
     }
-    let limits = &state.settings().limits;
-    let deadline = state.hold_time(now).plus(limits.offer_ttl_ms.min(limits.hold_total_ms_max));
+    let deadline = state.hold_time(now).plus(state.settings().offer_life(now));
     // An entry of form 2 cannot say that the store was away, without which no lapsed hold goes on.
     if !hold.is_offer || deadline <= hold.deadline || state.next_form() < Form::V3 {
         return Err(Rejection::NotDue);

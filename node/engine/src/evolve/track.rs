@@ -21,6 +21,8 @@ pub(super) struct Found {
 pub(super) fn track_buyers(state: &mut State, entry: &Entry) -> Found {
     let asked_for = entry.events.first();
     let (limits, hold_time) = (state.settings().limits_over_time(), state.hold_time(entry.at));
+    // A waiter who sleeps through a long offer must not use up the day's seat time.
+    let offer_counts_max = state.settings().long_offers().map(|_| state.settings().limits.hold_total_ms_max);
     let State { track_records, holds, buyers, orders, requests, pause, last_paused_hold, .. } = state;
     let ended = match asked_for {
         Some(Event::Released { hold } | Event::Expired { hold }) => holds.slot_of(*hold),
@@ -33,6 +35,7 @@ pub(super) fn track_buyers(state: &mut State, entry: &Entry) -> Found {
     // A hold that the box office gives back is not the buyer's doing.
     if let Some(hold) = ended_hold.filter(|hold| !hold.is_box_office()) {
         let kept = time_to_pay(orders, hold, entry, hold_time);
+        let kept = offer_counts_max.filter(|_| hold.is_offer).map_or(kept, |max| kept.min(max));
         // A pause is the house's doing, and buyers who see one wait for its end.
         let has_met_pause = entry.form >= Form::V6 && (pause.is_some() || hold.id <= *last_paused_hold);
         track_records.begin_if_missing(buyers, hold.buyer, entry.at);

@@ -4,7 +4,7 @@ use data_encoding::BASE64URL_NOPAD;
 use earlybird_proto::v1;
 
 use crate::answer::Answer;
-use crate::cookies::YEAR_S;
+use crate::cookies::{YEAR_S, hash};
 use crate::form::add_query;
 use crate::node::Outcome;
 use crate::visit::Visit;
@@ -36,26 +36,42 @@ pub(super) async fn find_access(visit: &Visit, buyer: &str, performance: &v1::Pe
     }
     let mut access = check_kept_code(visit, buyer, &performance.name).await;
     if access.grade.is_empty() && buyer != visit.guest {
-        let member = visit.shop.node.call(v1::GetMemberRequest { member_id: buyer.into() }).await;
-        access.grade = member.map(|member| member.grade).unwrap_or_default();
+        access.grade = read_grade(visit, buyer).await;
     }
     access
 }
 
+pub(super) async fn read_grade(visit: &Visit, buyer: &str) -> String {
+    let member = visit.shop.node.call(v1::GetMemberRequest { member_id: buyer.into() }).await;
+    member.map(|member| member.grade).unwrap_or_default()
+}
+
+/// Whether this browser has a code for the performance that this id has entered. A personal code works for no other.
+pub(super) fn has_entered_code(visit: &Visit, buyer: &str, performance: &v1::Performance) -> bool {
+    let codes = read_codes(visit);
+    takes_codes(performance)
+        && visit.cookies.get("redeemer") == Some(&hash(buyer))
+        && codes.iter().any(|(_, code)| !code.is_empty())
+        && !codes.contains(&(performance.name.clone(), String::new()))
+}
+
+pub(super) fn remember_redeemer(visit: &Visit, buyer: &str) {
+    visit.cookies.set("redeemer", &hash(buyer), YEAR_S);
+}
+
 /// Keeps the code of the form if the node accepts it. An empty code removes the kept one.
-pub(crate) async fn enter_code(visit: &Visit) -> Outcome<Answer> {
+pub(super) async fn enter_code_as(visit: &Visit, buyer: &str) -> Outcome<Answer> {
     let (performance, code) =
         (visit.name(), visit.form.text("code").split_whitespace().collect::<Vec<_>>().join(" "));
     let refusal = match code.chars().count() {
         0 => None,
-        1..=CODE_CHARS_MAX => {
-            redeem(visit, visit.buyer(), performance, &code).await.err().map(|error| error.reason)
-        }
+        1..=CODE_CHARS_MAX => redeem(visit, buyer, performance, &code).await.err().map(|error| error.reason),
         _ => Some("INVALID_FIELD".to_owned()),
     };
     let failure = match refusal.as_deref() {
         None => {
             keep_code(visit, performance, &code);
+            remember_redeemer(visit, buyer);
             ""
         }
         Some("INVALID_FIELD") => "ACCESS_CODE_INVALID",
@@ -80,6 +96,15 @@ async fn check_kept_code(visit: &Visit, buyer: &str, performance: &str) -> Acces
         Ok(grade) => {
             keep_code(visit, performance, code);
             Access { code: code.clone(), grade, is_withdrawn: false }
+        }
+        // The code stays for the id that has entered it.
+        Err(_)
+            if visit
+                .buyers()
+                .iter()
+                .any(|own| *own != buyer && visit.cookies.get("redeemer") == Some(&hash(own))) =>
+        {
+            Access::default()
         }
         Err(error) if REFUSALS.contains(&error.reason.as_str()) => {
             keep_code(visit, performance, "");

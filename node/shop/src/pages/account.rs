@@ -1,38 +1,97 @@
 //! The account of a buyer who has signed in: contact details, a copy of the data, and a request for erasure.
 
 use earlybird_proto::reflection::write_export_json;
-use earlybird_proto::v1;
+use earlybird_proto::{Reason, v1};
+use earlybird_text::contacts::email_key;
 use http::StatusCode;
 use minijinja::context;
 use minijinja::value::Serde;
 
-use super::contact::{read_contact, save_contact};
+use super::contact::{read_email, save_contact, show_own_contact, update_contact};
+use super::sign_in::{ATTEMPT_LASTS_S, read_address, require_codes, sign_out};
+use crate::access::list_orders;
 use crate::answer::Answer;
 use crate::form::add_query;
 use crate::node::{Outcome, ShopError};
-use crate::ownership::list_own_contacts;
-use crate::values::show;
-use crate::visit::{Visit, is_guest};
+use crate::visit::Visit;
+
+const SAVED: &str = "/account?saved=1";
 
 pub(crate) async fn show_account(visit: &Visit) -> Outcome<Answer> {
     let values = context! {
         account => Serde(&visit.account),
-        contact => show("Contact", &read_contact(visit, visit.buyer()).await?),
+        contact => show_own_contact(visit).await?,
         failure => visit.form.text("failure"),
         is_saved => visit.form.find("saved").is_some(),
     };
     visit.render("account.html", values)
 }
 
+/// Another address than the verified one gets a code first.
 pub(crate) async fn save_account(visit: &Visit) -> Outcome<Answer> {
-    let outcome =
-        save_contact(visit, visit.buyer()).await?.map_or(("saved", "1"), |failure| ("failure", failure));
-    Ok(Answer::go_to(&add_query("/account", &[outcome])))
+    if let Some(failure) = save_contact(visit, visit.buyer()).await? {
+        return Ok(return_to_account(failure));
+    }
+    let is_new = |email: &String| visit.verified_email().is_some_and(|verified| verified != email_key(email));
+    let Some(email) = read_email(visit).filter(is_new) else { return Ok(Answer::go_to(SAVED)) };
+    let Ok(signer) = require_codes(visit) else { return Ok(return_to_account("ADDRESS_FIXED")) };
+    let request = v1::BeginSignInRequest {
+        email: email.clone(),
+        purpose: v1::SignInPurpose::SignInNewAddress.into(),
+        language: visit.language.tag.clone(),
+    };
+    match visit.shop.node.call_once(request).await {
+        Ok(_) => {
+            visit.cookies.set("address", &signer.sign("address", &email, ATTEMPT_LASTS_S), ATTEMPT_LASTS_S);
+            Ok(Answer::go_to("/account/address"))
+        }
+        Err(error) if error.is_outcome_unknown() => Err(error),
+        Err(error) => Ok(return_to_account(if error.reason == Reason::LimitReached {
+            "TOO_MANY_SIGN_INS"
+        } else {
+            "ADDRESS_FIXED"
+        })),
+    }
+}
+
+pub(crate) async fn show_code_form(visit: &Visit) -> Outcome<Answer> {
+    match read_address(visit)?.as_str() {
+        "" => Ok(return_to_account("")),
+        email => visit.render("address.html", context! { email, failure => visit.form.text("failure") }),
+    }
+}
+
+pub(crate) async fn change_address(visit: &Visit) -> Outcome<Answer> {
+    let request = v1::ChangeAddressRequest {
+        session: visit.read_session(),
+        email: read_address(visit)?,
+        code: visit.form.text("code").into(),
+    };
+    match visit.shop.node.call_once(request).await {
+        Ok(session) => {
+            visit.open_session(session);
+            Ok(Answer::go_to(SAVED))
+        }
+        Err(error) if error.reason == Reason::SignInCodeInvalid || error.reason == Reason::InvalidField => {
+            Ok(Answer::go_to(&add_query(&visit.path, &[("failure", "SIGN_IN_CODE_INVALID")])))
+        }
+        Err(error) if error.is_outcome_unknown() => Err(error),
+        Err(error) => Ok(return_to_account(&error.reason)),
+    }
+}
+
+pub(crate) async fn sign_out_everywhere(visit: &Visit) -> Outcome<Answer> {
+    visit.shop.node.call(v1::EndSessionsRequest { session: visit.read_session() }).await?;
+    sign_out(visit).await
+}
+
+fn return_to_account(failure: &str) -> Answer {
+    Answer::go_to(&add_query("/account", &[("failure", failure)]))
 }
 
 pub(crate) async fn send_export(visit: &Visit) -> Outcome<Answer> {
     let mut buyers = Vec::new();
-    for buyer_id in list_own_buyers(visit).await? {
+    for buyer_id in list_orders(visit).await?.own_buyer_ids {
         let export = visit.shop.node.call(v1::ExportBuyerRequest { buyer_id }).await?;
         buyers.push(write_export_json(&export).map_err(ShopError::internal)?);
     }
@@ -45,17 +104,17 @@ pub(crate) async fn ask_to_erase(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn request_erasure(visit: &Visit) -> Outcome<Answer> {
-    for buyer_id in list_own_buyers(visit).await? {
+    // With an organiser's key, the address shows that a member is this shop's customer.
+    if let Some(email) = visit.verified_email() {
+        update_contact(
+            visit,
+            v1::Contact { buyer_id: visit.buyer().into(), email: email.into(), ..Default::default() },
+            vec!["email"],
+        )
+        .await?;
+    }
+    for buyer_id in list_orders(visit).await?.own_buyer_ids {
         visit.shop.node.call(v1::RequestErasureRequest { buyer_id }).await?;
     }
     visit.tell(StatusCode::OK, "erasure_requested", context! { note => "erasure_note" })
-}
-
-/// The account, and the guests that have bought with its address. Other buyers with that address may be other people, as in a family.
-async fn list_own_buyers(visit: &Visit) -> Outcome<Vec<String>> {
-    let guests = list_own_contacts(visit)
-        .await?
-        .into_iter()
-        .filter(|contact| contact.organiser.is_empty() && is_guest(&contact.buyer_id));
-    Ok([visit.buyer().to_owned()].into_iter().chain(guests.map(|contact| contact.buyer_id)).collect())
 }

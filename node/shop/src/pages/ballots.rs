@@ -7,7 +7,7 @@ use earlybird_proto::{Reason, v1};
 use minijinja::{Value, context};
 use tonic::Code;
 
-use super::contact::{read_contact, save_contact};
+use super::contact::{save_contact, show_own_contact};
 use crate::answer::Answer;
 use crate::catalogue::id_of;
 use crate::form::add_query;
@@ -45,7 +45,7 @@ async fn write_page(visit: &Visit, failure: &str, draft: Option<v1::Application>
     }
     let (mut application, mut contact, mut hold, mut order) = (None, None, None, None);
     if let Some(buyer) = find_applicant(visit) {
-        contact = Some(show("Contact", &read_contact(visit, buyer).await?));
+        contact = Some(show_own_contact(visit).await?);
         application = match node
             .call(v1::GetApplicationRequest { ballot: ballot.name.clone(), buyer_id: buyer.into() })
             .await
@@ -53,6 +53,8 @@ async fn write_page(visit: &Visit, failure: &str, draft: Option<v1::Application>
             Err(error) if error.reason == Reason::ApplicationNotFound => None,
             found => Some(found?),
         };
+        // The application may be from before a member import.
+        let buyer = application.as_ref().map_or(buyer, |own| own.buyer_id.as_str());
         if let Some(choice) = application.as_ref().and_then(|own| own.wins.last()?.choice.as_ref()) {
             let holds = node.call(v1::ListBuyerClaimsRequest { buyer_id: buyer.into() }).await?.holds;
             hold = holds
@@ -81,6 +83,7 @@ async fn write_page(visit: &Visit, failure: &str, draft: Option<v1::Application>
         application => application.map(|application| show("Application", &application)),
         events => Value::from_pairs(events),
         sign_in => find_applicant(visit).is_none().then(|| add_query("/sign-in", &[("next", &visit.path)])),
+        is_verified => visit.verified_email().is_some(),
         options, contact, hold, order, failure,
     };
     visit.render("ballot.html", values)
@@ -140,7 +143,8 @@ pub(crate) async fn send_record(visit: &Visit) -> Outcome<Answer> {
 pub(super) async fn list_applications(visit: &Visit) -> Vec<Value> {
     let (Some(buyer), mut rows) = (find_applicant(visit), Vec::new()) else { return Vec::new() };
     let (ballots, node) = (visit.shop.catalogue.list_ballots(false).await, &visit.shop.node);
-    if !ballots.is_empty() {
+    let former = visit.account.as_ref().and_then(|account| account.former.as_deref());
+    for buyer in if ballots.is_empty() { Vec::new() } else { [buyer].into_iter().chain(former).collect() } {
         let request =
             v1::ListApplicationsRequest { buyer_id: buyer.into(), page_size: 1_000, ..Default::default() };
         for application in node

@@ -5,26 +5,29 @@ use earlybird_proto::v1::{self, hold, order};
 use earlybird_text::money::currency_decimals;
 use http::StatusCode;
 use minijinja::{Value, context};
-use tonic::Code;
 
 use super::access_codes::find_access;
-use super::contact::{read_contact, save_contact};
+use super::contact::{save_checkout, show_details};
+use super::seal::write_seal;
+use crate::access::{find_order_of_hold, open_hold};
 use crate::answer::Answer;
 use crate::catalogue::{id_of, performance_of};
-use crate::cookies::hash;
 use crate::form::add_query;
 use crate::node::Outcome;
-use crate::ownership::{find_order_of_hold, read_hold};
 use crate::settings::SignInRule;
 use crate::values::{has_come, show};
 use crate::visit::Visit;
 
-/// No hold lives longer.
-const SEAL_LASTS_S: u64 = 2 * 86_400;
-
 pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
-    let hold = match read_hold(visit).await {
-        Ok(hold) if hold.state() == hold::State::Active => hold,
+    let read_hold = async {
+        let v1::OrderContact { name, buyer_id, details, .. } = open_hold(visit).await?;
+        Outcome::Ok((
+            visit.shop.node.call(v1::GetHoldRequest { name, buyer_id }).await?,
+            details.unwrap_or_default(),
+        ))
+    };
+    let (hold, details) = match read_hold.await {
+        Ok((hold, details)) if hold.state() == hold::State::Active => (hold, details),
         Err(error) if error.reason != Reason::HoldNotFound => return Err(error),
         _ => return leave_hold(visit).await,
     };
@@ -59,20 +62,19 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
     quote.ticket_types.retain(|kind| {
         !kind.box_office_only && (kind.grades.is_empty() || kind.grades.contains(&access.grade))
     });
-    let contact =
-        if shop.settings.sign_in == SignInRule::Off { None } else { Some(read_contact(visit, buyer).await?) };
+    let alias = visit.choose_alias(buyer);
     let uses_toss_window = !shop.uses_stripe && !shop.is_simulated && shop.takes_online(currency);
     let toss = uses_toss_window.then(|| {
         context! { client_key => shop.settings.toss_client_key.as_str(), order_id => format!("{}{}", performance.payment_order_id_prefix, id_of(&hold.name)) }
     });
     let values = context! {
         event => event.show(),
-        hold => show("Hold", &hold),
+        hold => show("Hold", &v1::Hold { buyer_id: alias.into(), ..hold.clone() }),
         quote => show("PriceQuote", &quote),
-        contact => contact.map(|contact| show("Contact", &contact)),
-        coupons => list_coupons(visit, buyer, performance).await?,
+        contact => (shop.settings.sign_in != SignInRule::Off).then(|| show_details(alias, details)),
+        coupons => list_coupons(visit, buyer, performance, coupon).await?,
         own_price_seats => performance.seat_prices.iter().flat_map(|own| own.seats.clone()).collect::<Vec<_>>(),
-        seal => write_seal(visit, buyer),
+        seal => write_seal(visit),
         stripe => context! { methods => shop.settings.stripe_methods.as_str(), decimals => count_stripe_decimals(currency) },
         coupon,
         failure,
@@ -84,12 +86,13 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
 /// Applies a coupon or a promo code, and shows the checkout again.
 pub(crate) async fn choose(visit: &Visit) -> Outcome<Answer> {
     // Only for somebody who is about to pay, because the stock of coupons is limited.
-    let hold = match read_hold(visit).await {
+    let hold = match open_hold(visit).await {
         Err(error) if error.reason == Reason::HoldNotFound => return leave_hold(visit).await,
         hold => hold?,
     };
     if visit.shop.settings.sign_in != SignInRule::Off && visit.form.find("email").is_some() {
-        save_contact(visit, &hold.buyer_id).await?;
+        // The form need not be complete yet.
+        save_checkout(visit).await?.ok();
     }
     let (coupon, promo_code) = (visit.form.text("coupon"), visit.form.text("promo"));
     let is_campaign = coupon.starts_with("campaigns/");
@@ -133,11 +136,7 @@ pub(super) fn return_to_checkout(visit: &Visit, coupon: &str, failure: &str) -> 
 
 /// The page for a hold that cannot be paid any more. After the back button or in a second tab, that is its order.
 pub(super) async fn leave_hold(visit: &Visit) -> Outcome<Answer> {
-    let order = match find_order_of_hold(visit).await {
-        Err(error) if error.code != Code::NotFound => return Err(error),
-        order => order.ok().flatten(),
-    };
-    match order.filter(|order| order.state() != order::State::Declined) {
+    match find_order_of_hold(visit).await?.filter(|order| order.state() != order::State::Declined) {
         Some(order) => Ok(Answer::go_to(&format!("/{}", order.name))),
         None => visit.tell(
             StatusCode::OK,
@@ -147,29 +146,13 @@ pub(super) async fn leave_hold(visit: &Visit) -> Outcome<Answer> {
     }
 }
 
-/// The provider sends the buyer back by a link, which any site could make. The seal shows that it comes from this buyer's checkout. A
-/// signed seal also works in another browser, such as that of a banking app.
-fn write_seal(visit: &Visit, buyer: &str) -> String {
-    match &visit.shop.signer {
-        Some(signer) => signer.sign(visit.name(), &buyer, SEAL_LASTS_S),
-        None => derive_guest_seal(visit),
-    }
-}
-
-fn derive_guest_seal(visit: &Visit) -> String {
-    hash(&format!("{} {}", visit.name(), visit.guest_secret))[..32].to_owned()
-}
-
-/// The buyer whose checkout wrote the form's seal. A guest's seal always counts, because the checkout may have been opened before the
-/// shop had a secret.
-pub(super) fn read_seal(visit: &Visit) -> Option<String> {
-    let seal = visit.form.text("seal");
-    let signed = visit.shop.signer.as_ref().and_then(|signer| signer.verify(visit.name(), seal));
-    signed.or_else(|| (seal == derive_guest_seal(visit)).then(|| visit.guest.clone()))
-}
-
-/// The coupons that a buyer has, and the campaigns of which they may take one.
-async fn list_coupons(visit: &Visit, buyer: &str, performance: &v1::Performance) -> Outcome<Vec<Value>> {
+/// The coupons that a buyer has, and the campaigns of which they may take one. An offer's link shows only the coupon that is applied.
+async fn list_coupons(
+    visit: &Visit,
+    buyer: &str,
+    performance: &v1::Performance,
+    applied: &str,
+) -> Outcome<Vec<Value>> {
     let node = &visit.shop.node;
     let (owned, campaigns) = tokio::try_join!(
         node.call(v1::ListCouponsRequest { member_id: buyer.into(), ..Default::default() }),
@@ -189,9 +172,10 @@ async fn list_coupons(visit: &Visit, buyer: &str, performance: &v1::Performance)
         .filter(|campaign| campaign.performances.is_empty() || campaign.performances.iter().any(is_for_it))
         .collect();
     let issued = owned.coupons.iter().filter(|coupon| coupon.state() == v1::coupon::State::Issued);
-    let issued = issued.filter_map(|coupon| {
-        Some((&coupon.name, *usable.iter().find(|campaign| campaign.name == coupon.campaign)?))
-    });
+    let issued =
+        issued.filter(|coupon| visit.buyers().contains(&buyer) || coupon.name == applied).filter_map(
+            |coupon| Some((&coupon.name, *usable.iter().find(|campaign| campaign.name == coupon.campaign)?)),
+        );
     let open = usable
         .iter()
         .filter(|campaign| {

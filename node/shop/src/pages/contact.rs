@@ -3,11 +3,14 @@
 use earlybird_proto::{Reason, v1};
 use earlybird_text::contacts::{parse_email, parse_name, parse_phone};
 use http::StatusCode;
+use minijinja::Value;
 
 use crate::answer::Answer;
+use crate::documents::read_version;
 use crate::filters::explain;
 use crate::node::{Outcome, ShopError};
-use crate::ownership::read_hold;
+use crate::settings::SignInRule;
+use crate::values::show;
 use crate::visit::Visit;
 
 /// An empty contact if the buyer has none.
@@ -18,29 +21,73 @@ pub(super) async fn read_contact(visit: &Visit, buyer: &str) -> Outcome<v1::Cont
     }
 }
 
-/// Stores the fields of the form that are valid, so that nobody types them twice. Returns the failure of the first that is not.
+/// The contact for a form of the visitor's own, with the verified address if there is one.
+pub(super) async fn show_own_contact(visit: &Visit) -> Outcome<Value> {
+    let contact = read_contact(visit, visit.buyer()).await?;
+    Ok(show(
+        "Contact",
+        &v1::Contact { email: visit.verified_email().map_or(contact.email, str::to_owned), ..contact },
+    ))
+}
+
+pub(super) fn show_details(
+    buyer: &str,
+    v1::ContactDetails { name, email, phone, language }: v1::ContactDetails,
+) -> Value {
+    show(
+        "Contact",
+        &v1::Contact { buyer_id: buyer.into(), name, email, phone, language, ..Default::default() },
+    )
+}
+
+pub(super) fn read_email(visit: &Visit) -> Option<String> {
+    parse_email(visit.form.text("email")).ok().filter(|email| !email.is_empty())
+}
+
+/// The contact fields of a form. The valid ones are stored even if others are not, so that nobody types them twice.
+pub(super) struct TypedContact {
+    /// An invalid field is empty.
+    pub(super) details: v1::ContactDetails,
+    valid_paths: Vec<&'static str>,
+    /// That of the first invalid field.
+    pub(super) failure: Option<&'static str>,
+}
+
+impl TypedContact {
+    pub(super) fn read(visit: &Visit) -> Self {
+        let name = parse_name(visit.form.text("buyerName")).ok().filter(|name| !name.is_empty());
+        let (email, phone) = (read_email(visit), parse_phone(visit.form.text("phone")).ok());
+        let fields = [
+            ("name", name.is_some(), "NAME_INVALID"),
+            ("email", email.is_some(), "EMAIL_INVALID"),
+            ("phone", phone.is_some(), "PHONE_INVALID"),
+        ];
+        let [name, email, phone] = [name, email, phone].map(Option::unwrap_or_default);
+        Self {
+            details: v1::ContactDetails { name, email, phone, language: visit.language.tag.clone() },
+            valid_paths: fields
+                .iter()
+                .filter(|(_, is_valid, _)| *is_valid)
+                .map(|(path, ..)| *path)
+                .chain(["language"])
+                .collect(),
+            failure: fields.iter().find(|(_, is_valid, _)| !is_valid).map(|(.., failure)| *failure),
+        }
+    }
+}
+
+/// Stores the form as the buyer's contact, and returns its failure. A typed address never replaces a verified one.
 pub(super) async fn save_contact(visit: &Visit, buyer: &str) -> Outcome<Option<&'static str>> {
-    let required = |parsed: Result<String, &str>| parsed.ok().filter(|text| !text.is_empty());
-    let name = required(parse_name(visit.form.text("buyerName")));
-    let email = required(parse_email(visit.form.text("email")));
-    let phone = parse_phone(visit.form.text("phone")).ok();
-    let fields = [
-        ("name", name.is_some(), "NAME_INVALID"),
-        ("email", email.is_some(), "EMAIL_INVALID"),
-        ("phone", phone.is_some(), "PHONE_INVALID"),
-    ];
-    let paths =
-        fields.iter().filter(|(_, is_valid, _)| *is_valid).map(|(path, ..)| *path).chain(["language"]);
-    let contact = v1::Contact {
-        buyer_id: buyer.into(),
-        name: name.unwrap_or_default(),
-        email: email.unwrap_or_default(),
-        phone: phone.unwrap_or_default(),
-        language: visit.language.tag.clone(),
-        ..Default::default()
-    };
-    update_contact(visit, contact, paths.collect()).await?;
-    Ok(fields.iter().find(|(_, is_valid, _)| !is_valid).map(|(.., failure)| *failure))
+    let TypedContact { details: v1::ContactDetails { name, email, phone, language }, valid_paths, failure } =
+        TypedContact::read(visit);
+    let email = visit.verified_email().map_or(email, str::to_owned);
+    update_contact(
+        visit,
+        v1::Contact { buyer_id: buyer.into(), name, email, phone, language, ..Default::default() },
+        valid_paths,
+    )
+    .await?;
+    Ok(failure)
 }
 
 pub(super) async fn update_contact(visit: &Visit, contact: v1::Contact, paths: Vec<&str>) -> Outcome<()> {
@@ -48,10 +95,43 @@ pub(super) async fn update_contact(visit: &Visit, contact: v1::Contact, paths: V
     visit.shop.node.call(v1::UpdateContactRequest { contact: Some(contact), update_mask }).await.map(drop)
 }
 
+/// Stores the checkout's form for the hold in the path. Returns the hold's buyer, or the failure that forbids a payment.
+pub(super) async fn save_checkout(visit: &Visit) -> Outcome<Result<String, &'static str>> {
+    let (typed, terms) = (TypedContact::read(visit), visit.find_document("terms"));
+    let accepted =
+        terms.as_deref().filter(|_| visit.form.find("terms").is_some()).map(read_version).transpose()?;
+    let failure = typed.failure.filter(|_| visit.shop.settings.sign_in != SignInRule::Off);
+    let failure = failure.or((terms.is_some() && accepted.is_none()).then_some("TERMS_NOT_ACCEPTED"));
+    let buyer = store_for_hold(visit, typed.details, accepted.unwrap_or_default()).await?;
+    Ok(buyer.and_then(|buyer| failure.map_or(Ok(buyer), Err)))
+}
+
+/// As [`save_checkout`], for the given details.
+pub(super) async fn store_for_hold(
+    visit: &Visit,
+    details: v1::ContactDetails,
+    terms_version: String,
+) -> Outcome<Result<String, &'static str>> {
+    let request = v1::SetOrderContactRequest {
+        name: visit.name().into(),
+        visitor: visit.describe_visitor(),
+        contact: Some(details),
+        terms_version,
+        buyer_id: String::new(),
+    };
+    match visit.shop.node.call(request).await {
+        Err(error) if error.reason == Reason::LimitReached => Ok(Err("LIMIT_REACHED")),
+        Err(error) if error.reason == Reason::HoldNotFound => Ok(Err("HOLD_NOT_FOUND")),
+        Err(error) if error.reason == Reason::PaymentInProgress => Ok(Err("PAYMENT_IN_PROGRESS")),
+        stored => Ok(Ok(stored?.buyer_id)),
+    }
+}
+
 /// The checkout's script calls this before it opens the provider's window, whose return address must not have personal data.
 pub(crate) async fn send_contact(visit: &Visit) -> Outcome<Answer> {
-    let hold = read_hold(visit).await?;
-    let Some(failure) = save_contact(visit, &hold.buyer_id).await? else {
+    // The return from the provider checks the terms.
+    let Some(failure) = save_checkout(visit).await?.err().filter(|failure| *failure != "TERMS_NOT_ACCEPTED")
+    else {
         return Ok(Answer::new("text/plain", ""));
     };
     let text = explain(&visit.language.templates, failure).map_err(ShopError::internal)?;

@@ -10,11 +10,11 @@ use super::access_codes::find_access;
 use super::orders::{count_exchanges_left, describe_order};
 use super::refunds::return_to_order;
 use super::seats::open_session;
+use crate::access::read_order;
 use crate::answer::Answer;
 use crate::cookies::derive_uuid;
 use crate::form::{add_query, join_seats};
 use crate::node::Outcome;
-use crate::ownership::read_order;
 use crate::values::show;
 use crate::visit::Visit;
 
@@ -54,7 +54,7 @@ pub(crate) async fn show_exchange(visit: &Visit) -> Outcome<Answer> {
         ..describe_order(&order, &event)
     };
     if visit.form.find("new").is_none() {
-        let session = Serde(open_session(visit, &order.buyer_id, &event.performance.name).await?);
+        let session = Serde(open_session(visit, &order.alias, &event.performance.name).await?);
         let code = find_access(visit, &order.buyer_id, &event.performance).await.code;
         let fee = event.performance.booking_fee_minor;
         let prices: Vec<i64> =
@@ -82,7 +82,8 @@ pub(crate) async fn show_exchange(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn exchange(visit: &Visit) -> Outcome<Answer> {
-    let (v1::Order { name, buyer_id, .. }, event) = read_order(visit).await?;
+    let (order, event) = read_order(visit).await?;
+    let v1::Order { name, buyer_id, .. } = order.into_order();
     let (old_seats, new_seats) = (visit.form.seats("old"), visit.form.seats("new"));
     let access_code = find_access(visit, &buyer_id, &event.performance).await.code;
     let request_id = derive_uuid(&format!("{buyer_id}{name}{}", visit.form.text("request")));

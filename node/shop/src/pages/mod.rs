@@ -1,10 +1,12 @@
 //! The handlers of the routes. Each reads a visit, calls the node, and answers with a template or a redirect.
 
-pub(crate) mod access_codes;
+mod access_codes;
 pub(crate) mod account;
 pub(crate) mod ballots;
+mod buyer_choice;
 pub(crate) mod checkout;
 pub(crate) mod contact;
+pub(crate) mod correction;
 mod date_picker;
 pub(crate) mod event;
 pub(crate) mod exchanges;
@@ -13,7 +15,9 @@ pub(crate) mod orders;
 pub(crate) mod payment;
 pub(crate) mod refunds;
 pub(crate) mod resale;
+mod seal;
 pub(crate) mod seats;
 pub(crate) mod sign_in;
 pub(crate) mod tickets;
 pub(crate) mod transfers;
+pub(crate) mod waitlist;

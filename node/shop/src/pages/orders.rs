@@ -4,10 +4,10 @@ use earlybird_proto::time::duration_ms;
 use earlybird_proto::v1::{self, SalesChannel, order::State};
 use minijinja::{Value, context};
 
+use crate::access::{OpenedOrder, list_orders, open_order};
 use crate::answer::Answer;
 use crate::catalogue::{Event, list_coming_phases, performance_of};
 use crate::node::Outcome;
-use crate::ownership::{list_orders, list_received_elsewhere, read_order};
 use crate::values::{has_come, now_ms, show, to_ms};
 use crate::visit::Visit;
 
@@ -17,9 +17,9 @@ const RUNNING_MS: u64 = 12 * 3_600_000;
 pub(crate) async fn show_orders(visit: &Visit) -> Outcome<Answer> {
     let catalogue = &visit.shop.catalogue;
     let mut orders = Vec::new();
-    for order in list_orders(visit).await? {
-        visit.shop.bank.iter().for_each(|bank| bank.watch(&order));
-        let event = catalogue.read_event(performance_of(&order.name)).await?;
+    let v1::ListVisitorOrdersResponse { orders: listed, claims, .. } = list_orders(visit).await?;
+    for access in listed {
+        let (order, event) = OpenedOrder::load(visit, access).await?;
         // A buyer who was about to transfer money must learn that the event is cancelled.
         let was_called_off = order.deposit_deadline.is_some() && event.performance.cancellation.is_some();
         if order.state() == State::Declined && !was_called_off {
@@ -31,31 +31,23 @@ pub(crate) async fn show_orders(visit: &Visit) -> Outcome<Answer> {
     orders.sort_by_key(|(start, _)| *start);
     let coming =
         orders.split_off(orders.partition_point(|(start, _)| start.saturating_add(RUNNING_MS) < now_ms()));
-    let (mut holds, mut waiting, mut given) = (Vec::new(), Vec::new(), list_received_elsewhere(visit).await?);
-    for buyer in visit.buyers() {
-        // A performance that cannot be read must not hide the orders.
-        let claims = visit
-            .shop
-            .node
-            .call(v1::ListBuyerClaimsRequest { buyer_id: buyer.into() })
-            .await
-            .unwrap_or_default();
-        // A hold that is being paid is listed as its order.
-        for hold in claims.holds.iter().filter(|hold| !hold.paying) {
-            let link = if buyer == visit.buyer() && hold.ballot.is_empty() {
-                format!("/{}", hold.performance)
-            } else {
-                format!("/pay/{}", hold.name)
-            };
-            holds.push(context! { link, hold => show("BuyerHold", hold), event => catalogue.read_event(&hold.performance).await?.show() });
-        }
-        given.extend(claims.received_tickets);
-        for entry in claims.waitlist_entries.iter().chain(&claims.group_entries) {
-            waiting.push(context! { entry => show("WaitlistEntry", entry), event => catalogue.read_event(&entry.performance).await?.show() });
-        }
+    let (mut holds, mut waiting, claims) = (Vec::new(), Vec::new(), claims.unwrap_or_default());
+    // A hold that is being paid is listed as its order.
+    for hold in claims.holds.iter().filter(|hold| !hold.paying) {
+        // A guest's seat map always has the hold. An account's may be for another of its ids.
+        let link = if visit.account.is_none() && hold.ballot.is_empty() {
+            format!("/{}", hold.performance)
+        } else {
+            format!("/pay/{}", hold.name)
+        };
+        holds.push(context! { link, hold => show("BuyerHold", hold), event => catalogue.read_event(&hold.performance).await?.show() });
+    }
+    for mut entry in claims.waitlist_entries.into_iter().chain(claims.group_entries) {
+        entry.buyer_id = visit.choose_alias(&entry.buyer_id).to_owned();
+        waiting.push(context! { entry => show("WaitlistEntry", &entry), event => catalogue.read_event(&entry.performance).await?.show() });
     }
     let mut received = Vec::new();
-    for v1::ReceivedTickets { order, seats } in given {
+    for v1::ReceivedTickets { order, seats } in claims.received_tickets {
         received.push(
             context! { event => catalogue.read_event(performance_of(&order)).await?.show(), order, seats },
         );
@@ -73,20 +65,32 @@ pub(crate) async fn show_orders(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn show_order(visit: &Visit) -> Outcome<Answer> {
-    let (order, event) = read_order(visit).await?;
+    let access = open_order(visit).await?;
+    if access.order.is_none() {
+        return Ok(Answer::go_to(&format!("/received/{}", visit.name())));
+    }
+    let (order, event) = OpenedOrder::load(visit, access).await?;
     let mut offered_seats = Vec::new();
     if event.performance.transfer_policy.is_some() && !order.seats_left.is_empty() {
         let open = visit.shop.node.call(v1::ListTransfersRequest { order: order.name.clone() }).await?;
         offered_seats.extend(open.transfers.into_iter().flat_map(|transfer| transfer.seats));
     }
-    visit.render(
-        "order.html",
-        context! { offered_seats, failure => visit.form.text("failure"), ..describe_order(&order, &event) },
-    )
+    let values = context! {
+        offered_seats,
+        failure => visit.form.text("failure"),
+        email => order.contact.details.as_ref().filter(|_| !order.contact.mail_off).map(|details| details.email.as_str()),
+        is_undeliverable => order.contact.undeliverable,
+        is_corrected => visit.form.find("corrected").is_some(),
+        can_correct => order.may_correct,
+        is_guest => visit.account.is_none(),
+        sign_in => visit.offer_sign_in(&visit.path),
+        ..describe_order(&order, &event)
+    };
+    visit.render("order.html", values)
 }
 
 /// The values that all pages of an order have.
-pub(super) fn describe_order(order: &v1::Order, event: &Event) -> Value {
+pub(super) fn describe_order(order: &OpenedOrder, event: &Event) -> Value {
     let performance = &event.performance;
     let (is_paid, is_on) =
         (matches!(order.state(), State::Paid | State::PartiallyRefunded), performance.cancellation.is_none());
@@ -115,15 +119,16 @@ pub(super) fn describe_order(order: &v1::Order, event: &Event) -> Value {
     };
     context! {
         can_transfer => performance.transfer_policy.is_some_and(|policy| is_open(policy.close_before_start)),
-        can_resell => performance.resale_policy.is_some_and(|policy| is_open(policy.close_before_start))
+        is_payer => order.may_refund,
+        can_resell => order.may_refund && performance.resale_policy.is_some_and(|policy| is_open(policy.close_before_start))
             && order.channel() != SalesChannel::Complimentary && !list_coming_phases(performance).is_empty(),
         own_seats => own_seats.clone(),
-        order => show("Order", order),
+        order => show("Order", &v1::Order { buyer_id: order.alias.clone(), ..v1::Order::clone(order) }),
         event => event.show(),
         former_start => bought_for.filter(|former| former.start_time != performance.start_time).and_then(|former| to_ms(former.start_time)),
         has_tickets => is_on && !own_seats.is_empty() && (is_paid || order.state() == State::Refunding),
         full_refund_close => to_ms(full_refund_close).filter(|_| is_paid && has_full_refund),
-        can_refund => is_paid && is_on && (has_full_refund || event.is_refundable()) && order.channel() == SalesChannel::Online,
+        can_refund => order.may_refund && is_paid && is_on && (has_full_refund || event.is_refundable()) && order.channel() == SalesChannel::Online,
         exchanges_left => if own_seats.is_empty() { 0 } else { count_exchanges_left(order, performance) },
         receipt_url => (!is_simulated).then_some(order.receipt_url.as_str()),
         is_paid,

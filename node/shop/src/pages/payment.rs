@@ -3,19 +3,20 @@
 use std::time::Duration;
 
 use earlybird_proto::Reason;
-use earlybird_proto::v1::{self, order::State};
+use earlybird_proto::v1::{self, order::State, order_contact::Source};
 use earlybird_text::money::parse_amount;
 use http::StatusCode;
 use minijinja::context;
 
 use super::access_codes::find_access;
-use super::checkout::{choose, leave_hold, read_seal, return_to_checkout};
-use super::contact::save_contact;
+use super::checkout::{choose, leave_hold, return_to_checkout};
+use super::contact::{save_checkout, store_for_hold};
+use super::seal::{Seal, read_seal};
+use crate::access::{find_order_of_hold, read_order_as_payer};
 use crate::answer::Answer;
 use crate::catalogue::performance_of;
 use crate::cookies::derive_uuid;
 use crate::node::Outcome;
-use crate::ownership::{find_order_of_hold, read_order};
 use crate::settings::SignInRule;
 use crate::visit::Visit;
 
@@ -24,7 +25,7 @@ const PAYMENT_TIME_MAX: Duration = Duration::from_secs(3);
 
 /// Takes the form of the checkout, or the link by which Toss's window returns.
 pub(crate) async fn pay(visit: &Visit) -> Outcome<Answer> {
-    let Some(buyer) = read_seal(visit) else {
+    let Some(seal) = read_seal(visit) else {
         return visit.tell(StatusCode::FORBIDDEN, "foreign", context! {});
     };
     let coupon = visit.form.text("coupon");
@@ -33,13 +34,22 @@ pub(crate) async fn pay(visit: &Visit) -> Outcome<Answer> {
         return choose(visit).await;
     }
     let performance = visit.shop.catalogue.read_performance(performance_of(visit.name())).await?;
-    if let Some(failure) = check_buyer(visit, &buyer).await? {
-        return Ok(return_to_checkout(visit, coupon, failure));
-    }
+    let is_return = visit.path.starts_with("/paid/");
+    let is_own_browser = !is_return || visit.buyers().contains(&seal.visitor.as_str());
+    let checked = if is_return {
+        check_return(visit, &seal, is_own_browser).await?
+    } else {
+        save_checkout(visit).await?
+    };
+    let buyer = match checked {
+        Ok(buyer) => buyer,
+        Err(_) if !is_own_browser => return point_to_own_browser(visit, "return_to_browser"),
+        Err("HOLD_NOT_FOUND" | "PAYMENT_IN_PROGRESS") => return leave_hold(visit).await,
+        Err(failure) => return Ok(return_to_checkout(visit, coupon, failure)),
+    };
     let Ok(amount_minor @ 0..) = parse_amount(visit.form.text("amount"), &performance.currency_code) else {
         return Ok(return_to_checkout(visit, coupon, "AMOUNT_MISMATCH"));
     };
-    let is_own_browser = visit.buyers().contains(&buyer.as_str());
     match begin_payment(visit, buyer, &performance, amount_minor).await {
         Ok(order) if !is_own_browser && order.state() == State::Paid => {
             point_to_own_browser(visit, "states.PAID")
@@ -67,7 +77,7 @@ pub(crate) async fn return_from_bank(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn cancel_payment(visit: &Visit) -> Outcome<Answer> {
-    let name = read_order(visit).await?.0.name;
+    let name = read_order_as_payer(visit).await?.0.into_order().name;
     // The buyer may have completed the action in another tab.
     let order = visit.shop.node.call(v1::CancelPaymentRequest { name }).await?;
     Ok(Answer::go_to(&if order.state() == State::Declined {
@@ -87,19 +97,48 @@ fn point_to_own_browser(visit: &Visit, heading: &str) -> Outcome<Answer> {
     )
 }
 
-/// Stores the buyer's contact. Returns the failure if that or the acceptance of the terms is missing.
-async fn check_buyer(visit: &Visit, buyer: &str) -> Outcome<Option<&'static str>> {
-    // The provider returns only to a checkout that has sent both.
-    if visit.path.starts_with("/paid/") {
-        return Ok(None);
-    }
-    let failure = if visit.shop.settings.sign_in == SignInRule::Off {
-        None
-    } else {
-        save_contact(visit, buyer).await?
+/// Checks that the checkout has stored its form before it opened the provider's window. Returns the hold's buyer, or the failure.
+async fn check_return(
+    visit: &Visit,
+    seal: &Seal,
+    is_own_browser: bool,
+) -> Outcome<Result<String, &'static str>> {
+    let stored = match visit
+        .shop
+        .node
+        .call(v1::GetOrderContactRequest { name: visit.name().into(), ..Default::default() })
+        .await
+    {
+        Err(error) if error.reason == Reason::HoldNotFound => return Ok(Err("HOLD_NOT_FOUND")),
+        stored => stored?,
     };
-    Ok(failure.or((visit.form.find("terms").is_none() && visit.find_document("terms").is_some())
-        .then_some("TERMS_NOT_ACCEPTED")))
+    if stored.source() == Source::OlderFormat {
+        return Ok(Ok(stored.buyer_id));
+    }
+    // Two people may have opened one offer.
+    let is_stored = stored.payer_id == seal.visitor
+        || is_own_browser && visit.buyers().contains(&stored.payer_id.as_str());
+    let (mut details, terms_version) = if is_stored || seal.is_old {
+        (stored.details.unwrap_or_default(), stored.terms_version)
+    } else {
+        Default::default()
+    };
+    let asks_for_contact = visit.shop.settings.sign_in != SignInRule::Off;
+    let gaps = [
+        (asks_for_contact && details.name.is_empty(), "NAME_INVALID"),
+        (asks_for_contact && details.email.is_empty(), "EMAIL_INVALID"),
+        (visit.find_document("terms").is_some() && terms_version.is_empty(), "TERMS_NOT_ACCEPTED"),
+        (!is_stored && !is_own_browser, "FAILED"),
+    ];
+    match gaps.into_iter().find(|(is_missing, _)| *is_missing && !seal.is_old) {
+        Some((_, failure)) => Ok(Err(failure)),
+        // There was nothing to type, or the guest has signed in while the window was open.
+        None if is_own_browser && stored.payer_id != visit.buyer() => {
+            details.language.clone_from(&visit.language.tag);
+            store_for_hold(visit, details, terms_version).await
+        }
+        None => Ok(Ok(stored.buyer_id)),
+    }
 }
 
 async fn begin_payment(

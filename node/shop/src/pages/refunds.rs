@@ -5,11 +5,11 @@ use earlybird_proto::v1::{self, order::State};
 use minijinja::context;
 
 use super::orders::describe_order;
+use crate::access::read_order_as_payer;
 use crate::answer::Answer;
 use crate::cookies::derive_uuid;
 use crate::form::{Form, add_query};
 use crate::node::{Outcome, ShopError};
-use crate::ownership::read_order;
 use crate::values::show;
 use crate::visit::Visit;
 
@@ -17,7 +17,7 @@ const NOTE: &str = "by the buyer";
 
 /// Asks once more, with the sum.
 pub(crate) async fn quote_refund(visit: &Visit) -> Outcome<Answer> {
-    let ((order, event), seats) = (read_order(visit).await?, visit.form.seats("seat"));
+    let ((order, event), seats) = (read_order_as_payer(visit).await?, visit.form.seats("seat"));
     if seats.is_empty() {
         return Ok(return_to_order(visit, "REFUND_NONE"));
     }
@@ -43,7 +43,8 @@ pub(crate) async fn quote_refund(visit: &Visit) -> Outcome<Answer> {
 
 /// Without seats, the form names the account for a refund that waits for one.
 pub(crate) async fn refund(visit: &Visit) -> Outcome<Answer> {
-    let (v1::Order { name, buyer_id, refunds, .. }, form) = (read_order(visit).await?.0, &visit.form);
+    let (v1::Order { name, buyer_id, refunds, .. }, form) =
+        (read_order_as_payer(visit).await?.0.into_order(), &visit.form);
     let seats = form.seats("seat");
     if seats.is_empty() && refunds.iter().all(|refund| refund.state() != v1::refund::State::AwaitingAccount) {
         return Ok(return_to_order(visit, if form.find("holder").is_some() { "" } else { "REFUND_NONE" }));
@@ -67,7 +68,7 @@ pub(crate) async fn refund(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn ask_to_cancel(visit: &Visit) -> Outcome<Answer> {
-    let (order, event) = read_order(visit).await?;
+    let (order, event) = read_order_as_payer(visit).await?;
     if order.state() == State::AwaitingDeposit {
         visit.render("cancel.html", describe_order(&order, &event))
     } else {
@@ -76,7 +77,7 @@ pub(crate) async fn ask_to_cancel(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn cancel_deposit(visit: &Visit) -> Outcome<Answer> {
-    let v1::Order { name, buyer_id, .. } = read_order(visit).await?.0;
+    let v1::Order { name, buyer_id, .. } = read_order_as_payer(visit).await?.0.into_order();
     let request = v1::CancelDepositRequest {
         name,
         buyer_id,

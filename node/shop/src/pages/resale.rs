@@ -6,15 +6,15 @@ use minijinja::context;
 use super::orders::describe_order;
 use super::refunds::{derive_request_id, read_account, return_to_order};
 use super::transfers::name_failure;
+use crate::access::read_order_as_payer;
 use crate::answer::Answer;
 use crate::node::Outcome;
-use crate::ownership::read_order;
 use crate::values::show;
 use crate::visit::Visit;
 
 /// Asks for the tickets, and then once more with the payout.
 pub(crate) async fn show_resale(visit: &Visit) -> Outcome<Answer> {
-    let ((order, event), seats) = (read_order(visit).await?, visit.form.seats("seat"));
+    let ((order, event), seats) = (read_order_as_payer(visit).await?, visit.form.seats("seat"));
     let request =
         v1::QuoteResaleRequest { name: order.name.clone(), buyer_id: order.buyer_id.clone(), seats };
     let (quote, failure) = if request.seats.is_empty() {
@@ -29,7 +29,7 @@ pub(crate) async fn show_resale(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn list(visit: &Visit) -> Outcome<Answer> {
-    let v1::Order { name, buyer_id, .. } = read_order(visit).await?.0;
+    let v1::Order { name, buyer_id, .. } = read_order_as_payer(visit).await?.0.into_order();
     let (request_id, seats, refund_account) =
         (derive_request_id(visit, &buyer_id), visit.form.seats("seat"), read_account(&visit.form));
     Ok(finish(
@@ -43,7 +43,7 @@ pub(crate) async fn list(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn withdraw(visit: &Visit) -> Outcome<Answer> {
-    let v1::Order { name, buyer_id, .. } = read_order(visit).await?.0;
+    let v1::Order { name, buyer_id, .. } = read_order_as_payer(visit).await?.0.into_order();
     let request = v1::WithdrawFromResaleRequest {
         name,
         request_id: derive_request_id(visit, &buyer_id),

@@ -1,14 +1,13 @@
 //! The seat map, and the waiting room before it. The node checks each admission, so this only decides which page to show.
 
-use std::time::Duration;
-
 use earlybird_proto::Reason;
 use earlybird_proto::time::duration_ms;
 use earlybird_proto::v1::{self, entrant::State, sale_phase::Kind};
 use minijinja::{Value, context};
 use serde_json::json;
 
-use super::access_codes::{Access, find_access, takes_codes};
+use super::access_codes::{Access, enter_code_as, find_access, takes_codes};
+use super::buyer_choice::{choose_buyer, find_phase, read_claims, take_turn};
 use crate::answer::Answer;
 use crate::catalogue::list_coming_phases;
 use crate::form::add_query;
@@ -16,16 +15,17 @@ use crate::node::Outcome;
 use crate::values::has_come;
 use crate::visit::Visit;
 
-/// An admitted buyer must reach the seats even while the room does not answer.
-const TURN_TIME_MAX: Duration = Duration::from_secs(2);
-
 pub(crate) async fn show_seats(visit: &Visit) -> Outcome<Answer> {
+    if let Ok(offer) = visit.form.text("offer").parse::<u64>() {
+        return Ok(Answer::go_to(&format!("/pay/{}/holds/{offer}", visit.name())));
+    }
     let performance = visit.shop.catalogue.read_performance(visit.name()).await?;
-    let access = find_access(visit, visit.buyer(), &performance).await;
+    let buyer = choose_buyer(visit, &performance).await?;
+    let access = find_access(visit, buyer, &performance).await;
     let phase = find_phase(&performance, &access.grade);
-    let time_left_ms = read_time_left(visit, phase).await;
+    let time_left_ms = read_time_left(visit, buyer, phase).await;
     if let (Some(0), Some(phase)) = (time_left_ms, phase)
-        && !needs_seat_map(visit, &performance, phase, &access.grade).await?
+        && !needs_seat_map(visit, buyer, &performance, phase, &access.grade).await?
     {
         return Ok(Answer::go_to(&add_query(
             &format!("/queue/{}", performance.name),
@@ -37,33 +37,41 @@ pub(crate) async fn show_seats(visit: &Visit) -> Outcome<Answer> {
         open.is_some_and(|phase| phase.kind() == Kind::Presale && !phase.grades.contains(&access.grade));
     visit.render(
         "seats.html",
-        context! { time_left_ms, is_presale, ..describe_page(visit, &performance, &access).await? },
+        context! { time_left_ms, is_presale, ..describe_page(visit, buyer, &performance, &access).await? },
     )
 }
 
 pub(crate) async fn show_waiting_room(visit: &Visit) -> Outcome<Answer> {
     let performance = visit.shop.catalogue.read_performance(visit.name()).await?;
-    let access = find_access(visit, visit.buyer(), &performance).await;
+    let buyer = choose_buyer(visit, &performance).await?;
+    let access = find_access(visit, buyer, &performance).await;
     let Some(phase) = find_phase(&performance, &access.grade).filter(|phase| !phase.waiting_room.is_empty())
     else {
         return Ok(Answer::go_to(&format!("/{}", performance.name)));
     };
     let is_presale = !phase.grades.contains(&access.grade)
         && list_coming_phases(&performance).iter().any(|phase| !phase.grades.is_empty());
-    visit.render("queue.html", context! { room => phase.waiting_room.as_str(), is_presale, ..describe_page(visit, &performance, &access).await? })
+    visit.render("queue.html", context! { room => phase.waiting_room.as_str(), is_presale, ..describe_page(visit, buyer, &performance, &access).await? })
 }
 
 /// The seat map's page asks again when its countdown ends, because a pause extends an admission.
 pub(crate) async fn send_time_left(visit: &Visit) -> Outcome<Answer> {
     let performance = visit.shop.catalogue.read_performance(visit.name()).await?;
-    let access = find_access(visit, visit.buyer(), &performance).await;
+    let buyer = choose_buyer(visit, &performance).await?;
+    let access = find_access(visit, buyer, &performance).await;
     Ok(Answer::json(
-        &json!({"timeLeftMs": read_time_left(visit, find_phase(&performance, &access.grade)).await}),
+        &json!({"timeLeftMs": read_time_left(visit, buyer, find_phase(&performance, &access.grade)).await}),
     ))
 }
 
 pub(crate) async fn send_session(visit: &Visit) -> Outcome<Answer> {
-    Ok(Answer::json(&open_session(visit, visit.buyer(), visit.name()).await?))
+    let performance = visit.shop.catalogue.read_performance(visit.name()).await?;
+    Ok(Answer::json(&open_session(visit, choose_buyer(visit, &performance).await?, visit.name()).await?))
+}
+
+pub(crate) async fn enter_code(visit: &Visit) -> Outcome<Answer> {
+    let performance = visit.shop.catalogue.read_performance(visit.name()).await?;
+    enter_code_as(visit, choose_buyer(visit, &performance).await?).await
 }
 
 /// With this token a page acts for its buyer, in this performance, for some minutes.
@@ -84,10 +92,15 @@ pub(super) async fn open_session(
 }
 
 /// The first token comes with the page, so that its element need not ask for it.
-async fn describe_page(visit: &Visit, performance: &v1::Performance, access: &Access) -> Outcome<Value> {
+async fn describe_page(
+    visit: &Visit,
+    buyer: &str,
+    performance: &v1::Performance,
+    access: &Access,
+) -> Outcome<Value> {
     Ok(context! {
         event => context! { name => performance.name.as_str(), display_name => performance.display_name.as_str() },
-        session => minijinja::value::Serde(open_session(visit, visit.buyer(), &performance.name).await?),
+        session => minijinja::value::Serde(open_session(visit, buyer, &performance.name).await?),
         code => access.code.as_str(),
         takes_codes => takes_codes(performance),
         failure => name_failure(visit, access),
@@ -99,25 +112,10 @@ fn name_failure<'v>(visit: &'v Visit, access: &Access) -> &'v str {
     if access.is_withdrawn { "CODE_WITHDRAWN" } else { visit.form.text("failure") }
 }
 
-/// The first phase in which a buyer of this grade can buy, or else the next phase of any grade.
-fn find_phase<'p>(performance: &'p v1::Performance, grade: &String) -> Option<&'p v1::SalePhase> {
-    let coming = list_coming_phases(performance);
-    coming
-        .iter()
-        .find(|phase| phase.grades.is_empty() || phase.grades.contains(grade))
-        .or(coming.first())
-        .copied()
-}
-
 /// The milliseconds that are left of the buyer's admission: 0 without one. None if the phase has no room, or it does not answer.
-async fn read_time_left(visit: &Visit, phase: Option<&v1::SalePhase>) -> Option<i64> {
+async fn read_time_left(visit: &Visit, buyer: &str, phase: Option<&v1::SalePhase>) -> Option<i64> {
     let room = phase.map(|phase| &phase.waiting_room).filter(|room| !room.is_empty())?;
-    let request = v1::TakeTurnRequest {
-        name: room.clone(),
-        buyer_id: visit.buyer().into(),
-        performance: visit.name().into(),
-    };
-    match visit.shop.node.call_within(request, TURN_TIME_MAX).await {
+    match take_turn(visit, room, buyer).await {
         Ok(entrant) if entrant.state() == State::Admitted && entrant.performance == visit.name() => {
             Some(duration_ms(&entrant.remaining.unwrap_or_default()))
         }
@@ -129,6 +127,7 @@ async fn read_time_left(visit: &Visit, phase: Option<&v1::SalePhase>) -> Option<
 /// Whether the buyer needs the seat map without an admission: to pay, to follow a waitlist, or for an allotment that opens before the phase.
 async fn needs_seat_map(
     visit: &Visit,
+    buyer: &str,
     performance: &v1::Performance,
     phase: &v1::SalePhase,
     grade: &String,
@@ -141,10 +140,6 @@ async fn needs_seat_map(
     {
         return Ok(true);
     }
-    let (node, parent, buyer) = (&visit.shop.node, &performance.name, visit.buyer());
-    let (holds, waiting) = tokio::try_join!(
-        node.call(v1::ListHoldsRequest { parent: parent.clone(), buyer_id: buyer.into() }),
-        node.call(v1::ListWaitlistEntriesRequest { parent: parent.clone(), buyer_id: buyer.into() }),
-    )?;
-    Ok(!holds.holds.is_empty() || !waiting.entries.is_empty() || !waiting.group_entries.is_empty())
+    let (has_hold, is_waiting) = read_claims(visit, buyer).await?;
+    Ok(has_hold || is_waiting)
 }

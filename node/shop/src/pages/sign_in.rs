@@ -1,20 +1,24 @@
 //! Sign-in by a mailed code or by OpenID Connect, and sign-out.
 
+use std::time::Duration;
+
 use earlybird_proto::v1;
-use earlybird_text::contacts::{email_key, parse_email};
+use http::StatusCode;
 use minijinja::context;
 
-use super::contact::{read_contact, update_contact};
+use super::access_codes::remember_redeemer;
+use super::contact::{read_email, update_contact};
+use crate::access::list_orders;
 use crate::answer::Answer;
-use crate::cookies::{Signer, YEAR_S, draw_secret};
+use crate::cookies::Signer;
 use crate::form::add_query;
 use crate::node::{Outcome, ShopError};
 use crate::openid::{IdentityProvider, SignInAttempt};
-use crate::ownership::list_orders_of;
-use crate::visit::{Account, Visit};
+use crate::visit::Visit;
 
 /// The cookies of a sign-in that is under way outlast its code, so that the page can say why the code fails.
-const ATTEMPT_LASTS_S: u64 = 3_600;
+pub(super) const ATTEMPT_LASTS_S: u64 = 3_600;
+const EVENTS_TIME_MAX: Duration = Duration::from_secs(2);
 
 pub(crate) async fn show_form(visit: &Visit) -> Outcome<Answer> {
     if visit.account.is_some() {
@@ -25,7 +29,7 @@ pub(crate) async fn show_form(visit: &Visit) -> Outcome<Answer> {
 
 pub(crate) async fn send_code(visit: &Visit) -> Outcome<Answer> {
     let (signer, typed) = (require_codes(visit)?, visit.form.text("email"));
-    let Some(email) = parse_email(typed).ok().filter(|email| !email.is_empty()) else {
+    let Some(email) = read_email(visit) else {
         return render_form(visit, typed, "EMAIL_INVALID", false);
     };
     let request = v1::BeginSignInRequest {
@@ -106,32 +110,49 @@ pub(crate) async fn return_from_provider(visit: &Visit) -> Outcome<Answer> {
     finish(visit, visit.shop.node.call(request).await?, &attempt.next).await
 }
 
-/// The next user of this browser must not see the tickets of a guest that belongs to the account.
+pub(crate) async fn ask_to_forget(visit: &Visit) -> Outcome<Answer> {
+    visit.render("forget.html", context! {})
+}
+
 pub(crate) async fn sign_out(visit: &Visit) -> Outcome<Answer> {
-    visit.cookies.remove("session");
-    visit.cookies.remove("links");
-    visit.cookies.remove("codes");
-    if let Some(account) = visit.account.as_ref().filter(|account| !account.email.is_empty())
-        && email_key(&read_contact(visit, &visit.guest).await?.email) == account.email
-    {
-        visit.cookies.set("guest", &draw_secret(), YEAR_S);
+    visit.clear_browser();
+    // The list of events needs the node, and its failure must not look like that of the sign-out.
+    if !matches!(
+        tokio::time::timeout(EVENTS_TIME_MAX, visit.shop.catalogue.list_performances()).await,
+        Ok(Ok(_))
+    ) {
+        return visit.tell(StatusCode::OK, "forgotten", context! {});
     }
     Ok(Answer::go_to("/"))
 }
 
-/// Opens the session. Earlier orders of this browser that have no address get the verified one.
+/// Opens the session. Earlier orders of this browser that have no address get the verified one, or a sign-out would lose them.
 async fn finish(visit: &Visit, signed_in: v1::CompleteSignInResponse, next: &str) -> Outcome<Answer> {
-    let account = Account { buyer: signed_in.buyer_id, email: signed_in.email };
-    visit.open_session(&account);
-    visit.cookies.remove("address");
-    visit.cookies.remove("openid");
-    if !account.email.is_empty()
-        && !list_orders_of(visit, "performances/-", &visit.guest).await?.is_empty()
-        && read_contact(visit, &visit.guest).await?.email.is_empty()
-    {
+    let email = signed_in.email.clone();
+    visit.open_session(signed_in);
+    if visit.cookies.get("codes").is_some() && visit.cookies.get("redeemer").is_none() {
+        remember_redeemer(visit, &visit.guest);
+    }
+    let of_guest = v1::ListOrdersRequest {
+        parent: "performances/-".into(),
+        buyer_id: visit.guest.clone(),
+        page_size: 1,
+        ..Default::default()
+    };
+    // Most browsers have no order, and this call asks only one node.
+    if email.is_empty() || visit.shop.node.call(of_guest).await?.orders.is_empty() {
+        return Ok(Answer::go_to(next));
+    }
+    let has_tickets =
+        |access: &v1::OrderAccess| access.order.as_ref().is_some_and(|order| !order.seats_left.is_empty());
+    let mut contacts =
+        list_orders(visit).await?.orders.into_iter().filter(has_tickets).filter_map(|access| access.contact);
+    if contacts.any(|contact| {
+        contact.buyer_id == visit.guest && contact.details.is_none_or(|details| details.email.is_empty())
+    }) {
         update_contact(
             visit,
-            v1::Contact { buyer_id: visit.guest.clone(), email: account.email, ..Default::default() },
+            v1::Contact { buyer_id: visit.guest.clone(), email, ..Default::default() },
             vec!["email"],
         )
         .await?;
@@ -159,12 +180,12 @@ fn fail_at_provider(next: &str, cause: &impl std::fmt::Display) -> Answer {
 }
 
 /// The address that a code was sent to from this browser, or an empty text.
-fn read_address(visit: &Visit) -> Outcome<String> {
+pub(super) fn read_address(visit: &Visit) -> Outcome<String> {
     let signer = require_codes(visit)?;
     Ok(visit.cookies.get("address").and_then(|cookie| signer.verify("address", cookie)).unwrap_or_default())
 }
 
-fn require_codes(visit: &Visit) -> Outcome<&Signer> {
+pub(super) fn require_codes(visit: &Visit) -> Outcome<&Signer> {
     visit.shop.signer.as_ref().filter(|_| visit.shop.settings.mailed_codes).ok_or_else(ShopError::not_found)
 }
 

@@ -8,11 +8,11 @@ use minijinja::{Value, context};
 use qrcodegen::{QrCode, QrCodeEcc};
 
 use super::orders::describe_order;
+use crate::access::read_order;
 use crate::answer::Answer;
 use crate::catalogue::{find_show, id_of};
 use crate::cookies::derive_uuid;
 use crate::node::{Outcome, ShopError};
-use crate::ownership::read_order;
 use crate::values::{now_ms, show, to_ms};
 use crate::visit::Visit;
 
@@ -21,7 +21,7 @@ const QUIET_ZONE_MODULES: i32 = 4;
 
 pub(crate) async fn show_tickets(visit: &Visit) -> Outcome<Answer> {
     let (order, event) = read_order(visit).await?;
-    let tickets = describe_tickets(&list_tickets(visit, &order.buyer_id).await?);
+    let tickets = describe_tickets(visit, &list_tickets(visit, &order.buyer_id).await?);
     visit.render("tickets.html", context! { tickets, ..describe_order(&order, &event) })
 }
 
@@ -30,13 +30,17 @@ pub(crate) async fn send_pdf(visit: &Visit) -> Outcome<Answer> {
     if list_tickets(visit, &order.buyer_id).await?.iter().all(|ticket| ticket.code.is_empty()) {
         return Ok(Answer::go_to(&format!("/tickets/{}", order.name)));
     }
-    print_tickets(visit, order.buyer_id).await
+    print_tickets(visit, order.into_order().buyer_id).await
 }
 
-pub(super) fn describe_tickets(tickets: &[v1::IssuedTicket]) -> Vec<Value> {
+pub(super) fn describe_tickets(visit: &Visit, tickets: &[v1::IssuedTicket]) -> Vec<Value> {
     tickets
         .iter()
-        .map(|ticket| context! { picture => draw_code(&ticket.code), ..show("IssuedTicket", ticket) })
+        .map(|ticket| v1::IssuedTicket {
+            buyer_id: visit.choose_alias(&ticket.buyer_id).into(),
+            ..ticket.clone()
+        })
+        .map(|ticket| context! { picture => draw_code(&ticket.code), ..show("IssuedTicket", &ticket) })
         .collect()
 }
 

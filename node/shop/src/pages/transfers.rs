@@ -3,15 +3,15 @@
 use earlybird_proto::v1;
 use minijinja::context;
 
-use super::contact::{read_contact, save_contact};
+use super::contact::{TypedContact, show_details, show_own_contact};
 use super::orders::describe_order;
 use super::refunds::derive_request_id;
 use super::tickets::{describe_tickets, list_tickets, print_tickets};
+use crate::access::{open_order, read_order};
 use crate::answer::Answer;
 use crate::catalogue::{id_of, performance_of};
 use crate::form::add_query;
 use crate::node::{Outcome, ShopError};
-use crate::ownership::{list_buyers_of, read_order};
 use crate::values::{show, to_ms};
 use crate::visit::Visit;
 
@@ -33,7 +33,7 @@ pub(crate) async fn show_transfers(visit: &Visit) -> Outcome<Answer> {
 /// Makes a link, or cancels the one in the field `cancel`.
 pub(crate) async fn change_transfers(visit: &Visit) -> Outcome<Answer> {
     let (v1::Order { name, buyer_id, .. }, node, form) =
-        (read_order(visit).await?.0, &visit.shop.node, &visit.form);
+        (read_order(visit).await?.0.into_order(), &visit.shop.node, &visit.form);
     let (request_id, seats) = (derive_request_id(visit, &buyer_id), form.seats("seat"));
     let outcome = match form.find("cancel") {
         Some(token) => {
@@ -62,6 +62,15 @@ pub(crate) async fn change_transfers(visit: &Visit) -> Outcome<Answer> {
 
 /// The link itself changes nothing, because mail programs open links.
 pub(crate) async fn show_offer(visit: &Visit) -> Outcome<Answer> {
+    let contact = if visit.account.is_some() {
+        show_own_contact(visit).await?
+    } else {
+        show_details(visit.buyer(), Default::default())
+    };
+    write_offer(visit, contact, visit.form.text("failure")).await
+}
+
+async fn write_offer(visit: &Visit, contact: minijinja::Value, failure: &str) -> Outcome<Answer> {
     let (performance, token) = (performance_of(visit.name()), id_of(&visit.path));
     let event = visit.shop.catalogue.read_event(performance).await?;
     let (transfer, failure) = match visit
@@ -70,24 +79,24 @@ pub(crate) async fn show_offer(visit: &Visit) -> Outcome<Answer> {
         .call(v1::GetTransferRequest { performance: performance.into(), token: token.into() })
         .await
     {
-        Ok(transfer) => (Some(show("TicketTransfer", &transfer)), visit.form.text("failure").to_owned()),
+        Ok(transfer) => (Some(show("TicketTransfer", &transfer)), failure.to_owned()),
         Err(error) if error.is_outcome_unknown() => return Err(error),
         Err(error) => (None, name_failure(&error)),
     };
-    let contact = show("Contact", &read_contact(visit, visit.buyer()).await?);
     visit.render("accept.html", context! { event => event.show(), transfer, failure, contact })
 }
 
 pub(crate) async fn accept(visit: &Visit) -> Outcome<Answer> {
-    let buyer_id = visit.buyer().to_owned();
-    if let Some(failure) = save_contact(visit, &buyer_id).await? {
-        return Ok(try_again(visit, failure));
+    let (buyer_id, typed) = (visit.buyer().to_owned(), TypedContact::read(visit));
+    if let Some(failure) = typed.failure {
+        return write_offer(visit, show_details(&buyer_id, typed.details), failure).await;
     }
     let request = v1::AcceptTransferRequest {
         performance: performance_of(visit.name()).into(),
         token: id_of(&visit.path).into(),
         request_id: derive_request_id(visit, &buyer_id),
         buyer_id,
+        contact: Some(typed.details),
     };
     Ok(match visit.shop.node.call(request).await {
         Ok(transfer) => Answer::go_to(&format!("/received/{}", transfer.order)),
@@ -104,7 +113,11 @@ pub(crate) async fn show_received(visit: &Visit) -> Outcome<Answer> {
             context! { event => event.show(), tickets => Vec::<u32>::new(), is_received => true },
         );
     }
-    let (holder, tickets) = find_received(visit).await?;
+    let mut tickets = Vec::new();
+    for holder in open_order(visit).await?.recipient_ids {
+        tickets.extend(list_tickets(visit, &holder).await?);
+    }
+    let holder = tickets.first().ok_or_else(ShopError::not_found)?.buyer_id.clone();
     if visit.form.find("pdf").is_some() && tickets.iter().any(|ticket| !ticket.code.is_empty()) {
         return print_tickets(visit, holder).await;
     }
@@ -114,7 +127,7 @@ pub(crate) async fn show_received(visit: &Visit) -> Outcome<Answer> {
         event => event.show(),
         former_start => received_for.filter(|former| former.start_time != event.performance.start_time).and_then(|former| to_ms(former.start_time)),
         order => context! { name => visit.name(), booking_reference => tickets[0].booking_reference.as_str(), charges => Vec::<u32>::new() },
-        tickets => describe_tickets(&tickets),
+        tickets => describe_tickets(visit, &tickets),
         is_received => true,
         failure => visit.form.text("failure"),
     };
@@ -123,28 +136,18 @@ pub(crate) async fn show_received(visit: &Visit) -> Outcome<Answer> {
 
 pub(crate) async fn give_back(visit: &Visit) -> Outcome<Answer> {
     // A second click finds no tickets.
-    let Ok((buyer_id, _)) = find_received(visit).await else { return Ok(Answer::go_to("/orders")) };
-    let request = v1::ReturnTicketRequest {
-        order: visit.name().into(),
-        request_id: derive_request_id(visit, &buyer_id),
-        buyer_id,
-        seats: Vec::new(),
-    };
-    Ok(match visit.shop.node.call(request).await {
-        Ok(_) => Answer::go_to("/orders"),
-        Err(error) => try_again(visit, &name_failure(&error)),
-    })
-}
-
-/// The visitor's buyer id that has received tickets of the order in the path, and at least one ticket.
-async fn find_received(visit: &Visit) -> Outcome<(String, Vec<v1::IssuedTicket>)> {
-    for buyer in list_buyers_of(visit, visit.name()).await? {
-        let tickets = list_tickets(visit, &buyer).await?;
-        if tickets.iter().any(|ticket| ticket.transferred) {
-            return Ok((buyer, tickets));
+    for buyer_id in open_order(visit).await.unwrap_or_default().recipient_ids {
+        let request = v1::ReturnTicketRequest {
+            order: visit.name().into(),
+            request_id: derive_request_id(visit, &buyer_id),
+            buyer_id,
+            seats: Vec::new(),
+        };
+        if let Err(error) = visit.shop.node.call(request).await {
+            return Ok(try_again(visit, &name_failure(&error)));
         }
     }
-    Err(ShopError::not_found())
+    Ok(Answer::go_to("/orders"))
 }
 
 fn try_again(visit: &Visit, failure: &str) -> Answer {
@@ -157,6 +160,7 @@ pub(super) fn name_failure(error: &ShopError) -> String {
         _ if error.is_outcome_unknown() => "OUTCOME_UNKNOWN".to_owned(),
         (_, "REMAINING_SEATS", _) => "REMAINING_SEATS".to_owned(),
         (Some(kind), cause, _) if !cause.is_empty() => format!("{kind}_{cause}"),
+        (_, _, "contact.email") => "TRANSFER_OTHER_ADDRESS".to_owned(),
         (_, _, "token") => "TRANSFER_NOT_FOUND".to_owned(),
         (_, _, field) if field == "recipient_email" || error.reason == "MAIL_OFF" => {
             "TRANSFER_NO_MAIL".to_owned()

@@ -18,7 +18,7 @@ pub(super) fn check_offer(decision: &Decision<'_>, state: &SaleModel, event: &Ev
     require!(is_public(state, seat, at), "I15: a seat that is set aside is offered");
     require!(state.has_room(buyer), "limits: the waiter has no room for the offer");
     require!(
-        deadline.0 == state.hold_time(at) + state.terms.find_life_ms(true),
+        deadline.0 == state.hold_time(at) + state.terms.find_offer_life_ms(at),
         "I5: the offer has another deadline than the terms give"
     );
     let is_barred = |waiter: &str| hall.area_of(seat).is_some() && state.is_barred(waiter, seat, at);

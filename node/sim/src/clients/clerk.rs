@@ -136,6 +136,7 @@ impl Client {
             coupon,
             reference,
             request_id,
+            contact: None,
         })
         .await
         .map(drop)

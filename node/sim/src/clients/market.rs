@@ -133,7 +133,13 @@ impl Client {
                 .await
                 .map(drop),
             30..42 => self
-                .insist(v1::AcceptTransferRequest { performance, token: link()?.token, buyer_id, request_id })
+                .insist(v1::AcceptTransferRequest {
+                    performance,
+                    token: link()?.token,
+                    buyer_id,
+                    request_id,
+                    contact: None,
+                })
                 .await
                 .map(drop),
             42..44 => self

@@ -56,7 +56,10 @@ impl SaleModel {
             return;
         }
         let until = self.hold_time(at).min(payable_until);
-        let seat_time_ms = |end: u64| end.saturating_sub(hold.created_at) * hold.seats.len() as u64;
+        let is_long_offer = hold.is_offer && self.terms.wire.offer_ttl_max.is_some();
+        let counts_max = if is_long_offer { to_ms(self.terms.limits.hold_total_max) } else { u64::MAX };
+        let seat_time_ms =
+            |end: u64| end.saturating_sub(hold.created_at).min(counts_max) * hold.seats.len() as u64;
         let has_order = self.orders.values().any(|order| order.hold == number);
         let exact_ms = seat_time_ms(until.min(hold.deadline));
         let (least_ms, most_ms) = if has_order { (0, seat_time_ms(until)) } else { (exact_ms, exact_ms) };

@@ -154,6 +154,13 @@ impl SaleTerms {
             .min(to_ms(self.limits.hold_total_max))
     }
 
+    /// The life of an offer that is made at this time.
+    pub(crate) fn find_offer_life_ms(&self, at: u64) -> u64 {
+        let until_start_ms =
+            self.wire.start_time.as_ref().map_or(0, earlybird_proto::time::unix_ms).saturating_sub(at);
+        self.find_life_ms(true).max(to_ms(self.wire.offer_ttl_max).min(until_start_ms / 24))
+    }
+
     /// How long a buyer leaves a seat to others. It begins after the longest resale delay.
     pub(super) fn hold_again_ms(&self) -> u64 {
         let pause_ms = to_ms(self.limits.hold_again_after);

@@ -95,6 +95,8 @@ impl TermsDraft<'_> {
         });
         if self.format == NEWEST_FORMAT && !self.is_plain {
             add_tax_rates(&mut terms);
+            terms.offer_ttl_max =
+                start_time.filter(|time| time.nanos / 1_000_000 % 7 < 2).map(|_| duration(4_000));
         }
         terms
     }

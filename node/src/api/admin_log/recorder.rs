@@ -35,8 +35,9 @@ use tonic::body::Body;
 use tonic::{Code, Status};
 use tower::Service;
 
+use super::note::LogNote;
 use super::request_text::{describe_request, find_message};
-use crate::api::auth::Caller;
+use crate::api::auth::{Caller, Role};
 use crate::api::errors::{Problem, Reason, find_status, reason_of};
 use crate::api::listener::open_call::OpenCall;
 
@@ -66,6 +67,7 @@ struct RecordedCall {
     address: IpAddr,
     /// The body, up to the end of its first message.
     request: Arc<Mutex<Vec<u8>>>,
+    note: LogNote,
 }
 
 impl Recorder {
@@ -90,21 +92,24 @@ impl Recorder {
     fn is_recorded(&self, request: &Request<Body>) -> bool {
         let Some(method) = self.methods.get(request.uri().path()) else { return false };
         let caller = request.extensions().get::<Caller>();
-        let is_administrator = caller.is_none_or(|caller| caller.require_admin().is_ok());
-        (is_administrator || !method.logs_admin_calls) && !request.headers().contains_key(FORWARDED)
+        let is_staff = caller.is_none_or(|caller| caller.require_admin().is_ok() || caller.is_staff());
+        (is_staff || method.access.role == Role::Public || !method.logs_admin_calls)
+            && !request.headers().contains_key(FORWARDED)
     }
 }
 
 impl RecordedCall {
     /// Copies the first message while it is read. The service reads no further in one that is too long.
-    fn begin(recorder: &Arc<Recorder>, address: IpAddr, request: Request<Body>) -> (Self, Request<Body>) {
+    fn begin(recorder: &Arc<Recorder>, address: IpAddr, mut request: Request<Body>) -> (Self, Request<Body>) {
         let call = Self {
             recorder: Arc::clone(recorder),
             path: request.uri().path().to_owned(),
             caller: request.extensions().get().cloned().unwrap_or_default(),
             address,
             request: Arc::default(),
+            note: LogNote::default(),
         };
+        request.extensions_mut().insert(call.note.clone());
         let copy = Arc::clone(&call.request);
         let keep_start = move |frame: Frame<Bytes>| {
             let mut copy = copy.lock();
@@ -132,6 +137,13 @@ impl RecordedCall {
             None => String::new(),
         };
         drop(body);
+        let request = match self.note.0.get() {
+            Some(note) if request.is_empty() || method.access.role == Role::Public => note.clone(),
+            Some(note) => format!("{request}, {note}"),
+            // Anybody can make such calls, and could fill the log with them.
+            None if method.access.role == Role::Public => return Ok(()),
+            None => request,
+        };
         // While tokens are not checked everybody is an administrator, also a shop that asks for its buyers.
         if method.logs_admin_calls && self.caller.subject().is_none() && request.contains(FOR_BUYER) {
             return Ok(());

@@ -64,7 +64,9 @@ impl SaidValues {
             (Kind::Message(inner), Value::Bytes(entry)) if field.is_map() => self.read_entry(&inner, entry),
             (Kind::Message(inner), Value::Bytes(message)) => self.read_message(&inner, message),
             // Erasure looks for the stored form of a buyer id.
-            (Kind::String, Value::Bytes(id)) if matches!(field.name(), "buyer_id" | "member_id") => {
+            (Kind::String, Value::Bytes(id))
+                if matches!(field.name(), "buyer_id" | "member_id" | "recipient_id") =>
+            {
                 self.set_value("", shorten_text(stored_buyer_id(String::from_utf8_lossy(id)).as_bytes()));
             }
             (Kind::String, Value::Bytes(text)) if field.is_list() => self.add_text(text),

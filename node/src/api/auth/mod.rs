@@ -144,6 +144,11 @@ impl Caller {
         self.subject().filter(|_| !self.has_any_role(&[Role::Bff, Role::Cashier, Role::Admin]))
     }
 
+    /// Whether the token is a cashier's or an administrator's, and not a shop's.
+    pub(crate) fn is_staff(&self) -> bool {
+        self.has_any_role(&[Role::Cashier, Role::Admin]) && !self.has_any_role(&[Role::Bff])
+    }
+
     /// Checks that the caller has a role, or one that may do more.
     ///
     /// # Errors

@@ -3,6 +3,7 @@
 //! Whose something is stands in its id, as `blue--carmen` is of the organiser `blue`. So every node can tell it at once, and it never
 //! changes. Members belong to all organisers.
 
+use earlybird_core::contacts::ContactReader;
 use earlybird_proto::names::{is_organiser, organiser_of, organiser_prefix};
 use tonic::Status;
 
@@ -14,6 +15,15 @@ impl Caller {
     #[must_use]
     pub(crate) fn organiser(&self) -> Option<&str> {
         self.identity.as_ref()?.organiser.as_deref()
+    }
+
+    /// A buyer's own token reads only that buyer's data, so nothing is hidden from it.
+    pub(crate) fn as_reader(&self) -> ContactReader {
+        if self.organiser().is_some() && self.buyer().is_none() {
+            ContactReader::Organiser
+        } else {
+            ContactReader::House
+        }
     }
 
     /// The organiser whose share of a node the caller uses: its own, or that of the performance which a browser's session is for.

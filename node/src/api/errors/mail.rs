@@ -21,7 +21,7 @@ impl From<MailError> for Problem {
             MailError::TooManySignIns { limit, retry_after } => {
                 Self::limit_reached(limit, message).retry_after(retry_after)
             }
-            MailError::WrongCode => Self::new(Reason::SignInCodeInvalid, message),
+            MailError::WrongCode | MailError::NoCode => Self::new(Reason::SignInCodeInvalid, message),
             MailError::Performance(error) => Self::from_activation(error),
             MailError::Store(error) => error.into(),
         }

@@ -115,8 +115,13 @@ impl Problem {
 
     /// The refusal of an option that older nodes cannot read.
     pub fn needs_format_10(option: &str) -> Self {
+        Self::needs_format(10, option)
+    }
+
+    #[must_use]
+    pub fn needs_format(version: u8, option: &str) -> Self {
         let remedy = "upgrade all nodes and remove store.form_max from their settings, or leave it out";
-        Self::new(Reason::OlderNodes, format!("{option} needs format version 10: {remedy}"))
+        Self::new(Reason::OlderNodes, format!("{option} needs format version {version}: {remedy}"))
     }
 
     /// Adds the invalid field, which also becomes the message.

@@ -56,7 +56,12 @@ impl Api {
         caller.may_see(id)?;
         self.node.store.revoke_api_key(id, to_store(self.node.clock.now())).await?;
         let key = self.node.store.api_keys(true).await?.iter().find(|row| row.id == id).map(wire_key);
-        key.ok_or_else(|| Problem::new(Reason::ApiKeyNotFound, format!("there is no API key named {id}")))
+        let key = key
+            .ok_or_else(|| Problem::new(Reason::ApiKeyNotFound, format!("there is no API key named {id}")))?;
+        Ok(v1::ApiKey {
+            remaining_access: Some(self.find_remaining_access(format!("key/{id}")).await?),
+            ..key
+        })
     }
 }
 
@@ -136,5 +141,6 @@ fn wire_key(row: &ApiKeyRow) -> v1::ApiKey {
         expire_time: row.expires_at.map(wire),
         revoke_time: row.revoked_at.map(wire),
         secret: String::new(),
+        remaining_access: None,
     }
 }

@@ -132,7 +132,8 @@ impl Ballots for Services {
             true => self.0.resolve_grade(&caller, "", &buyer, grade, "", None).await?,
             false => None,
         };
-        reply(ballots.apply(id, (BuyerId::from(&*buyer.0), grade), seats, &choices).await)
+        let buyer = self.0.find_applicant(id, BuyerId::from(&*buyer.0)).await?;
+        reply(ballots.apply(id, (buyer, grade), seats, &choices).await)
     }
 
     async fn withdraw_application(
@@ -141,13 +142,9 @@ impl Ballots for Services {
     ) -> Result<Response<v1::Application>, Status> {
         let (caller, request) = open_request(request);
         caller.may_act_for(&request.buyer_id)?;
-        reply(
-            self.0
-                .node
-                .ballots
-                .withdraw(see_ballot(&caller, "ballot", &request.ballot)?, &check_buyer(request.buyer_id)?)
-                .await,
-        )
+        let id = see_ballot(&caller, "ballot", &request.ballot)?;
+        let buyer = self.0.find_applicant(id, check_buyer(request.buyer_id)?).await?;
+        reply(self.0.node.ballots.withdraw(id, &buyer).await)
     }
 
     async fn get_application(
@@ -156,16 +153,9 @@ impl Ballots for Services {
     ) -> Result<Response<v1::Application>, Status> {
         let (caller, request) = open_request(request);
         caller.may_read_orders(&request.buyer_id)?;
-        reply(
-            self.0
-                .node
-                .ballots
-                .get_application(
-                    see_ballot(&caller, "ballot", &request.ballot)?,
-                    &check_buyer(request.buyer_id)?,
-                )
-                .await,
-        )
+        let id = see_ballot(&caller, "ballot", &request.ballot)?;
+        let buyer = self.0.find_applicant(id, check_buyer(request.buyer_id)?).await?;
+        reply(self.0.node.ballots.get_application(id, &buyer).await)
     }
 
     async fn list_applications(
@@ -198,6 +188,28 @@ impl Ballots for Services {
 }
 
 impl Api {
+    /// An account has one application, also if it applied before a member import gave it another id.
+    async fn find_applicant(&self, ballot: &str, buyer: BuyerId) -> Result<BuyerId, Problem> {
+        let mut ids = self.node.contacts.find_account(&buyer).await?.ids;
+        if ids.len() > 1 {
+            // Two applications from before format 11 each stay with their id.
+            ids.sort_by_key(|id| *id != buyer);
+            for id in ids {
+                if self
+                    .node
+                    .store
+                    .applications_of(&id, ballot, 1)
+                    .await?
+                    .iter()
+                    .any(|(other, _)| other == ballot)
+                {
+                    return Ok(id);
+                }
+            }
+        }
+        Ok(buyer)
+    }
+
     async fn list_applications(
         &self,
         caller: &Caller,

@@ -1,13 +1,13 @@
 //! The `BoxOffice` service.
 
+use earlybird_core::contacts::TicketHolder;
 use earlybird_engine::State;
-use earlybird_persistence::BuyerId;
 use earlybird_proto::v1::{self, box_office_server::BoxOffice};
 use tonic::{Request, Response, Status};
 
+use super::order_contacts::counter::CounterContact;
 use crate::api::Services;
 use crate::api::auth::{Caller, Role};
-use crate::api::errors::Problem;
 use crate::api::response::wire_hold;
 use crate::api::wire::names;
 use crate::api::wire::page::Listing;
@@ -15,22 +15,41 @@ use crate::api::wire::page::Listing;
 const LONG_HOLDS: Listing = Listing { name: "long-holds", size_default: 200, size_max: 1_000 };
 
 impl BoxOffice for Services {
-    async fn sell_hold(&self, request: Request<v1::SellHoldRequest>) -> Result<Response<v1::Order>, Status> {
+    async fn sell_hold(
+        &self,
+        mut request: Request<v1::SellHoldRequest>,
+    ) -> Result<Response<v1::Order>, Status> {
+        if let Some(contact) = CounterContact::take(&mut request, |request| &mut request.contact)? {
+            contact.store_before_sale(&self.0, request.get_ref()).await?;
+        }
         self.0.run_mutation(request).await
     }
 
     async fn issue_complimentary(
         &self,
-        request: Request<v1::IssueComplimentaryRequest>,
+        mut request: Request<v1::IssueComplimentaryRequest>,
     ) -> Result<Response<v1::Order>, Status> {
-        self.0.run_mutation(request).await
+        let contact = CounterContact::take(&mut request, |request| &mut request.contact)?;
+        // The confirmation waits for this lock, so that it cannot leave before the contact is stored.
+        let _changing =
+            if contact.is_some() { Some(self.0.node.contacts.lock_changes().await) } else { None };
+        let order = self.0.run_mutation(request).await?;
+        if let Some(contact) = contact {
+            contact.store_for_new_hold(&self.0, &order.get_ref().hold, &order.get_ref().buyer_id).await?;
+        }
+        Ok(order)
     }
 
     async fn create_long_hold(
         &self,
-        request: Request<v1::CreateLongHoldRequest>,
+        mut request: Request<v1::CreateLongHoldRequest>,
     ) -> Result<Response<v1::Hold>, Status> {
-        self.0.run_mutation(request).await
+        let contact = CounterContact::take(&mut request, |request| &mut request.contact)?;
+        let hold = self.0.run_mutation(request).await?;
+        if let Some(contact) = contact {
+            contact.store_for_new_hold(&self.0, &hold.get_ref().name, &hold.get_ref().buyer_id).await?;
+        }
+        Ok(hold)
     }
 
     async fn list_long_holds(
@@ -52,16 +71,27 @@ impl BoxOffice for Services {
                 .filter_map(|hold| state.live_hold(now, hold));
             let placed = live.map(|hold| (format!("{:020} {:020}", hold.deadline.0, hold.hold.0), hold));
             let later = placed.filter(|(place, _)| Some(place) > after.as_ref());
-            later.map(|(place, hold)| (place, wire_hold(&shard, now, &hold))).collect::<Vec<_>>()
+            later
+                .map(|(place, hold)| {
+                    (
+                        place,
+                        (
+                            wire_hold(&shard, now, &hold),
+                            TicketHolder::of_hold(&shard.performance().id, hold.hold, &hold.buyer.0),
+                        ),
+                    )
+                })
+                .collect::<Vec<_>>()
         };
         let mut holds = self.0.read_durably(&shard, read).await?;
         holds.sort_unstable_by(|(first, _), (second, _)| first.cmp(second));
         let next_page_token = LONG_HOLDS.cut_page(parent, &mut holds, size, |(place, _)| place.clone());
-        let buyers: Vec<BuyerId> = holds.iter().map(|(_, hold)| hold.buyer_id.as_str().into()).collect();
-        let contacts = self.0.node.contacts.of_buyers(&buyers).await.map_err(Problem::from)?;
-        let long_holds = holds.into_iter().zip(&buyers).map(|((_, hold), buyer)| {
-            let contact = contacts.for_performance(buyer, id);
-            v1::LongHold { hold: Some(hold), buyer_name: contact.name, buyer_phone: contact.phone }
+        let (holds, holders): (Vec<_>, Vec<_>) = holds.into_iter().map(|(_, hold)| hold).unzip();
+        let contacts = self.0.find_contacts(&caller, &holders).await?;
+        let long_holds = holds.into_iter().zip(contacts).map(|(hold, contact)| v1::LongHold {
+            hold: Some(hold),
+            buyer_name: contact.name,
+            buyer_phone: contact.phone,
         });
         Ok(Response::new(v1::ListLongHoldsResponse { long_holds: long_holds.collect(), next_page_token }))
     }

@@ -8,10 +8,11 @@ use earlybird_persistence::{BuyerId, MailFilter, PAGE_ROWS_MAX, UnixMillis};
 use earlybird_proto::cluster::ReadClaimsRequest;
 use earlybird_proto::v1;
 
-use super::contact_fields::wire_contact;
+use super::contact_fields::{wire_contact, wire_order_contact};
 use super::coupons::wire_coupon;
 use super::mail::{END_OF_TIME, wire_mail};
-use super::members::wire_member;
+use super::members::show_member;
+use super::order::listed_order;
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::Problem;
@@ -56,14 +57,17 @@ impl Api {
         };
         let erasure_request =
             store.erasure_requests(buyer.as_str(), 1).await?.into_iter().find(|(other, _)| other == buyer);
+        let (order_contacts, other_orders) = self.export_order_contacts(caller, buyer).await?;
         Ok(v1::BuyerExport {
+            order_contacts,
+            other_orders,
             buyer_id: buyer.to_string(),
             contacts: contacts
                 .filter(|row| organiser.is_none_or(|own| own == row.organiser))
                 .map(wire_contact)
                 .collect(),
             sign_in_emails: if organiser.is_none() { store.addresses_of(buyer).await? } else { Vec::new() },
-            member: self.node.members.get(buyer).await?.as_ref().map(wire_member),
+            member: self.node.members.get(buyer).await?.map(|member| show_member(caller, member)),
             coupons: coupons
                 .iter()
                 .filter(|row| caller.sees(row.campaign.as_str()))
@@ -89,6 +93,37 @@ impl Api {
                 )
                 .await?,
         })
+    }
+
+    /// The ids and the payment of another person are not the buyer's data.
+    async fn export_order_contacts(
+        &self,
+        caller: &Caller,
+        buyer: &BuyerId,
+    ) -> Result<(Vec<v1::OrderContact>, Vec<v1::Order>), Problem> {
+        let (mut contacts, mut orders) = (Vec::new(), Vec::new());
+        let rows = self.node.contacts.list_order_contacts(buyer).await?;
+        for row in rows.iter().filter(|row| caller.sees(row.key.performance.as_str())) {
+            let mut contact = wire_order_contact(row);
+            [&mut contact.buyer_id, &mut contact.payer_id]
+                .into_iter()
+                .filter(|id| *id != buyer.as_str())
+                .for_each(String::clear);
+            contacts.push(contact);
+            if row.key.buyer != *buyer && row.received_order.is_none() {
+                for order in self.node.contacts.list_orders_of(row).await? {
+                    let [buyer_id, receipt_url, payment_key, payment_intent] = Default::default();
+                    orders.push(v1::Order {
+                        buyer_id,
+                        receipt_url,
+                        payment_key,
+                        payment_intent,
+                        ..listed_order(&self.node, &order).await?
+                    });
+                }
+            }
+        }
+        Ok((contacts, orders))
     }
 
     async fn list_all_orders(&self, caller: &Caller, buyer: &BuyerId) -> Result<Vec<v1::Order>, Problem> {

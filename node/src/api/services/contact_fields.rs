@@ -1,13 +1,13 @@
 //! Checks the fields of a contact, and writes its message.
 
 use earlybird_core::runtime::time::from_store;
-use earlybird_persistence::{BuyerId, ContactRow};
+use earlybird_persistence::{BuyerId, ContactRow, OrderContactKey, OrderContactRow};
 use earlybird_proto::v1;
 use earlybird_text::contacts::{parse_email, parse_language, parse_name, parse_phone};
 
 use crate::api::errors::Problem;
 use crate::api::wire::time::wire_time;
-use crate::api::wire::validate;
+use crate::api::wire::{names, validate};
 
 pub(super) const CONTACT_FIELDS: [&str; 4] = ["name", "email", "phone", "language"];
 
@@ -33,6 +33,25 @@ pub(super) fn check_buyer(buyer_id: String) -> Result<BuyerId, Problem> {
     Ok(BuyerId::from(&*validate::buyer(buyer_id)?.0))
 }
 
+pub(super) fn check_optional_buyer(field: &'static str, id: String) -> Result<Option<BuyerId>, Problem> {
+    if id.is_empty() {
+        return Ok(None);
+    }
+    validate::buyer_form(&id).map_err(|what| Problem::invalid_field(field, what))?;
+    check_buyer(id).map(Some)
+}
+
+/// The field `contact` of a request, as a row without a buyer.
+pub(super) fn check_details(typed: Option<&v1::ContactDetails>) -> Result<ContactRow, Problem> {
+    let mut row = ContactRow::blank("".into(), "");
+    let fields =
+        typed.map_or([None; 4], |typed| [&typed.name, &typed.email, &typed.phone, &typed.language].map(Some));
+    match set_fields(&mut row, fields).first() {
+        Some(&(field, what)) => Err(Problem::invalid_field(field, what).inside_message("contact")),
+        None => Ok(row),
+    }
+}
+
 pub(super) fn require_email(typed: &str) -> Result<String, Problem> {
     let email =
         parse_email(typed).and_then(|email| if email.is_empty() { Err("required") } else { Ok(email) });
@@ -53,5 +72,29 @@ pub(super) fn wire_contact(row: ContactRow) -> v1::Contact {
         phone,
         language,
         update_time: Some(wire_time(from_store(updated_at))),
+        order_contact: String::new(),
+    }
+}
+
+pub(super) fn wire_details(row: &ContactRow) -> v1::ContactDetails {
+    let ContactRow { name, email, phone, language, .. } = row.clone();
+    v1::ContactDetails { name, email, phone, language }
+}
+
+pub(super) fn name_order_contact(key: &OrderContactKey) -> String {
+    let performance = names::of_performance(&key.performance);
+    if key.hold == OrderContactKey::WAITLIST { performance } else { names::of_hold(&performance, key.hold.0) }
+}
+
+pub(super) fn wire_order_contact(row: &OrderContactRow) -> v1::OrderContact {
+    v1::OrderContact {
+        name: name_order_contact(&row.key),
+        buyer_id: row.key.buyer.to_string(),
+        details: Some(wire_details(&row.contact)),
+        source: v1::order_contact::Source::Own.into(),
+        payer_id: row.payer.as_ref().map(|payer| payer.id.to_string()).unwrap_or_default(),
+        terms_version: row.terms_version.clone(),
+        update_time: Some(wire_time(from_store(row.contact.updated_at))),
+        ..Default::default()
     }
 }

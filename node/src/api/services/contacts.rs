@@ -1,15 +1,19 @@
 //! The `Contacts` service.
 
-use earlybird_core::contacts::{ContactFilter, ContactPage};
+use earlybird_core::contacts::{ContactFilter, ContactPage, FoundContact, TicketHolder};
 use earlybird_core::runtime::time::to_store;
 use earlybird_persistence::{BuyerId, ContactRow};
 use earlybird_proto::v1::{self, contacts_server::Contacts};
+use earlybird_text::buyers::is_random_id;
 use earlybird_text::contacts::email_key;
 use earlybird_text::search::BuyerSearch;
 use tonic::{Request, Response, Status};
 
 use super::buyer_export::wire_erasure_request;
-use super::contact_fields::{CONTACT_FIELDS, check_buyer, require_email, set_fields, wire_contact};
+use super::contact_fields::{
+    CONTACT_FIELDS, check_buyer, name_order_contact, require_email, set_fields, wire_contact,
+};
+use crate::api::admin_log::note::LogNote;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::page::Listing;
@@ -24,9 +28,10 @@ impl Contacts for Services {
         &self,
         request: Request<v1::UpdateContactRequest>,
     ) -> Result<Response<v1::Contact>, Status> {
-        let (caller, request) = (Caller::of_request(&request), request.into_inner());
+        let (caller, note, request) =
+            (Caller::of_request(&request), LogNote::of_request(&request), request.into_inner());
         caller.may_read_orders(request.contact.as_ref().map_or("", |contact| &contact.buyer_id))?;
-        Ok(Response::new(self.0.update_contact(&caller, request).await?))
+        Ok(Response::new(self.0.update_contact(&caller, &note, request).await?))
     }
 
     async fn get_contact(
@@ -76,8 +81,10 @@ impl Contacts for Services {
         &self,
         request: Request<v1::RequestErasureRequest>,
     ) -> Result<Response<v1::ErasureRequest>, Status> {
-        Caller::of_request(&request).require_bff()?;
+        let caller = Caller::of_request(&request);
+        caller.require_bff()?;
         let (buyer, node) = (check_buyer(request.into_inner().buyer_id)?, &self.0.node);
+        self.0.require_customer(&caller, &buyer).await?;
         self.0.require_format_10("a request for erasure")?;
         let at =
             node.store.request_erasure(&buyer, to_store(node.clock.now())).await.map_err(Problem::from)?;
@@ -121,20 +128,41 @@ impl Contacts for Services {
 }
 
 impl Api {
-    /// The names of buyers, each as its performance has it.
-    pub(super) async fn find_names(&self, buyers: &[(&str, &str)]) -> Result<Vec<String>, Problem> {
-        let ids: Vec<BuyerId> = buyers.iter().map(|&(buyer, _)| buyer.into()).collect();
-        let contacts = self.node.contacts.of_buyers(&ids).await?;
-        Ok(ids
-            .iter()
-            .zip(buyers)
-            .map(|(buyer, (_, performance))| contacts.for_performance(buyer, performance).name)
-            .collect())
+    /// The contacts of holders, as the caller may see them.
+    pub(super) async fn find_contacts(
+        &self,
+        caller: &Caller,
+        holders: &[TicketHolder],
+    ) -> Result<Vec<ContactRow>, Problem> {
+        let found = self.node.contacts.of_holders(holders).await?;
+        Ok(found.iter().map(|found| found.show_to(caller.as_reader()).clone()).collect())
+    }
+
+    /// An organiser may speak for a buyer whom the house does not know, or whose address it has too.
+    async fn require_customer(&self, caller: &Caller, buyer: &BuyerId) -> Result<(), Problem> {
+        let Some(organiser) = caller.organiser().filter(|_| !is_random_id(buyer.as_str())) else {
+            return Ok(());
+        };
+        let contacts = self.node.contacts.of_buyers(std::slice::from_ref(buyer)).await?;
+        let mut addresses = self.node.store.addresses_of(buyer).await?;
+        addresses.extend(contacts.get(buyer, "").map(|house| email_key(&house.email)));
+        if addresses.is_empty() && self.node.members.get(buyer).await?.is_none()
+            || contacts
+                .get(buyer, organiser)
+                .is_some_and(|own| !own.email.is_empty() && addresses.contains(&email_key(&own.email)))
+        {
+            return Ok(());
+        }
+        Err(Problem::new(
+            Reason::PermissionDenied,
+            "the buyer is not a customer of this organiser; ask the house",
+        ))
     }
 
     async fn update_contact(
         &self,
         caller: &Caller,
+        note: &LogNote,
         request: v1::UpdateContactRequest,
     ) -> Result<v1::Contact, Problem> {
         let v1::Contact { buyer_id, organiser, name, email, phone, language, .. } =
@@ -143,8 +171,9 @@ impl Api {
         let organiser = caller.choose_organiser("contact.organiser", organiser)?;
         let mask = request.update_mask.filter(|mask| !mask.paths.is_empty());
         let mask = mask.map(|mask| validate::update_mask(Some(mask), &CONTACT_FIELDS)).transpose()?;
-        let stored = if mask.is_some() { self.node.contacts.get(&buyer, &organiser).await? } else { None };
-        let mut row = stored.unwrap_or_else(|| ContactRow::blank(buyer, &organiser));
+        let stored = self.node.contacts.of_buyers(std::slice::from_ref(&buyer)).await?;
+        let (own, house) = (stored.get(&buyer, &organiser), stored.get(&buyer, ""));
+        let mut row = own.cloned().unwrap_or_else(|| ContactRow::blank(buyer, &organiser));
         row.updated_at = to_store(self.node.clock.now());
         let is_named = |index: usize| {
             mask.as_ref().is_none_or(|paths| paths.iter().any(|path| path == CONTACT_FIELDS[index]))
@@ -156,6 +185,15 @@ impl Api {
             return Err(Problem::invalid_field(field, what).inside_message("contact"));
         }
         self.require_format_10("a contact")?;
+        // An organiser's contact without an address uses the house's.
+        let house = house.filter(|_| !organiser.is_empty());
+        let [old, new] =
+            [own, Some(&row)].map(|contact| contact.filter(|contact| !contact.email.is_empty()).or(house));
+        let is_readdressed = old.map(|old| email_key(&old.email)) != new.map(|new| email_key(&new.email));
+        note.write(format!("address_changed: {is_readdressed}, buyer_id: {}", row.buyer));
+        if is_readdressed && caller.is_staff() {
+            self.node.mail.tell_former_addresses(Vec::from_iter(old.cloned())).await?;
+        }
         self.node.contacts.put(&row).await?;
         Ok(wire_contact(row))
     }
@@ -182,16 +220,31 @@ impl Api {
         let (organiser, buyer) = last.as_deref().and_then(|last| last.split_once(' ')).unwrap_or_default();
         let page = match self.find_referenced_order(caller, &text).await? {
             Some(order) => {
-                let mut contacts = self.node.store.contacts_of(&[order.buyer]).await?;
-                contacts.retain(|row| filter.allows(row));
+                let own = self
+                    .node
+                    .contacts
+                    .of_holder(TicketHolder::of_row(&order, order.buyer.as_str()))
+                    .await?
+                    .own;
+                let of_buyer = self.node.store.contacts_of(&[order.buyer]).await?.into_iter();
+                let mut contacts: Vec<FoundContact> =
+                    of_buyer.filter(|row| filter.allows(row)).map(Into::into).collect();
+                let own = own
+                    .map(FoundContact::from)
+                    .filter(|own| filter.allows(&own.contact) && !own.adds_nothing_to(&contacts));
+                contacts.extend(own);
                 ContactPage { contacts, next: None }
             }
             None => {
                 self.node.contacts.search(&filter, (buyer.to_owned(), organiser.to_owned()), size).await?
             }
         };
+        let wire_found = |FoundContact { contact, key }| v1::Contact {
+            order_contact: key.as_ref().map(name_order_contact).unwrap_or_default(),
+            ..wire_contact(contact)
+        };
         Ok(v1::SearchContactsResponse {
-            contacts: page.contacts.into_iter().map(wire_contact).collect(),
+            contacts: page.contacts.into_iter().map(wire_found).collect(),
             next_page_token: page
                 .next
                 .map(|(buyer, organiser)| CONTACTS.page_token(&list, &format!("{organiser} {buyer}")))

@@ -33,8 +33,9 @@ impl Mail for Services {
         &self,
         request: Request<v1::PreviewMailRequest>,
     ) -> Result<Response<v1::MailPreview>, Status> {
-        let row = self.0.find_mail(&admit_admin(&request)?, &request.get_ref().name).await?;
-        Ok(Response::new(self.0.node.mail.preview(&row).await.map_err(Problem::from)?))
+        let caller = admit_admin(&request)?;
+        let row = self.0.find_mail(&caller, &request.get_ref().name).await?;
+        Ok(Response::new(self.0.node.mail.preview(&row, caller.as_reader()).await.map_err(Problem::from)?))
     }
 
     async fn resend_mail(

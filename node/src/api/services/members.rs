@@ -3,6 +3,7 @@
 use std::pin::Pin;
 use std::sync::Arc;
 
+use earlybird_core::contacts::ContactReader;
 use earlybird_core::members::{parse_birth_date, show_birth_date, stored_buyer_id};
 use earlybird_core::runtime::time::{from_store, to_calendar, to_store};
 use earlybird_engine::Timestamp;
@@ -62,8 +63,14 @@ impl Import {
         match self.api.require_format_10("a contact") {
             _ if contacts.is_empty() => {}
             Ok(()) => {
-                self.progress.contacts_written +=
-                    self.api.node.contacts.import(contacts).await.map_err(Problem::from)?
+                let node = &self.api.node;
+                let (written, former) = node
+                    .contacts
+                    .import(contacts, to_store(node.clock.now()))
+                    .await
+                    .map_err(Problem::from)?;
+                self.progress.contacts_written += written;
+                node.mail.tell_former_addresses(former).await.map_err(Problem::from)?;
             }
             // A list with names could be imported before this format, so its members are still stored.
             Err(problem) => {
@@ -167,7 +174,15 @@ fn latest_date(now: Timestamp) -> Date {
     ahead.to_zoned(jiff::tz::TimeZone::UTC).date()
 }
 
-pub(super) fn wire_member(member: &MemberRow) -> v1::Member {
+/// An organiser needs a member's grade, but not the birth date.
+pub(super) fn show_member(caller: &Caller, member: MemberRow) -> v1::Member {
+    wire_member(&MemberRow {
+        birth: member.birth.filter(|_| caller.as_reader() == ContactReader::House),
+        ..member
+    })
+}
+
+fn wire_member(member: &MemberRow) -> v1::Member {
     v1::Member {
         member_id: member.id.to_string(),
         grade: member.grade.as_deref().unwrap_or_default().to_owned(),
@@ -227,7 +242,7 @@ impl Members for Services {
         caller.may_act_for(id.as_str())?;
         let found = self.0.node.members.get(&id).await.map_err(Problem::from)?;
         let member = found.ok_or_else(|| Problem::new(Reason::MemberNotFound, "no such member"))?;
-        Ok(Response::new(wire_member(&member)))
+        Ok(Response::new(show_member(&caller, member)))
     }
 
     async fn list_members(

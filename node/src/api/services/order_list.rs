@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeSet, HashSet};
 
+use earlybird_core::contacts::{ContactReader, TicketHolder};
 use earlybird_core::runtime::time::to_store;
 use earlybird_persistence as store;
 use earlybird_persistence::{
@@ -31,6 +32,7 @@ impl Api {
         let page_token = std::mem::take(&mut request.page_token);
         let with_names = std::mem::take(&mut request.with_names);
         let mut filter = check_filter(&request)?;
+        filter.is_for_organiser = caller.as_reader() == ContactReader::Organiser;
         let own = caller.organiser().map(names::organiser_prefix);
         match &filter.performance {
             Some(performance) => caller.may_see(performance.as_str())?,
@@ -61,9 +63,13 @@ impl Api {
             None => last,
         });
         let next = next.map(|last| ORDERS.page_token(&list, &write_cursor(&last)));
-        let buyers =
-            rows.iter().filter(|_| with_names).map(|row| (row.buyer.as_str(), row.performance.as_str()));
-        let mut names = self.find_names(&buyers.collect::<Vec<_>>()).await?.into_iter();
+        let holders =
+            rows.iter().filter(|_| with_names).map(|row| TicketHolder::of_row(row, row.buyer.as_str()));
+        let mut names = self
+            .find_contacts(caller, &holders.collect::<Vec<_>>())
+            .await?
+            .into_iter()
+            .map(|contact| contact.name);
         let mut orders = Vec::with_capacity(rows.len());
         for row in &rows {
             orders.push(v1::Order {
@@ -199,6 +205,7 @@ fn check_filter(request: &v1::ListOrdersRequest) -> Result<OrderFilter, Problem>
         states: check_states(&request.states)?,
         channels: check_channels(&request.channels)?,
         text: text.map(Into::into),
+        is_for_organiser: false,
         oldest_first: request.oldest_first,
     })
 }
@@ -356,6 +363,7 @@ mod tests {
             channels: vec!["COMPLIMENTARY", "ONLINE"],
             text: Some("Key".into()),
             order: None,
+            is_for_organiser: false,
             oldest_first: true,
         };
         assert_eq!(check_filter(&asked).ok(), Some(expected));

@@ -1,16 +1,19 @@
 //! The `SignIn` service.
 
+use earlybird_core::contacts::BuyerAccount;
 use earlybird_core::mail::SignInScope;
+use earlybird_core::runtime::time::to_store;
+use earlybird_persistence::{BuyerId, ContactRow};
 use earlybird_proto::v1::{self, SignInPurpose, sign_in_server::SignIn};
 use earlybird_text::contacts::email_key;
 use tonic::{Request, Response, Status};
 
-use super::contact_fields::{check_language, require_email};
-use crate::api::Services;
+use super::contact_fields::{check_buyer, check_language, require_email};
 use crate::api::auth::Caller;
-use crate::api::errors::Problem;
+use crate::api::errors::{Problem, Reason};
 use crate::api::wire::time::wire_time;
 use crate::api::wire::validate;
+use crate::api::{Api, Services};
 
 const IDENTITY_BYTES_MAX: usize = 1_000;
 
@@ -23,6 +26,9 @@ impl SignIn for Services {
         let (scope, language) =
             (read_scope(&Caller::of_request(&request), email, *purpose)?, check_language(language)?);
         self.0.require_format_10("sign-in")?;
+        if scope.purpose == SignInPurpose::SignInNewAddress {
+            self.0.require_format_11("a change of address")?;
+        }
         let expires_at =
             self.0.node.mail.begin_sign_in(scope, language, true).await.map_err(Problem::from)?;
         Ok(Response::new(v1::BeginSignInResponse { expire_time: Some(wire_time(expires_at)) }))
@@ -34,11 +40,9 @@ impl SignIn for Services {
     ) -> Result<Response<v1::CompleteSignInResponse>, Status> {
         let v1::CompleteSignInRequest { email, purpose, code } = request.get_ref();
         let scope = read_scope(&Caller::of_request(&request), email, *purpose)?;
-        let code = validate::optional_text("code", code.trim())?
-            .ok_or_else(|| Problem::invalid_field("code", "required"))?;
-        let buyer = self.0.node.mail.complete_sign_in(&scope, code).await.map_err(Problem::from)?;
-        let buyer_id = buyer.map(|buyer| buyer.to_string()).unwrap_or_default();
-        Ok(Response::new(v1::CompleteSignInResponse { buyer_id, email: email_key(&scope.email) }))
+        let buyer =
+            self.0.node.mail.complete_sign_in(&scope, require_code(code)?).await.map_err(Problem::from)?;
+        Ok(Response::new(self.0.open_account_session(buyer.as_ref(), &scope.email).await?))
     }
 
     async fn sign_in_with_identity(
@@ -56,20 +60,123 @@ impl SignIn for Services {
         self.0.require_format_10("sign-in")?;
         let buyer =
             self.0.node.mail.sign_in_with_identity(issuer, subject, &email).await.map_err(Problem::from)?;
-        Ok(Response::new(v1::CompleteSignInResponse {
-            buyer_id: buyer.to_string(),
-            email: email_key(&email),
-        }))
+        Ok(Response::new(self.0.open_account_session(Some(&buyer), &email).await?))
     }
+
+    async fn check_session(
+        &self,
+        request: Request<v1::CheckSessionRequest>,
+    ) -> Result<Response<v1::CheckSessionResponse>, Status> {
+        Caller::of_request(&request).require_bff()?;
+        let account = self.0.find_session(request.into_inner().session).await?.ok_or_else(session_ended)?;
+        let [buyer_id, former_buyer_id] =
+            [0, 1].map(|index| account.ids.get(index).map(ToString::to_string).unwrap_or_default());
+        Ok(Response::new(v1::CheckSessionResponse { buyer_id, former_buyer_id }))
+    }
+
+    async fn end_sessions(
+        &self,
+        request: Request<v1::EndSessionsRequest>,
+    ) -> Result<Response<v1::EndSessionsResponse>, Status> {
+        Caller::of_request(&request).require_bff()?;
+        self.0.require_format_11("the end of sessions")?;
+        if let Some(account) = self.0.find_session(request.into_inner().session).await? {
+            self.0
+                .node
+                .contacts
+                .end_sessions(&account, to_store(self.0.node.clock.now()))
+                .await
+                .map_err(Problem::from)?;
+        }
+        Ok(Response::new(v1::EndSessionsResponse {}))
+    }
+
+    async fn change_address(
+        &self,
+        request: Request<v1::ChangeAddressRequest>,
+    ) -> Result<Response<v1::CompleteSignInResponse>, Status> {
+        let scope = read_scope(
+            &Caller::of_request(&request),
+            &request.get_ref().email,
+            SignInPurpose::SignInNewAddress.into(),
+        )?;
+        Ok(Response::new(self.0.change_address(&scope, request.into_inner()).await?))
+    }
+}
+
+impl Api {
+    async fn open_account_session(
+        &self,
+        buyer: Option<&BuyerId>,
+        email: &str,
+    ) -> Result<v1::CompleteSignInResponse, Problem> {
+        let mut session = v1::CompleteSignInResponse { email: email_key(email), ..Default::default() };
+        if let Some(buyer) = buyer {
+            (session.buyer_id, session.generation) =
+                (buyer.to_string(), self.node.contacts.find_account(buyer).await?.generation());
+        }
+        Ok(session)
+    }
+
+    /// The account of a session; none if that has ended.
+    async fn find_session(
+        &self,
+        session: Option<v1::CompleteSignInResponse>,
+    ) -> Result<Option<BuyerAccount>, Problem> {
+        let v1::CompleteSignInResponse { buyer_id, email, generation } = session.unwrap_or_default();
+        let buyer = check_buyer(buyer_id).map_err(|problem| problem.inside_message("session"))?;
+        Ok(Some(self.node.contacts.find_account(&buyer).await?)
+            .filter(|account| account.has_session(&buyer, &email, generation)))
+    }
+
+    async fn change_address(
+        &self,
+        scope: &SignInScope,
+        request: v1::ChangeAddressRequest,
+    ) -> Result<v1::CompleteSignInResponse, Problem> {
+        self.require_format_11("a change of address")?;
+        let (account, node) =
+            (self.find_session(request.session).await?.ok_or_else(session_ended)?, &self.node);
+        node.mail.complete_sign_in(scope, require_code(&request.code)?).await?;
+        let (buyer, now) = (&account.ids[0], to_store(node.clock.now()));
+        if !node.contacts.change_address(&account, &scope.email, now).await? {
+            return Err(Problem::new(Reason::AddressTaken, "an account signs in with this address already"));
+        }
+        let contact =
+            node.contacts.get(buyer, "").await?.unwrap_or_else(|| ContactRow::blank(buyer.clone(), ""));
+        let email = account.email_key().unwrap_or_default().to_owned();
+        node.mail.tell_former_addresses(vec![ContactRow { email, updated_at: now, ..contact }]).await?;
+        self.open_account_session(Some(buyer), &scope.email).await
+    }
+}
+
+fn session_ended() -> Problem {
+    Problem::new(Reason::SessionEnded, "the session has ended; sign in again")
+}
+
+pub(super) fn require_code(typed: &str) -> Result<&str, Problem> {
+    validate::optional_text("code", typed.trim())?.ok_or_else(|| Problem::invalid_field("code", "required"))
 }
 
 fn read_scope(caller: &Caller, email: &str, purpose: i32) -> Result<SignInScope, Status> {
     caller.require_bff()?;
     let purpose = match purpose.try_into() {
         Ok(SignInPurpose::Unspecified) => SignInPurpose::SignInBuyer,
+        // An address signs in with all organisers.
+        Ok(SignInPurpose::SignInNewAddress) if caller.organiser().is_some() => {
+            return Err(Problem::new(
+                Reason::PermissionDenied,
+                "a token that names an organiser cannot change an address",
+            )
+            .into());
+        }
         Ok(purpose) => purpose,
         Err(_) => {
-            return Err(Problem::invalid_field("purpose", "must be SIGN_IN_BUYER or SIGN_IN_STAFF").into());
+            return Err(Problem::invalid_field(
+                "purpose",
+                "must be SIGN_IN_BUYER, SIGN_IN_STAFF or SIGN_IN_NEW_ADDRESS",
+            )
+            .into());
         }
     };
     Ok(SignInScope {

@@ -9,10 +9,12 @@ use earlybird_text::contacts::{email_key, parse_name};
 use tonic::{Request, Response, Status};
 
 use super::contact_fields::{check_language, require_email};
+use super::sign_in::require_code;
+use crate::api::admin_log::note::LogNote;
 use crate::api::auth::{Caller, Role, STAFF_PREFIX, StaffTokens};
 use crate::api::errors::{Problem, Reason};
+use crate::api::wire::names;
 use crate::api::wire::time::wire_time;
-use crate::api::wire::{names, validate};
 use crate::api::{Api, Services};
 
 /// Accounts that are not removed. Each node reads all of them every second.
@@ -28,7 +30,10 @@ impl Staff for Services {
     ) -> Result<Response<v1::StaffAccount>, Status> {
         let caller = Caller::of_request(&request);
         caller.require_admin()?;
-        Ok(Response::new(self.0.invite_staff(&caller, request.into_inner()).await?))
+        let (note, account) =
+            (LogNote::of_request(&request), self.0.invite_staff(&caller, request.into_inner()).await?);
+        note.write(format!("account: {}", account.name));
+        Ok(Response::new(account))
     }
 
     async fn list_staff(
@@ -60,9 +65,15 @@ impl Staff for Services {
         let (scope, language) =
             (read_scope(&request.get_ref().email)?, check_language(&request.get_ref().language)?);
         self.0.require_format_10("sign-in")?;
-        let is_known = self.0.find_staff(&scope.email).await?.is_some();
-        let expires_at =
-            self.0.node.mail.begin_sign_in(scope, language, is_known).await.map_err(Problem::from)?;
+        let accounts = self.0.find_staff(&scope.email).await?;
+        let expires_at = self
+            .0
+            .node
+            .mail
+            .begin_sign_in(scope, language, !accounts.is_empty())
+            .await
+            .map_err(Problem::from)?;
+        note_accounts(&LogNote::of_request(&request), &accounts);
         Ok(Response::new(v1::BeginSignInResponse { expire_time: Some(wire_time(expires_at)) }))
     }
 
@@ -71,13 +82,26 @@ impl Staff for Services {
         request: Request<v1::CompleteStaffSignInRequest>,
     ) -> Result<Response<v1::StaffSession>, Status> {
         let (node, scope) = (&self.0.node, read_scope(&request.get_ref().email)?);
-        let code = validate::optional_text("code", request.get_ref().code.trim())?;
-        let code = code.ok_or_else(|| Problem::invalid_field("code", "required"))?;
-        node.mail.complete_sign_in(&scope, code).await.map_err(Problem::from)?;
-        let account =
-            self.0.find_staff(&scope.email).await?.ok_or_else(|| Problem::from(MailError::WrongCode))?;
-        let (token, expires_at) = StaffTokens::new(&node.ticket_keys).issue(&account.id, node.clock.now());
-        Ok(Response::new(v1::StaffSession { token, expire_time: Some(wire_time(expires_at)) }))
+        let (code, accounts) =
+            (require_code(&request.get_ref().code)?, self.0.find_staff(&scope.email).await?);
+        let checked = node.mail.complete_sign_in(&scope, code).await;
+        // Only these use up an attempt, which limits the records that a stranger can cause.
+        if matches!(checked, Ok(_) | Err(MailError::WrongCode)) {
+            note_accounts(&LogNote::of_request(&request), &accounts);
+        }
+        let oldest =
+            checked.and_then(|_| accounts.first().ok_or(MailError::WrongCode)).map_err(Problem::from)?;
+        let (tokens, now) = (StaffTokens::new(&node.ticket_keys), node.clock.now());
+        let (token, expires_at) = tokens.issue(&oldest.id, now);
+        let several = accounts.iter().filter(|_| accounts.len() > 1);
+        let account_tokens = several
+            .map(|account| (format!("{STAFF_PREFIX}{}", account.id), tokens.issue(&account.id, now).0))
+            .collect();
+        Ok(Response::new(v1::StaffSession {
+            token,
+            expire_time: Some(wire_time(expires_at)),
+            account_tokens,
+        }))
     }
 
     async fn get_caller(
@@ -98,9 +122,12 @@ impl Staff for Services {
 }
 
 impl Api {
-    async fn find_staff(&self, email: &str) -> Result<Option<StaffRow>, Problem> {
-        let email = email_key(email);
-        Ok(self.node.store.staff(false).await?.into_iter().find(|account| account.email == email))
+    /// The accounts of an address, the oldest first.
+    async fn find_staff(&self, email: &str) -> Result<Vec<StaffRow>, Problem> {
+        let (email, mut accounts) = (email_key(email), self.node.store.staff(false).await?);
+        accounts.retain(|account| account.email == email);
+        accounts.sort_by_key(|account| account.created_at);
+        Ok(accounts)
     }
 
     async fn invite_staff(
@@ -136,7 +163,11 @@ impl Api {
     async fn add_staff(&self, wanted: StaffRow, organiser: &str) -> Result<StaffRow, Problem> {
         loop {
             let accounts = self.node.store.staff(true).await?;
-            if let Some(known) = accounts.iter().find(|account| account.email == wanted.email) {
+            // A node of format 10 cannot read the second account of an address.
+            let is_rival = |account: &&StaffRow| {
+                account.email == wanted.email && (account.organiser() == organiser || !self.has_format_11())
+            };
+            if let Some(known) = accounts.iter().find(is_rival) {
                 let is_same =
                     known.role == wanted.role && organiser_of(&known.id).unwrap_or_default() == organiser;
                 let taken = || {
@@ -175,7 +206,18 @@ impl Api {
         for key in find_keys(id, &keys) {
             store.revoke_api_key(key, now).await?;
         }
-        Ok(wire_account(account, &keys))
+        Ok(v1::StaffAccount {
+            remaining_access: Some(self.find_remaining_access(name.to_owned()).await?),
+            ..wire_account(account, &keys)
+        })
+    }
+}
+
+/// Puts a step of a sign-in into the admin log, unless the address has no account.
+fn note_accounts(note: &LogNote, accounts: &[StaffRow]) {
+    let names: Vec<String> = accounts.iter().map(|account| format!("{STAFF_PREFIX}{}", account.id)).collect();
+    if !names.is_empty() {
+        note.write(format!("account: {}", names.join(" ")));
     }
 }
 
@@ -234,5 +276,6 @@ fn wire_account(row: StaffRow, keys: &[ApiKeyRow]) -> v1::StaffAccount {
         created_by: row.created_by,
         create_time: Some(wire_time(from_store(row.created_at))),
         remove_time: row.removed_at.map(|at| wire_time(from_store(at))),
+        remaining_access: None,
     }
 }

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use earlybird_core::contacts::TicketHolder;
 use earlybird_core::runtime::clock::millis;
 use earlybird_core::runtime::time::rfc3339;
 use earlybird_core::sale::shard::{SEATS_PER_LOCK, Shard};
@@ -50,7 +51,7 @@ impl Tickets for Services {
             self.0
                 .node
                 .mail
-                .print_tickets(shard, (order, &holder), language, is_staff)
+                .print_tickets(shard, (order, &holder), language, (is_staff, caller.as_reader()))
                 .await
                 .map_err(Problem::from)?,
         ))
@@ -88,8 +89,13 @@ impl Tickets for Services {
 
     async fn accept_transfer(
         &self,
-        request: Request<v1::AcceptTransferRequest>,
+        mut request: Request<v1::AcceptTransferRequest>,
     ) -> Result<Response<v1::TicketTransfer>, Status> {
+        if request.get_ref().contact.is_some() {
+            self.0.store_recipient(&Caller::of_request(&request), request.get_ref()).await?;
+            // No fingerprint in the journal may depend on it.
+            request.get_mut().contact = None;
+        }
         self.0.run_mutation(request).await
     }
 
@@ -171,10 +177,17 @@ impl Api {
             Err(_) => CodeRelease::AfterRevealTime,
         };
         let mut tickets = self.sign_tickets(&shard, tickets, release).await?;
-        let buyers: Vec<_> =
-            tickets.iter().filter(|_| with_names).map(|ticket| (ticket.buyer_id.as_str(), id)).collect();
-        let names = self.find_names(&buyers).await?;
-        tickets.iter_mut().zip(names).for_each(|(ticket, name)| ticket.buyer_name = name);
+        let find_holder = |ticket: &v1::IssuedTicket| {
+            let (id, (_, order)) = (&shard.performance().id, names::order("order", &ticket.order).ok()?);
+            shard.read_state(|state| Some(TicketHolder::of_order(id, &state.order(order)?, &ticket.buyer_id)))
+        };
+        let (holders, named): (Vec<_>, Vec<_>) = tickets
+            .iter_mut()
+            .filter(|_| with_names)
+            .filter_map(|ticket| Some((find_holder(ticket)?, ticket)))
+            .unzip();
+        let contacts = self.find_contacts(caller, &holders).await?;
+        named.into_iter().zip(contacts).for_each(|(ticket, contact)| ticket.buyer_name = contact.name);
         Ok(v1::ListTicketsResponse { tickets, next_page_token })
     }
 }

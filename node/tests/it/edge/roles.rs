@@ -435,6 +435,7 @@ fn body(method: &str) -> Vec<u8> {
             token: format!("1-{}", "a".repeat(32)),
             buyer_id: "alice".into(),
             request_id: request_id(),
+            contact: None,
         }
         .encode_to_vec(),
         "ReturnTicket" => {

@@ -295,12 +295,13 @@ export class Counter {
     this.state.step = { is: "choose" };
   }
 
-  /** The contact is stored first, so a mistyped address can be corrected before the sale. An empty field keeps a known customer's value. */
+  /** The order gets its own contact. Only a customer who has none yet also keeps it for later sales. */
   private async submitWithContact(request: TillRequest): Promise<void> {
-    const typed = Object.entries(this.state.contact).filter(([, value]) => value.trim());
-    const change = { contact: { ...Object.fromEntries(typed), buyerId: request.buyerId }, updateMask: { paths: typed.map(([key]) => key) } };
-    if (typed.length) await send(() => this.api.contacts.updateContact(change, CALL));
-    return this.submit(request);
+    const { buyerId } = request;
+    const contact = Object.fromEntries(Object.entries(this.state.contact).filter(([, value]) => value.trim()));
+    const isNew = (): Promise<boolean> => this.api.contacts.getContact({ buyerId }, CALL).then(() => false, error => explain(error).reason === "CONTACT_NOT_FOUND");
+    if (Object.keys(contact).length && (await isNew())) await send(() => this.api.contacts.updateContact({ contact: { ...contact, buyerId } }, CALL));
+    return this.submit({ ...request, contact });
   }
 
   private submit(request: TillRequest): Promise<void> {

@@ -7,6 +7,8 @@ import { h } from "../element/dom";
 const BYTE_ORDER_MARK = "\ufeff";
 /** Cells that a spreadsheet may run. The library's own pattern misses those with a line break. */
 const FORMULA = /^(\s*[=+\-@]|[\t\r])/;
+/** A spreadsheet that splits at semicolons or tabs ignores the quotes, and starts a cell here. */
+const INNER_FORMULA = /[;\t\r\n](?=[\s"]*[=+\-@＝＋－＠])/g;
 /** The browser has started the download by then. */
 const KEEP_MS = 60_000;
 
@@ -17,5 +19,7 @@ export function download(name: string, content: string, type: string): void {
 }
 
 export function downloadCsv(name: string, rows: unknown[][]): void {
-  download(name, `${BYTE_ORDER_MARK}${Papa.unparse(rows, { escapeFormulae: FORMULA })}\r\n`, "text/csv");
+  const inert = rows.map(row => row.map(cell => (typeof cell === "string" ? cell.replace(INNER_FORMULA, "$&'") : cell)));
+  const quotes = (cell: unknown): boolean => /[;\t]/.test(String(cell));
+  download(name, `${BYTE_ORDER_MARK}${Papa.unparse(inert, { escapeFormulae: FORMULA, quotes })}\r\n`, "text/csv");
 }

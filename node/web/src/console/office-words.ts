@@ -21,6 +21,7 @@ const en = {
   rolesHint: "A cashier sells at the box office, finds orders and runs the door. An administrator also sets up shows, refunds and manages staff.",
   invite: "Invite a person", inviteNow: "Send invitation", invited: (email: string) => `${email} can now sign in.`, remove: "Remove", removeNow: "Remove account",
   askRemove: (name: string, keys: string) => `Remove ${name}? The account stops working within five seconds.${keys && ` Its API keys are revoked too, which stops the programs that use them: ${keys}.`}`,
+  remainingAccess: (names: string) => `It granted access that has not ended with it. Check: ${names}`, scannersOf: (date: string) => `the scanners of ${date}`, continueAs: (account: string) => `Continue as ${account}`,
   keys: "API keys", keysHint: "A program, such as the shop, signs in with a key.", createdBy: "Created by", newKey: "New API key", createKey: "Create key", keyId: "Name (a-z, 0-9 and -)",
   secret: "Copy this key now. It is not shown again.", revoke: "Revoke", revokeNow: "Revoke key", askRevoke: (name: string) => `Revoke ${name}? Programs that use it stop working within five seconds.`,
 
@@ -64,6 +65,7 @@ const ko: typeof en = {
   rolesHint: "매표원은 현장 판매, 주문 조회, 검표를 할 수 있습니다. 관리자는 공연 등록, 환불, 직원 관리도 할 수 있습니다.",
   invite: "직원 초대", inviteNow: "초대 메일 보내기", invited: email => `이제 ${email} 주소로 로그인할 수 있습니다.`, remove: "삭제", removeNow: "계정 삭제",
   askRemove: (name, keys) => `${name} 계정을 삭제하시겠습니까? 5초 안에 사용이 중지됩니다.${keys && ` 이 계정이 만든 API 키도 폐기되어, 이를 쓰는 프로그램이 멈춥니다: ${keys}.`}`,
+  remainingAccess: names => `함께 종료되지 않은 접근 권한이 있습니다. 확인하세요: ${names}`, scannersOf: date => `${date}의 스캐너`, continueAs: account => `${account} 계정으로 계속`,
   keys: "API 키", keysHint: "예매 사이트 같은 프로그램은 키로 접속합니다.", createdBy: "만든 사람", newKey: "새 API 키", createKey: "키 만들기", keyId: "이름(a-z, 0-9, -)",
   secret: "지금 키를 복사하세요. 다시 표시되지 않습니다.", revoke: "폐기", revokeNow: "키 폐기", askRevoke: name => `${name} 키를 폐기하시겠습니까? 이 키를 쓰는 프로그램은 5초 안에 멈춥니다.`,
 

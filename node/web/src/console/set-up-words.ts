@@ -3,6 +3,7 @@
 import type { Language } from "../element/words";
 
 const en = {
+  offerHours: "Hours for an early waitlist offer",
   id: "ID in addresses (optional)", removeRow: "Remove this line", noPercent: "Enter a percentage up to 100, such as 10 or 7.5.",
 
   newHall: "New hall", hall: "Hall", hallName: "Name of the hall", createHall: "Create hall", seatsFrom: "Seats", fromBlocks: "Enter blocks of rows", fromFile: "Upload a seating plan or seat list",
@@ -38,6 +39,7 @@ const en = {
 };
 
 const ko: typeof en = {
+  offerHours: "공연이 멀 때의 대기자 결제 기한(시간)",
   id: "주소에 쓸 ID(선택)", removeRow: "이 줄 삭제", noPercent: "100 이하의 비율을 입력하세요. 예: 10, 7.5",
 
   newHall: "공연장 등록", hall: "공연장", hallName: "공연장 이름", createHall: "공연장 만들기", seatsFrom: "좌석", fromBlocks: "구역과 열 직접 입력", fromFile: "배치도 또는 좌석 목록 올리기",

@@ -41,7 +41,8 @@ export function describeShowForm({ venue, hall }: ChosenHall): HTMLElement[] {
       field("minutes", text.minutes, { type: "number", min: 1, max: 1440 }), field("poster", text.poster, { type: "url", maxlength: 1000 }), field("id", text.id, { maxlength: 45 }))),
     section(text.dates, hint(text.timesIn(venue.timeZone || BROWSER_ZONE)), createRows("dates", text.addDate, () => [timeField("start", words.begins, { required: true })], 1)),
     section(text.sale, hint(text.saleHint), fields(
-      timeField("opens", text.saleOpens), timeField("presale", text.presaleOpens), field("grades", text.presaleGrades), codeField("presale-code", text.presaleCode)),
+      timeField("opens", text.saleOpens), timeField("presale", text.presaleOpens), field("grades", text.presaleGrades), codeField("presale-code", text.presaleCode),
+      field("offer-hours", text.offerHours, { type: "number", min: 1, max: 24, value: 12 })),
       choice("refunds", text.refunds, Object.keys(REFUND_POLICIES).map(key => [key, text.refundPolicies[key]])), tick("transfer", text.transfer), tick("resale", text.resale)),
     section(text.prices, fields(currency, ...prices(true), field("fee", text.bookingFee, { inputmode: "decimal" })),
       fields(field("tax-name", text.taxName, { maxlength: 200 }), field("tax", text.taxPercent, { inputmode: "decimal" }))),
@@ -119,6 +120,7 @@ function readTerms(form: FormReader, { categories }: Venue, timeZone: string): J
     }),
     tax_rates: taxPoints === null ? [] : [{ name: form.text("tax-name") || officeWords.tax, basis_points: taxPoints }],
     ...(Object.keys(policy).length > 0 && { refund_policy: policy.steps ? { ...policy, time_zone: timeZone } : policy }),
+    ...(form.text("offer-hours") !== "" && { offer_ttl_max: `${Number(form.text("offer-hours")) * 3600}s` }),
     ...(form.input("transfer").checked && { transfer_policy: CLOSING }),
     ...(form.input("resale").checked && RESALE_TERMS),
   };

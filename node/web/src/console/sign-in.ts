@@ -4,19 +4,21 @@ import { h, update } from "../element/dom";
 import type { ConsoleApi } from "./api";
 import { button, onPress } from "./controls";
 import { field } from "./form";
-import { explainFailure, language, officeWords as text, words } from "./format";
+import { explainFailure, language, officeWords as text, shorten, words } from "./format";
 import { CALL } from "./sender";
 
 /** `notice` says why the last token no longer works; it may be empty. */
 export function createSignIn(api: ConsoleApi, notice: string, onToken: (token: string) => void): HTMLElement {
   const element = h("div", { class: "token" });
   let [email, message, isBusy] = ["", notice, false];
+  /** The tokens of an address that works for several organisers, by account. */
+  let accounts: [string, string][] = [];
 
   const form = (key: string, ...children: HTMLElement[]): HTMLElement => h("form", { "data-key": key }, children);
   const render = (): void => update(element, [
     h("h1", {}, words.whoAreYou),
     h("p", { "data-key": "message", role: "alert", class: "danger", hidden: !message }, message),
-    ...(email ? [
+    ...(accounts.length ? accounts.map(([name, token]) => form(name, h("input", { type: "hidden", name: "token", value: token }), h("button", {}, text.continueAs(shorten(name))))) : email ? [
       form("code", h("p", { role: "status" }, text.codeSent(email)), field("code", text.code, { required: true, inputmode: "numeric", autocomplete: "one-time-code" }),
         h("button", { class: "main" }, words.openConsole), button("back", words.keep)),
     ] : [
@@ -29,7 +31,11 @@ export function createSignIn(api: ConsoleApi, notice: string, onToken: (token: s
   const submit = async ({ name, value }: HTMLInputElement): Promise<void> => {
     const typed = value.normalize("NFKC").trim();
     if (name === "token") return onToken(typed);
-    if (name === "code") return onToken((await api.staff.completeStaffSignIn({ email, code: typed }, CALL)).token);
+    if (name === "code") {
+      const { token, accountTokens } = await api.staff.completeStaffSignIn({ email, code: typed }, CALL);
+      accounts = Object.entries(accountTokens).sort();
+      return accounts.length ? undefined : onToken(token);
+    }
     await api.staff.beginStaffSignIn({ email: typed, language }, CALL);
     email = typed;
   };

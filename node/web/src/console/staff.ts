@@ -20,11 +20,14 @@ export function openStaff(api: ConsoleApi, { head, main }: Page): void {
   let keys: ApiKey[] = [];
   /** The name of the account or the key that waits for a second press. */
   let asked = "";
+  /** The access that the last removed account or key has granted, and that still works. */
+  let remaining: string[] = [];
 
   const render = (): void => {
     const [account, key] = [accounts.find(({ name }) => name === asked), keys.find(({ name }) => name === asked)];
     update(people, [
       h("h2", {}, text.staff), sender.describe(),
+      ...(remaining.length ? [h("p", { role: "alert", class: "danger" }, text.remainingAccess(remaining.join(", ")))] : []),
       accounts.length ? describeTable(text.staff, [text.name, text.email, text.role, text.organiser, ""], accounts.map(describeAccount)) : hint(text.noStaff),
       ...(account ? [describeQuestion(sender, text.askRemove(nameAccount(account), account.apiKeys.map(shorten).join(", ")), text.removeNow)] : []),
     ]);
@@ -41,7 +44,8 @@ export function openStaff(api: ConsoleApi, { head, main }: Page): void {
     render();
   };
   const end = async (name: string): Promise<void> => {
-    await (name.startsWith("staff/") ? api.staff.removeStaff({ name }, CALL) : api.apiKeys.revokeApiKey({ name }, CALL));
+    const { remainingAccess: left } = await (name.startsWith("staff/") ? api.staff.removeStaff({ name }, CALL) : api.apiKeys.revokeApiKey({ name }, CALL));
+    remaining = left ? [...[...left.staff, ...left.apiKeys].map(shorten), ...left.scannerPerformances.map(each => text.scannersOf(shorten(each)))] : [];
     await read();
   };
   for (const part of [people, programs]) {

@@ -21,7 +21,7 @@ export interface Wanted {
 }
 
 /** Only values that JSON can hold. */
-export type TillRequest = { buyerId: string } & (
+export type TillRequest = { buyerId: string; contact?: Record<string, string> } & (
   | { does: "hold"; wanted: Wanted }
   | { does: "reserve"; wanted: Wanted; untilMs: number }
   | { does: "give"; wanted: Wanted; note: string }
@@ -88,7 +88,7 @@ export class Till {
 
   private call(request: TillRequest, requestId: string): Promise<Hold | Order> {
     const { api, performance } = this;
-    const { buyerId } = request;
+    const { buyerId, contact = {} } = request;
     switch (request.does) {
       case "hold": {
         const { seats, count, category, zone, allotment } = request.wanted;
@@ -96,12 +96,12 @@ export class Till {
         return seats.length ? api.seating.holdSeats({ ...common, seats }, CALL) : api.seating.holdBestAvailable({ ...common, count, category, zone }, CALL);
       }
       case "reserve":
-        return api.boxOffice.createLongHold({ ...request.wanted, performance, buyerId, expireTime: timestampFromMs(request.untilMs), requestId }, CALL);
+        return api.boxOffice.createLongHold({ ...request.wanted, performance, buyerId, contact, expireTime: timestampFromMs(request.untilMs), requestId }, CALL);
       case "give":
-        return api.boxOffice.issueComplimentary({ ...request.wanted, performance, buyerId, note: request.note, requestId }, CALL);
+        return api.boxOffice.issueComplimentary({ ...request.wanted, performance, buyerId, contact, note: request.note, requestId }, CALL);
       case "sell": {
         const { hold, amountMinor, channel, tickets, reference } = request;
-        return api.boxOffice.sellHold({ hold, buyerId, amountMinor: BigInt(amountMinor), channel, tickets, reference, requestId }, CALL);
+        return api.boxOffice.sellHold({ hold, buyerId, contact, amountMinor: BigInt(amountMinor), channel, tickets, reference, requestId }, CALL);
       }
       case "exchange":
         return api.orders.exchangeSeats({ name: request.order, oldSeats: request.oldSeats, newSeats: request.newSeats, requestId }, CALL);

@@ -287,8 +287,9 @@ export class Buyer {
     });
   }
 
-  wait(seats: number[]) {
+  wait(seats: number[], mayJoin?: () => Promise<boolean>) {
     return this.act(async () => {
+      if (mayJoin && !(await mayJoin())) return;
       for (const seat of seats) {
         const request = { ...this.request, seat };
         const entry = await send(requestId => this.api.waitlist.joinWaitlist({ ...request, requestId }));
@@ -305,8 +306,9 @@ export class Buyer {
     });
   }
 
-  waitAsGroup(category: string, count: number): Promise<void> {
+  waitAsGroup(category: string, count: number, mayJoin?: () => Promise<boolean>): Promise<void> {
     return this.act(async () => {
+      if (mayJoin && !(await mayJoin())) return;
       this.groups.set(category, await send(requestId => this.api.waitlist.joinWaitlist({ ...this.request, category, count, requestId })));
     });
   }

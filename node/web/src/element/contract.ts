@@ -59,6 +59,12 @@ export interface SeatMapPayDetail {
   currency: string;
 }
 
+/** A wish to join a waitlist. */
+export interface SeatMapWaitDetail {
+  /** Call it during the event to delay the join. `false` cancels it, and a rejection shows a failure. */
+  waitUntil(mayJoin: Promise<boolean>): void;
+}
+
 /** The cause of a failure. */
 export interface SeatMapErrorDetail {
   /** The API's error reason, such as `PERMISSION_DENIED`. */
@@ -79,6 +85,8 @@ export interface SeatMapEventMap {
   "earlybird-pay": SeatMapEvent<SeatMapPayDetail>;
   /** With `mode="pick"`: the selection has changed, also because another buyer took a chosen seat. */
   "earlybird-pick": SeatMapEvent<SeatMapPickDetail>;
+  /** The buyer is about to join a waitlist. The page can ask for the address of offers first. */
+  "earlybird-wait": SeatMapEvent<SeatMapWaitDetail>;
   /** A hold or a waitlist request was refused, because the buyer has no admission from `waitingRoom`. Show that room. */
   "earlybird-not-admitted": SeatMapEvent<{ waitingRoom: string }>;
   /** The element needs a token. Set the attribute `token`. */

@@ -496,10 +496,10 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
       hold: () => buyer?.holdChosen(),
       wait: () => {
         state.asked = -1;
-        void buyer?.wait(seats);
+        void buyer?.wait(seats, this.askToWait);
       },
       leave: () => buyer?.stopWaiting(seats[0]),
-      group: () => buyer?.waitAsGroup(target.dataset.name!, partyOf(state)),
+      group: () => buyer?.waitAsGroup(target.dataset.name!, partyOf(state), this.askToWait),
       ungroup: () => buyer?.leaveGroup(target.dataset.name!),
       extend: () => claim && buyer?.extend(claim),
       release: () => claim && buyer?.release(claim),
@@ -508,6 +508,12 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     actions[target.dataset.do!]?.();
     this.render();
   }
+
+  private readonly askToWait = async (): Promise<boolean> => {
+    const answers: Promise<boolean>[] = [];
+    this.tell("earlybird-wait", { waitUntil: answer => answers.push(answer) });
+    return !(await Promise.all(answers)).includes(false);
+  };
 
   private changeParty(state: PanelState, more: number) {
     state.party = partyOf(state, more);

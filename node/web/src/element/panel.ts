@@ -96,7 +96,8 @@ const clockPercent = (claim: Claim) => Math.max(0, (100 * (claim.endsAt - perfor
 
 function formatClock(claim: Claim): string {
   const seconds = secondsLeft(claim);
-  return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;
+  const parts = seconds <= 3600 ? [seconds / 60, seconds % 60] : [seconds / 3600, (seconds / 60) % 60, seconds % 60];
+  return parts.map((part, index) => String(Math.floor(part)).padStart(index ? 2 : 1, "0")).join(":");
 }
 
 /** Moves the clocks on. `announce` is told when one reaches a time of `ANNOUNCED_S`. */

@@ -1815,7 +1815,7 @@ pub mod members_server {
             tonic::Response<Self::ImportMembersStream>,
             tonic::Status,
         >> + Send;
-        /// Returns a member. `NOT_FOUND` (`MEMBER_NOT_FOUND`).
+        /// Returns a member. The staff and the shop of an organiser get no `birth_date`. `NOT_FOUND` (`MEMBER_NOT_FOUND`).
         fn get_member(
             &self,
             request: tonic::Request<crate::v1::GetMemberRequest>,
@@ -5584,7 +5584,7 @@ pub mod sign_in_server {
     pub trait SignIn: std::marker::Send + std::marker::Sync + 'static {
         /// Mails a new code, which replaces the one before. The response is the same whether the address is known or not.
         ///
-        /// Errors: `RESOURCE_EXHAUSTED` (`LIMIT_REACHED` with `RetryInfo`: `sign_ins_per_address`, `sign_ins_per_minute_max`);
+        /// Errors: `RESOURCE_EXHAUSTED` (`LIMIT_REACHED` with `RetryInfo`: `sign_ins_per_address`, `wrong_codes`, `sign_ins_per_minute_max`);
         /// `FAILED_PRECONDITION` (`MAIL_OFF`, `OLDER_NODES`).
         fn begin_sign_in(
             &self,
@@ -5610,6 +5610,37 @@ pub mod sign_in_server {
         fn sign_in_with_identity(
             &self,
             request: tonic::Request<crate::v1::SignInWithIdentityRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::CompleteSignInResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Checks a session that a shop keeps, and returns its present buyer ids. Reuse the answer for less than a minute.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`SESSION_ENDED`).
+        fn check_session(
+            &self,
+            request: tonic::Request<crate::v1::CheckSessionRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::CheckSessionResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Ends all sessions of an account. It changes nothing if this session has ended already.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
+        fn end_sessions(
+            &self,
+            request: tonic::Request<crate::v1::EndSessionsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::EndSessionsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Moves an account and the orders of its address to a new address, tells the former one, and ends all sessions. Returns a new session.
+        /// If the response is lost, sign in again.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`SESSION_ENDED`, `SIGN_IN_CODE_INVALID`, `OLDER_NODES`); `ALREADY_EXISTS` (`ADDRESS_TAKEN`).
+        fn change_address(
+            &self,
+            request: tonic::Request<crate::v1::ChangeAddressRequest>,
         ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::CompleteSignInResponse>,
             tonic::Status,
@@ -5711,6 +5742,24 @@ pub mod sign_in_server {
                         crate::unary::encode_reply(<T as SignIn>::sign_in_with_identity(inner, request).await)
                     }))
                 }
+                "/earlybird.v1.SignIn/CheckSession" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as SignIn>::check_session(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.SignIn/EndSessions" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as SignIn>::end_sessions(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.SignIn/ChangeAddress" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as SignIn>::change_address(inner, request).await)
+                    }))
+                }
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -5763,7 +5812,8 @@ pub mod staff_server {
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with StaffServer.
     pub trait Staff: std::marker::Send + std::marker::Sync + 'static {
-        /// Creates an account, and mails an invitation. An address has one account. A repetition returns it, and mails nothing.
+        /// Creates an account, and mails an invitation. An address has one account for each organiser. A repetition returns it, and mails
+        /// nothing.
         ///
         /// Errors: `ALREADY_EXISTS` (`STAFF_EXISTS`); `FAILED_PRECONDITION` (`MAIL_OFF`, `OLDER_NODES`); `RESOURCE_EXHAUSTED`
         /// (`LIMIT_REACHED`: `staff`).
@@ -5996,14 +6046,14 @@ pub mod mail_server {
             tonic::Response<crate::v1::ListMailResponse>,
             tonic::Status,
         >> + Send;
-        /// Returns a message as it would be sent now. A sign-in code is masked.
+        /// Returns a message as it would be sent now. Sign-in codes and the secrets of links are masked.
         ///
         /// Errors: `NOT_FOUND` (`MAIL_NOT_FOUND`); `FAILED_PRECONDITION` (`MAIL_NOT_SENDABLE`: it is no longer true, or has no address).
         fn preview_mail(
             &self,
             request: tonic::Request<crate::v1::PreviewMailRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::MailPreview>, tonic::Status>> + Send;
-        /// Queues a copy of a message with a `Message-ID` of its own, for the buyer's present address. Returns the copy.
+        /// Queues a copy of a message with a `Message-ID` of its own, for the present address. Returns the copy.
         ///
         /// Errors: `NOT_FOUND` (`MAIL_NOT_FOUND`); `FAILED_PRECONDITION` (`MAIL_NOT_SENDABLE`: it has a sign-in code).
         fn resend_mail(
@@ -6187,7 +6237,7 @@ pub mod contacts_server {
     /// Generated trait containing gRPC methods that should be implemented for use with ContactsServer.
     pub trait Contacts: std::marker::Send + std::marker::Sync + 'static {
         /// Creates or changes a contact. A contact whose fields are all empty is deleted. This never changes who can sign in as the buyer. The
-        /// permissions are those of `Orders.ListOrders` for this buyer.
+        /// permissions are those of `Orders.ListOrders` for this buyer. If staff change the address, the former one is told.
         ///
         /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
         fn update_contact(
@@ -6200,7 +6250,7 @@ pub mod contacts_server {
             request: tonic::Request<crate::v1::GetContactRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Contact>, tonic::Status>> + Send;
         /// Finds contacts, ordered by buyer id. A page looks at 50,000 contacts at most, so it may be empty and still have a `next_page_token`.
-        /// Needs the role `bff`, `cashier` or `admin`.
+        /// Without `email`, it also finds the contacts of orders. Needs the role `bff`, `cashier` or `admin`.
         fn search_contacts(
             &self,
             request: tonic::Request<crate::v1::SearchContactsRequest>,
@@ -6220,7 +6270,7 @@ pub mod contacts_server {
             request: tonic::Request<crate::v1::ExportBuyerRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::BuyerExport>, tonic::Status>> + Send;
         /// Records that a buyer wants to be erased. An administrator confirms it by starting the job `buyer-erasure`. A repetition returns the
-        /// first request.
+        /// first request. A token that names an organiser can do it only for that organiser's customers.
         ///
         /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
         fn request_erasure(
@@ -6250,7 +6300,7 @@ pub mod contacts_server {
     /// Names and addresses of buyers, and the data of an account page.
     ///
     /// A buyer has one contact for each organiser, and one for the house. A token that names an organiser reaches only that organiser's contacts.
-    /// Mail, tickets and orders of a performance use the contact of its organiser, or else that of the house.
+    /// An order without its own contact (see `OrderContacts`) uses that of its organiser, or else that of the house.
     #[derive(Debug)]
     pub struct ContactsServer<T> {
         inner: Arc<T>,
@@ -6412,6 +6462,248 @@ pub mod contacts_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "earlybird.v1.Contacts";
     impl<T> tonic::server::NamedService for ContactsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod order_contacts_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with OrderContactsServer.
+    pub trait OrderContacts: std::marker::Send + std::marker::Sync + 'static {
+        /// Stores the contact of a hold before its payment, or that of a buyer's waitlists. It replaces the one before. Before format version 11,
+        /// it changes the buyer's contact instead.
+        ///
+        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `PAYMENT_IN_PROGRESS`; `RESOURCE_EXHAUSTED`
+        /// (`LIMIT_REACHED`: `seats_per_buyer_max`, counted over all buyer ids under which the account has bought).
+        fn set_order_contact(
+            &self,
+            request: tonic::Request<crate::v1::SetOrderContactRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::OrderContact>,
+            tonic::Status,
+        >> + Send;
+        /// Returns a contact. Needs the role `bff`, `cashier` or `admin`.
+        ///
+        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`, `ORDER_NOT_FOUND`, `TICKET_NOT_FOUND`: the buyer holds none of the order's tickets).
+        fn get_order_contact(
+            &self,
+            request: tonic::Request<crate::v1::GetOrderContactRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::OrderContact>,
+            tonic::Status,
+        >> + Send;
+        /// Changes the contact of an order, ends its links, tells the former address, and mails the tickets again. Needs the role `cashier` or
+        /// `admin`, or the role `bff` with a `visitor`. An order remembers the request ids of its last 20 corrections.
+        ///
+        /// Errors: those of `GetOrderContact`; `FAILED_PRECONDITION` (`CORRECTION_NOT_ALLOWED`, `OLDER_NODES`).
+        fn correct_order_contact(
+            &self,
+            request: tonic::Request<crate::v1::CorrectOrderContactRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::CorrectOrderContactResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Checks that a visitor may pay a hold. Returns its `buyer_id`, and the details that the checkout may show to this visitor.
+        ///
+        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`).
+        fn open_hold(
+            &self,
+            request: tonic::Request<crate::v1::OpenHoldRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::OrderContact>,
+            tonic::Status,
+        >> + Send;
+        /// Returns the part of an order that a visitor may see.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`, also for another person's order; `LINK_OUTDATED`).
+        fn open_order(
+            &self,
+            request: tonic::Request<crate::v1::OpenOrderRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::OrderAccess>, tonic::Status>> + Send;
+        /// Lists what a visitor may open without a link: the latest 200 orders of each own buyer id, and those of the latest 1,000 contacts. It
+        /// asks every node, so call it for a page view and do not poll it.
+        fn list_visitor_orders(
+            &self,
+            request: tonic::Request<crate::v1::ListVisitorOrdersRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListVisitorOrdersResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Mails the present link to the order's address, for a visitor whose link is outdated. It sends one message in each hour at most.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `FAILED_PRECONDITION` (`MAIL_OFF`, `MAIL_NOT_SENDABLE`: there is no address or no
+        /// `mail.order_url`; `OLDER_NODES`).
+        fn send_order_link(
+            &self,
+            request: tonic::Request<crate::v1::SendOrderLinkRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::SendOrderLinkResponse>,
+            tonic::Status,
+        >> + Send;
+    }
+    /// The contact of each order, and the rule for who may open it. A shop says who its visitor is, and the node decides.
+    #[derive(Debug)]
+    pub struct OrderContactsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> OrderContactsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for OrderContactsServer<T>
+    where
+        T: OrderContacts,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.OrderContacts/SetOrderContact" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as OrderContacts>::set_order_contact(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.OrderContacts/GetOrderContact" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as OrderContacts>::get_order_contact(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.OrderContacts/CorrectOrderContact" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as OrderContacts>::correct_order_contact(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.OrderContacts/OpenHold" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as OrderContacts>::open_hold(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.OrderContacts/OpenOrder" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as OrderContacts>::open_order(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.OrderContacts/ListVisitorOrders" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as OrderContacts>::list_visitor_orders(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.OrderContacts/SendOrderLink" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as OrderContacts>::send_order_link(inner, request).await)
+                    }))
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for OrderContactsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.OrderContacts";
+    impl<T> tonic::server::NamedService for OrderContactsServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

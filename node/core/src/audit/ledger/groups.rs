@@ -111,7 +111,13 @@ impl Ledger {
                 });
             }
         }
-        self.add_hold(offer.hold_id(), buyer, &seats, offer.deadline(), findings);
+        self.add_hold(
+            offer.hold_id(),
+            buyer,
+            &seats,
+            (offer.deadline(), self.find_offer_life_max()),
+            findings,
+        );
     }
 
     /// Checks that a single seat is not offered past an earlier group that could have it.

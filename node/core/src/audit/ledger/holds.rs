@@ -42,12 +42,19 @@ pub(in crate::audit) struct HoldRecord<'l> {
 }
 
 impl Ledger {
+    /// The longest life of an offer that is made now.
+    pub(super) fn find_offer_life_max(&self) -> Millis {
+        let long = self.settings.long_offers().unwrap_or_default();
+        let until_start = Timestamp(long.start_ms.unwrap_or(0)).since(self.at);
+        self.settings.limits.hold_total_ms_max.max(Millis(long.ttl_ms_max.min(until_start.0 / 24)))
+    }
+
     pub(super) fn add_hold(
         &mut self,
         id: HoldId,
         buyer: BuyerNumber,
         seats: &[SeatIndex],
-        deadline: Timestamp,
+        (deadline, life_max): (Timestamp, Millis),
         findings: &mut Findings,
     ) {
         self.require_open(findings);
@@ -65,7 +72,7 @@ impl Ledger {
                         && deadline.0 <= until_ms
                         && until_ms <= self.at.plus(LONG_HOLD_MAX).0
                 }
-                None => deadline <= self.at.plus(limits.hold_total_ms_max),
+                None => deadline <= self.at.plus(life_max),
             };
         findings.require(Rule::Limits, in_limits, || {
             let name = &record.name.0;
@@ -150,7 +157,7 @@ impl Ledger {
         findings.require(Rule::HoldInTime, hold.order.is_none(), || {
             format!("hold {id} has its time again, paid by {:?}", hold.order)
         });
-        let latest = self.at.plus(self.settings.limits.hold_total_ms_max);
+        let latest = self.at.plus(self.find_offer_life_max());
         let in_limits = hold.deadline < deadline && deadline <= latest;
         findings.require(Rule::Limits, in_limits, || format!("hold {id} goes on until {}", deadline.0));
         let extensions = hold.extensions + 1;

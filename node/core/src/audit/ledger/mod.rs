@@ -247,7 +247,13 @@ impl Ledger {
                 }
                 let buyer = self.buyers.number_of(buyer);
                 self.require_access(buyer, seats, findings);
-                self.add_hold(*hold, buyer, seats, *deadline, findings);
+                self.add_hold(
+                    *hold,
+                    buyer,
+                    seats,
+                    (*deadline, self.settings.limits.hold_total_ms_max),
+                    findings,
+                );
             }
             Event::Offered { hold, buyer, seat, deadline, draw } => {
                 let buyer = self.buyers.number_of(buyer);
@@ -258,7 +264,7 @@ impl Ledger {
                     Some(draw) => self.offer_by_draw(*seat, buyer, *draw, findings),
                     None => self.offer_seat(*seat, buyer, findings),
                 }
-                self.add_hold(*hold, buyer, &[*seat], *deadline, findings);
+                self.add_hold(*hold, buyer, &[*seat], (*deadline, self.find_offer_life_max()), findings);
             }
             Event::Rested { hold, seats, deadline } => {
                 self.let_seats_rest(*hold, seats, *deadline, findings);

@@ -1,6 +1,6 @@
 //! The limits of a performance.
 
-use earlybird_engine::{Limits, LimitsOverTime, Millis};
+use earlybird_engine::{Limits, LimitsOverTime, LongOffers, Millis, Timestamp};
 use earlybird_proto::v1;
 
 use crate::api::wire::time::{parse_span, wire_span};
@@ -59,6 +59,17 @@ fn check_spans(wire: &v1::Limits, limits: &mut Limits, wrong: &mut Violations) {
     } else if limits.hold_total_ms_max < limits.offer_ttl_ms {
         wrong.add("performance.limits.hold_total_max", "must not be less than offer_ttl");
     }
+}
+
+/// A later change of the start passes here again.
+pub(super) fn check_long_offers(
+    wire: &v1::Performance,
+    start: Option<Timestamp>,
+    wrong: &mut Violations,
+) -> Option<LongOffers> {
+    let parsed = parse_span(wire.offer_ttl_max.as_ref()?, SPAN_MIN, SPAN_MAX, "1 second to 24 hours");
+    let ttl_ms_max = wrong.check_value("performance.offer_ttl_max", parsed)?.0;
+    Some(LongOffers { ttl_ms_max, start_ms: start.map(|start| start.0) })
 }
 
 /// Here 0 is accepted everywhere, and means that there is no such limit.

@@ -11,7 +11,7 @@ use earlybird_proto::v1;
 use super::allotments::{check_allotments, wire_allotment};
 use super::former_starts::wire_former_starts;
 use super::handovers::{check_resale_policy, check_transfer_policy, show_handover_policies};
-use super::limits::{check_limits, wire_limits};
+use super::limits::{check_limits, check_long_offers, wire_limits};
 use super::phases::check_phases;
 use super::prices::{add_ticket_rules, check_booking_fee, check_prices, check_ticket_types};
 use super::refund_steps::read_step_hours;
@@ -72,6 +72,7 @@ pub(super) fn check_spec(
         tax: check_tax(wire, wrong),
         transfer_policy: wire.transfer_policy.map(|policy| check_transfer_policy(policy, start_time, wrong)),
         resale_policy: wire.resale_policy.map(|policy| check_resale_policy(policy, start_time, wrong)),
+        long_offers: check_long_offers(wire, start_time, wrong),
         refund_step_hours: read_step_hours(wire.refund_policy.as_ref()),
         ..TermsExtension::default()
     };
@@ -167,6 +168,7 @@ fn show_terms(
     shown.companion_release_time = settings.companion_release_time().map(wire_time);
     shown.exchanges_max = settings.exchanges_max();
     shown.reveal_before_start = settings.reveal_before_start().map(wire_span);
+    shown.offer_ttl_max = settings.long_offers().map(|long| wire_span(Millis(long.ttl_ms_max)));
     shown.former_starts = wire_former_starts(settings);
     show_tax(shown, settings);
     show_handover_policies(shown, settings);

@@ -34,7 +34,7 @@ use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
 /// What the mask may name.
-pub(super) const FIELDS: [&str; 20] = [
+pub(super) const FIELDS: [&str; 21] = [
     "display_name",
     "start_time",
     "prices",
@@ -55,6 +55,7 @@ pub(super) const FIELDS: [&str; 20] = [
     "fee_tax_rate",
     "transfer_policy",
     "resale_policy",
+    "offer_ttl_max",
 ];
 
 /// The fields of a performance that are to change, with their new values.
@@ -215,6 +216,7 @@ pub(super) fn change_terms(
             "tax_rates" => changed.tax_rates.clone_from(&wanted.tax_rates),
             "default_tax_rate" => changed.default_tax_rate.clone_from(&wanted.default_tax_rate),
             "fee_tax_rate" => changed.fee_tax_rate.clone_from(&wanted.fee_tax_rate),
+            "offer_ttl_max" => changed.offer_ttl_max = wanted.offer_ttl_max,
             "transfer_policy" => changed.transfer_policy = wanted.transfer_policy,
             "resale_policy" => changed.resale_policy = wanted.resale_policy,
             _ => changed.deposit_ttl = wanted.deposit_ttl,

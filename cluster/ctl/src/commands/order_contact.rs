@@ -1,0 +1,96 @@
+//! `contacts show` and `contacts correct`: the contact of one order.
+
+use earlybird_proto::v1::{
+    ContactDetails, CorrectOrderContactRequest, GetOrderContactRequest, ListOrdersRequest, OrderContact,
+};
+use earlybird_text::search::parse_booking_reference;
+use uuid::Uuid;
+
+use super::retry::call_until_known;
+use crate::cli::{ContactFields, Manner, OrderHolder};
+use crate::confirm::confirm;
+use crate::connect::Node;
+use crate::failure::Failure;
+use crate::names;
+use crate::output::{Listing, Output};
+use crate::rows::OrderContactRow;
+
+pub(super) async fn show_contact(on: &Node, output: Output, holder: &OrderHolder) -> Result<(), Failure> {
+    let (order, contact) = read_contact(on, holder).await?;
+    output.print(&Listing::new(vec![OrderContactRow::new(order, contact)], ""))
+}
+
+pub(super) async fn correct_contact(
+    on: &Node,
+    manner: Manner,
+    holder: OrderHolder,
+    fields: &ContactFields,
+    reissue: bool,
+) -> Result<(), Failure> {
+    if [&fields.name, &fields.email, &fields.phone, &fields.language]
+        .iter()
+        .any(|field| field.as_deref() == Some(""))
+    {
+        return Err(Failure::usage("a correction cannot clear a field: give a value, or leave the flag out"));
+    }
+    let (name, OrderContact { details, mail_off, .. }) = read_contact(on, &holder).await?;
+    let old = details.unwrap_or_default().email;
+    let new = fields.email.as_ref().unwrap_or(&old);
+    let mail = if mail_off || new.is_empty() {
+        "without mail".to_owned()
+    } else {
+        format!("and mail the tickets to {new}")
+    };
+    confirm(manner, &format!("Correct {}, end its links, {mail}?", holder.order))?;
+    let is_stray = !old.is_empty() && *new != old;
+    let question = format!("{old} may have received the tickets. Void their codes, and issue new ones?");
+    let reissue_tickets = reissue || is_stray && !manner.yes && confirm(manner, &question).is_ok();
+    let request = CorrectOrderContactRequest {
+        name,
+        recipient_id: holder.recipient.clone().unwrap_or_default(),
+        contact: Some(to_details(fields)),
+        reissue_tickets,
+        visitor: None,
+        request_id: Uuid::new_v4().to_string(),
+    };
+    call_until_known(async || on.order_contacts().correct_order_contact(on.quick(request.clone())).await)
+        .await?;
+    if is_stray && !reissue_tickets {
+        eprintln!("The codes that went to the former address stay valid. --reissue voids them.");
+    }
+    show_contact(on, manner.output, &holder).await
+}
+
+pub(super) fn to_details(fields: &ContactFields) -> ContactDetails {
+    let [name, email, phone, language] = [&fields.name, &fields.email, &fields.phone, &fields.language]
+        .map(|field| field.clone().unwrap_or_default());
+    ContactDetails { name, email, phone, language }
+}
+
+/// The order's name, and the contact.
+async fn read_contact(on: &Node, holder: &OrderHolder) -> Result<(String, OrderContact), Failure> {
+    let name = find_order(on, &holder.order).await?;
+    let request =
+        GetOrderContactRequest { name: name.clone(), buyer_id: holder.recipient.clone().unwrap_or_default() };
+    Ok((name, on.order_contacts().get_order_contact(on.quick(request)).await?.into_inner()))
+}
+
+async fn find_order(on: &Node, typed: &str) -> Result<String, Failure> {
+    if let Some(name) = names::order(typed) {
+        return Ok(name);
+    }
+    let wanted = parse_booking_reference(typed)
+        .ok_or_else(|| Failure::usage("name an order, such as swan-lake/7, or a booking reference"))?;
+    let request = ListOrdersRequest {
+        parent: "performances/-".to_owned(),
+        text: typed.to_owned(),
+        ..Default::default()
+    };
+    let orders = on.orders().list_orders(on.quick(request)).await?.into_inner().orders;
+    let order = orders
+        .into_iter()
+        .find(|order| parse_booking_reference(&order.booking_reference).as_ref() == Some(&wanted));
+    order
+        .map(|order| order.name)
+        .ok_or_else(|| Failure::failed(format!("no order has the booking reference {typed}")))
+}

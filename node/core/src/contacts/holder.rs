@@ -1,0 +1,195 @@
+//! Finds the contact of an order: its own row, or else the buyer's contact.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use earlybird_engine::{self as engine, OrderView, SalesChannel};
+use earlybird_persistence::{
+    AddressRow, BuyerId, ContactRow, HoldId, OrderContactFilter, OrderContactKey, OrderContactRow, OrderId,
+    OrderRow, PerformanceId, StoreError,
+};
+use earlybird_proto::names::organiser_of;
+use earlybird_text::buyers::{is_guest_id, is_random_id};
+
+use super::{BuyerContacts, Contacts, fill_gaps};
+
+const HOLDERS_PER_READ: usize = 1_000;
+
+/// The buyer of an order or a hold, a recipient of an order's tickets, or a waiter.
+#[derive(Clone)]
+pub struct TicketHolder {
+    pub key: OrderContactKey,
+    /// Set for a recipient.
+    pub received_order: Option<OrderId>,
+    is_at_counter: bool,
+    /// As [`OrderRow::is_paid_at_provider`].
+    is_paid_at_provider: bool,
+}
+
+impl TicketHolder {
+    #[must_use]
+    pub fn of_hold(performance: &PerformanceId, hold: engine::HoldId, buyer: &str) -> Self {
+        let key =
+            OrderContactKey { buyer: buyer.into(), performance: performance.clone(), hold: HoldId(hold.0) };
+        Self { key, received_order: None, is_at_counter: false, is_paid_at_provider: false }
+    }
+
+    #[must_use]
+    pub fn of_waiter(performance: &PerformanceId, buyer: &str) -> Self {
+        Self::of_hold(performance, engine::HoldId(OrderContactKey::WAITLIST.0), buyer)
+    }
+
+    /// Any other buyer than the order's is a recipient.
+    #[must_use]
+    pub fn of_order(performance: &PerformanceId, order: &OrderView<'_>, buyer: &str) -> Self {
+        let holder = Self::of_hold(performance, order.hold, buyer);
+        if *order.buyer.0 != *buyer {
+            return Self { received_order: Some(OrderId(order.order.0)), ..holder };
+        }
+        let is_at_counter = order.origin.is_some_and(|origin| origin.channel() != SalesChannel::Online);
+        let is_paid = order.amount_minor > 0 && order.paid_at.is_some() && order.settle_by.is_none();
+        Self { is_at_counter, is_paid_at_provider: is_paid && !is_at_counter, ..holder }
+    }
+
+    /// As [`Self::of_order`].
+    #[must_use]
+    pub fn of_row(order: &OrderRow, buyer: &str) -> Self {
+        let holder = Self::of_hold(&order.performance, engine::HoldId(order.hold.0), buyer);
+        if order.buyer.as_str() != buyer {
+            return Self { received_order: Some(order.order), ..holder };
+        }
+        Self {
+            is_at_counter: order.details.channel.is_some(),
+            is_paid_at_provider: order.is_paid_at_provider(),
+            ..holder
+        }
+    }
+}
+
+/// Who reads a contact.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum ContactReader {
+    House,
+    /// An organiser can reserve a seat under any member's id, which must not reveal the house's contact.
+    Organiser,
+}
+
+pub struct HolderContact {
+    pub holder: TicketHolder,
+    pub own: Option<OrderContactRow>,
+    /// The values for mail and tickets.
+    pub contact: ContactRow,
+    for_organiser: ContactRow,
+    /// The account that paid, with the address that it signs in with. None for a guest, and for a stranger at the counter.
+    pub account: Option<ContactRow>,
+    /// Whether the buyer id stands for a browser or a visit to the counter, and not for a person.
+    pub is_anonymous: bool,
+}
+
+impl HolderContact {
+    #[must_use]
+    pub fn show_to(&self, reader: ContactReader) -> &ContactRow {
+        if reader == ContactReader::House { &self.contact } else { &self.for_organiser }
+    }
+
+    /// The own row, or a blank one to fill in.
+    #[must_use]
+    pub fn draft_row(&self) -> OrderContactRow {
+        self.own.clone().unwrap_or_else(|| OrderContactRow {
+            key: self.holder.key.clone(),
+            received_order: self.holder.received_order,
+            contact: ContactRow::blank(self.holder.key.buyer.clone(), ""),
+            payer: None,
+            terms_version: String::new(),
+            secret: String::new(),
+            corrections: String::new(),
+            review_at: None,
+        })
+    }
+}
+
+impl Contacts {
+    /// # Errors
+    /// The store does not answer.
+    pub async fn of_holder(&self, holder: TicketHolder) -> Result<HolderContact, StoreError> {
+        Ok(self.of_holders(&[holder]).await?.remove(0))
+    }
+
+    /// One contact for each holder, in their order.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn of_holders(&self, holders: &[TicketHolder]) -> Result<Vec<HolderContact>, StoreError> {
+        let mut found = Vec::with_capacity(holders.len());
+        for holders in holders.chunks(HOLDERS_PER_READ) {
+            let keys: Vec<_> = holders.iter().map(|holder| holder.key.clone()).collect();
+            let rows = self.store.order_contacts(OrderContactFilter::Keys(&keys), keys.len()).await?;
+            let payers = rows.iter().filter_map(|row| Some(row.payer.as_ref()?.id.clone()));
+            let ids =
+                Vec::from_iter(keys.into_iter().map(|key| key.buyer).chain(payers).collect::<BTreeSet<_>>());
+            let (contacts, addresses) =
+                (self.of_buyers(&ids).await?, self.store.address_rows(&ids, None).await?);
+            let (rows, accounts): (BTreeMap<_, _>, _) =
+                (rows.iter().map(|row| (&row.key, row)).collect(), index_accounts(&addresses));
+            found.extend(
+                holders
+                    .iter()
+                    .map(|holder| resolve(holder, rows.get(&holder.key).copied(), &contacts, &accounts)),
+            );
+        }
+        Ok(found)
+    }
+}
+
+/// The address of each id that can sign in; empty for an account with only an outside identity.
+fn index_accounts(rows: &[AddressRow]) -> BTreeMap<&BuyerId, &str> {
+    let mut accounts = BTreeMap::new();
+    for row in rows {
+        for id in row.former.iter().chain([&row.buyer]) {
+            let address = accounts.entry(id).or_default();
+            if !row.is_identity() {
+                *address = row.email_key.as_str();
+            }
+        }
+    }
+    accounts
+}
+
+fn resolve(
+    holder: &TicketHolder,
+    own: Option<&OrderContactRow>,
+    contacts: &BuyerContacts,
+    accounts: &BTreeMap<&BuyerId, &str>,
+) -> HolderContact {
+    let (buyer, performance) = (&holder.key.buyer, holder.key.performance.as_str());
+    let is_anonymous = is_guest_id(buyer.as_str()) || holder.is_at_counter && !accounts.contains_key(buyer);
+    let payer = own.and_then(|row| row.payer.as_ref());
+    let account = payer
+        .map_or((!is_anonymous).then_some(buyer), |payer| payer.is_account.then_some(&payer.id))
+        .map(|id| {
+            let email = accounts.get(id).copied().unwrap_or_default().to_owned();
+            fill_gaps(
+                ContactRow { email, ..ContactRow::blank(id.clone(), "") },
+                Some(&contacts.for_performance(id, performance)),
+            )
+        });
+    let mut contact = own.map_or_else(|| ContactRow::blank(buyer.clone(), ""), |row| row.contact.clone());
+    let mut for_organiser = contact.clone();
+    // What a visitor has typed with an address is complete. The buyer's contact may be another person's.
+    if payer.is_none() || contact.email.is_empty() {
+        let organiser = organiser_of(performance);
+        for_organiser = fill_gaps(for_organiser, contacts.get(buyer, organiser.unwrap_or_default()));
+        contact = fill_gaps(
+            fill_gaps(contact, payer.and(account.as_ref())),
+            Some(&contacts.for_performance(buyer, performance)),
+        );
+        if organiser.is_none()
+            || payer.is_none() && (holder.is_paid_at_provider || is_random_id(buyer.as_str()))
+        {
+            for_organiser = contact.clone();
+        } else if payer.is_none() && !for_organiser.email.is_empty() {
+            // The organiser may have chosen this address, so mail to it has nothing of the house's contact.
+            contact = for_organiser.clone();
+        }
+    }
+    HolderContact { holder: holder.clone(), own: own.cloned(), contact, for_organiser, account, is_anonymous }
+}

@@ -1,0 +1,114 @@
+//! Finds the person whom a message is for, and copies mail about money for the account that paid.
+
+use earlybird_engine::{HoldId, OrderId, SalesChannel};
+use earlybird_persistence::{ContactRow, MailRow, PerformanceId};
+use earlybird_proto::names;
+use earlybird_proto::v1::mail_message::Kind;
+use earlybird_text::contacts::email_key;
+
+use super::Mail;
+use super::error::MailError;
+use super::letter::{Letter, LetterLink, MASK};
+use super::row::{Addressee, MailDetails, kind_of, new_row};
+use crate::contacts::{ContactReader, HolderContact, TicketHolder, derive_order_key};
+
+impl Mail {
+    /// Fills in the name, the address, the language and the link.
+    pub(super) async fn address_letter(
+        &self,
+        letter: &mut Letter,
+        (row, addressee, details): (&MailRow, Option<Addressee>, &MailDetails),
+        reader: ContactReader,
+    ) -> Result<(), MailError> {
+        let found = self.find_contact(row, addressee).await?;
+        let is_for_account = addressee.is_some_and(|to| to.is_account)
+            || letter.kind == Kind::OrderLink && found.own.is_none();
+        let person = found.account.as_ref().filter(|_| is_for_account).unwrap_or(&found.contact);
+        let shown = if reader == ContactReader::House { person } else { found.show_to(reader) };
+        (letter.name, letter.language) = (shown.name.clone(), person.language.clone());
+        letter.email = if shown.email == person.email { person.email.clone() } else { MASK.to_owned() };
+        letter.account_copy =
+            (addressee.is_none() && find_other_account(&found).is_some()).then_some(found.holder.key.hold.0);
+        let contacts = &self.parts.contacts;
+        match details {
+            MailDetails::Hold(hold) => {
+                let secret = contacts.derive_offer_secret(&found, HoldId(*hold));
+                letter.link = Some(LetterLink { target: hold.to_string(), key: String::new(), secret });
+            }
+            // The caller has chosen the address.
+            MailDetails::TransferLink { email, .. } => {
+                (letter.email, letter.name) =
+                    (email.clone(), found.show_to(ContactReader::Organiser).name.clone());
+            }
+            // A shop that stores no contact for a recipient has no page for this link.
+            _ if row.order != 0 && (found.holder.received_order.is_none() || found.own.is_some()) => {
+                let target = names::of_order(&names::of_performance(&row.performance), row.order);
+                letter.link = Some(LetterLink {
+                    key: derive_order_key(&target, &row.buyer),
+                    secret: contacts.derive_order_secret(&found),
+                    target,
+                });
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    async fn find_contact(
+        &self,
+        row: &MailRow,
+        addressee: Option<Addressee>,
+    ) -> Result<HolderContact, MailError> {
+        let id = PerformanceId::from(row.performance.as_str());
+        let holder = match addressee {
+            _ if row.order != 0 => {
+                let found = self.find_shard(row).await?.read_state(|state| {
+                    let order = state.order(OrderId(row.order))?;
+                    Some((
+                        TicketHolder::of_order(&id, &order, &row.buyer),
+                        order.origin.map(|origin| origin.channel()),
+                    ))
+                });
+                let (holder, channel) =
+                    found.ok_or(MailError::Outdated("the order was declined long ago"))?;
+                if channel == Some(SalesChannel::Complimentary) {
+                    // It had no hold, so its contact is stored just after it, under this lock.
+                    drop(self.parts.contacts.lock_changes().await);
+                }
+                holder
+            }
+            Some(to) => TicketHolder::of_hold(&id, HoldId(to.hold), &row.buyer),
+            None if kind_of(row) == Kind::Offer => TicketHolder::of_waiter(&id, &row.buyer),
+            // No hold has this number, which leaves the buyer's contact.
+            None => TicketHolder::of_hold(&id, HoldId(u64::MAX), &row.buyer),
+        };
+        Ok(self.parts.contacts.of_holder(holder).await?)
+    }
+
+    /// A message that is sent again, as after a correction, makes no second copy.
+    pub(super) async fn copy_for_account(&self, row: &MailRow, letter: &Letter) -> Result<(), MailError> {
+        let (occasion, hold) = match (letter.kind, letter.account_copy) {
+            (Kind::Confirmation | Kind::Deposit | Kind::DepositExpired | Kind::Refund, Some(hold)) => {
+                (&row.details, hold)
+            }
+            (Kind::Listed, Some(hold)) => (&row.id, hold),
+            _ => return Ok(()),
+        };
+        let cause = format!("{}/{}/account/{}/{occasion}", row.performance, row.order, row.kind);
+        let details =
+            MailDetails::For(Addressee { hold, is_account: true }, Box::new(MailDetails::read(row)?));
+        let copy = new_row(&cause, letter.kind, &row.performance, &details, self.parts.clock.now());
+        Ok(self.queue(vec![MailRow { buyer: row.buyer.clone(), order: row.order, ..copy }]).await?)
+    }
+}
+
+/// The account that paid, if the order's own contact has another address.
+pub(super) fn find_other_account(found: &HolderContact) -> Option<&ContactRow> {
+    let has_address =
+        found.own.as_ref().is_some_and(|row| !row.contact.email.is_empty() && row.received_order.is_none());
+    found.account.as_ref().filter(|account| {
+        has_address
+            && !account.email.is_empty()
+            && email_key(&account.email) != email_key(&found.contact.email)
+    })
+}

@@ -1,0 +1,167 @@
+//! Stores what a visitor has typed for a hold, a waitlist or a transfer.
+
+use earlybird_core::contacts::{HolderContact, TicketHolder, Visitor, fill_gaps};
+use earlybird_core::runtime::time::to_store;
+use earlybird_core::sale::contact_retention::REVIEW_AFTER;
+use earlybird_core::sale::shard::Shard;
+use earlybird_engine::{HoldId, LimitKind, Rejection, State, Timestamp};
+use earlybird_persistence::{ContactRow, OrderContactFilter, OrderContactRow, PAGE_ROWS_MAX};
+use earlybird_proto::v1;
+use earlybird_text::contacts::email_key;
+
+use super::find::reject;
+use crate::api::Api;
+use crate::api::auth::Caller;
+use crate::api::errors::Problem;
+use crate::api::services::contact_fields::{check_buyer, check_details};
+use crate::api::wire::{names, validate};
+
+impl Api {
+    pub(super) async fn set_order_contact(
+        &self,
+        caller: &Caller,
+        request: v1::SetOrderContactRequest,
+    ) -> Result<v1::OrderContact, Problem> {
+        let v1::SetOrderContactRequest { name, buyer_id, visitor, contact, terms_version } = request;
+        let (id, hold) = match names::performance("name", &name) {
+            Ok(id) => (id, None),
+            Err(_) => names::hold("name", &name).map(|(id, hold)| (id, Some(hold)))?,
+        };
+        let (shard, visitor) =
+            (self.find_visible_shard(caller, id).await?, self.check_visitor(visitor).await?);
+        let contact = check_details(contact.as_ref())?;
+        validate::optional_text("terms_version", &terms_version)?;
+        let payer = visitor
+            .as_payer()
+            .ok_or_else(|| Problem::invalid_field("visitor", "needs an account_id or a guest_id"))?;
+        let (found, deadline) = if let Some(hold) = hold {
+            let found = self.reach_hold(&shard, hold, &visitor).await?.0;
+            self.require_share(&shard, hold, &visitor).await?;
+            (found, find_unpaid_deadline(&shard, hold)?)
+        } else {
+            let buyer = Some(check_buyer(buyer_id)?).filter(|buyer| visitor.has_id(buyer));
+            let buyer = buyer
+                .ok_or_else(|| Problem::invalid_field("buyer_id", "must be one of the visitor's ids"))?;
+            (
+                self.node
+                    .contacts
+                    .of_holder(TicketHolder::of_waiter(&shard.performance().id, buyer.as_str()))
+                    .await?,
+                shard.now(),
+            )
+        };
+        let row = OrderContactRow { contact, payer: Some(payer), terms_version, ..found.draft_row() };
+        self.store_order_contact(caller, row, deadline).await?;
+        Ok(self.show_contact(caller, &self.node.contacts.of_holder(found.holder).await?))
+    }
+
+    /// The engine limits the seats of each id. An account may also have bought as a guest, or before a member import.
+    async fn require_share(&self, shard: &Shard, hold: HoldId, visitor: &Visitor) -> Result<(), Problem> {
+        let ids = &visitor.account_ids;
+        if ids.is_empty() {
+            return Ok(());
+        }
+        let mut rows = self
+            .node
+            .store
+            .order_contacts(OrderContactFilter::Person { ids, email_key: None }, PAGE_ROWS_MAX)
+            .await?;
+        rows.retain(|row| row.key.performance == shard.performance().id && !ids.contains(&row.key.buyer));
+        let find_exceeded = |state: &State| {
+            let hold =
+                state.hold(hold).filter(|hold| state.long_holds().all(|long| long.hold != hold.hold))?;
+            let own: Vec<earlybird_engine::BuyerId> = ids.iter().map(|id| id.as_str().into()).collect();
+            let orders = own
+                .iter()
+                .flat_map(|id| state.orders_of(id))
+                .chain(rows.iter().flat_map(|row| state.orders_of_hold(HoldId(row.key.hold.0))));
+            let (mut seats, mut has_other_id) = (hold.seats.len(), false);
+            for order in orders.filter(|order| order.hold != hold.hold) {
+                let is_paying = order.state == earlybird_engine::OrderStateName::Paying;
+                seats += if is_paying { order.lines.seats().len() } else { order.lines.sold_seats().len() };
+                has_other_id |= order.buyer != hold.buyer;
+            }
+            Some(state.settings().limits.seats_per_buyer_max)
+                .filter(|&max| has_other_id && seats > max as usize)
+        };
+        let exceeded = shard.read_state(find_exceeded);
+        exceeded.map_or(Ok(()), |max| {
+            Err(reject(shard, Rejection::LimitReached { limit: LimitKind::SeatsPerBuyer, max: max.into() }))
+        })
+    }
+
+    /// Stores the contact of a transfer that is about to be accepted. A transfer that is not open is left to the engine.
+    pub(in crate::api::services) async fn store_recipient(
+        &self,
+        caller: &Caller,
+        request: &v1::AcceptTransferRequest,
+    ) -> Result<(), Problem> {
+        let (id, buyer) = (
+            names::performance("performance", &request.performance)?,
+            validate::buyer(request.buyer_id.clone())?,
+        );
+        caller.may_act_in(id, &buyer.0).map_err(|status| Problem::from_caller_check(&status))?;
+        let (contact, (order, secret)) =
+            (check_details(request.contact.as_ref())?, validate::transfer_token(&request.token)?);
+        let shard = self.find_shard(id).await?;
+        let open = shard.read_state(|state| {
+            state.find_open_transfer(shard.now(), order, &secret).ok()?;
+            let view = state.order(order).filter(|view| *view.buyer != buyer)?;
+            Some((
+                TicketHolder::of_order(&shard.performance().id, &view, &buyer.0),
+                state.received_by(&buyer).any(|(other, _)| other == order),
+            ))
+        });
+        let Some((holder, has_tickets)) = open else { return Ok(()) };
+        let found = self.node.contacts.of_holder(holder).await?;
+        if has_tickets && self.has_format_11() && changes_address(&found, &contact) {
+            return Err(Problem::invalid_field(
+                "contact.email",
+                "must be that of the buyer's other tickets of this order",
+            ));
+        }
+        self.store_order_contact(caller, OrderContactRow { contact, ..found.draft_row() }, shard.now()).await
+    }
+
+    /// Stores a row for a hold that ends at `deadline`. Before format 11, the typed fields go into the buyer's contact.
+    pub(super) async fn store_order_contact(
+        &self,
+        caller: &Caller,
+        mut row: OrderContactRow,
+        deadline: Timestamp,
+    ) -> Result<(), Problem> {
+        let (contacts, clock) = (&self.node.contacts, &self.node.clock);
+        (row.contact.buyer, row.contact.updated_at) = (row.key.buyer.clone(), to_store(clock.now()));
+        if self.has_format_11() {
+            if row.secret.is_empty() {
+                row.secret = clock.machine().draw_uuid().simple().to_string();
+            }
+            row.review_at = Some(to_store(deadline.plus(REVIEW_AFTER)));
+            self.node.store.put_order_contact(&row).await?;
+        } else if [&row.contact.name, &row.contact.email, &row.contact.phone]
+            .iter()
+            .any(|field| !field.is_empty())
+        {
+            self.require_format_10("a contact")?;
+            let organiser = caller.organiser().unwrap_or_default().to_owned();
+            let stored = contacts.get(&row.key.buyer, &organiser).await?;
+            contacts.put(&fill_gaps(ContactRow { organiser, ..row.contact }, stored.as_ref())).await?;
+        }
+        Ok(())
+    }
+}
+
+/// Whether the holder has an address, and the typed one is another.
+pub(super) fn changes_address(found: &HolderContact, typed: &ContactRow) -> bool {
+    !found.contact.email.is_empty() && email_key(&found.contact.email) != email_key(&typed.email)
+}
+
+pub(super) fn find_unpaid_deadline(shard: &Shard, hold: HoldId) -> Result<Timestamp, Problem> {
+    match shard.read_state(|state| {
+        state.live_hold(shard.now(), state.hold(hold)?).map(|hold| (hold.order, hold.deadline))
+    }) {
+        Some((None, deadline)) => Ok(deadline),
+        Some((Some(order), _)) => Err(reject(shard, Rejection::PaymentInProgress(order))),
+        None => Err(reject(shard, Rejection::HoldNotFound)),
+    }
+}

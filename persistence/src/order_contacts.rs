@@ -1,0 +1,83 @@
+//! The contacts of single orders, recipients and waiters.
+
+use std::fmt::Debug;
+
+use async_trait::async_trait;
+
+use crate::base::error::StoreError;
+use crate::base::ids::{BuyerId, HoldId, OrderId, PerformanceId, UnixMillis};
+use crate::contacts::ContactRow;
+
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct OrderContactKey {
+    /// The buyer of the hold, a recipient of its order's tickets, or a waiter.
+    pub buyer: BuyerId,
+    pub performance: PerformanceId,
+    pub hold: HoldId,
+}
+
+impl OrderContactKey {
+    /// The hold in the key of a waiter. Real holds are counted from 1.
+    pub const WAITLIST: HoldId = HoldId(0);
+}
+
+/// The visitor of a shop who has stored a contact.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Payer {
+    pub id: BuyerId,
+    /// False for a guest's browser.
+    pub is_account: bool,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct OrderContactRow {
+    pub key: OrderContactKey,
+    /// Set in the row of a recipient.
+    pub received_order: Option<OrderId>,
+    /// It has the key's buyer, and no organiser.
+    pub contact: ContactRow,
+    /// None at the counter, and for a recipient.
+    pub payer: Option<Payer>,
+    pub terms_version: String,
+    /// A link is a keyed hash of it, so the table alone opens no order.
+    pub secret: String,
+    /// The latest requests for a correction; opaque to the store.
+    pub corrections: String,
+    /// When to check whether the row is still needed; none for never.
+    pub review_at: Option<UnixMillis>,
+}
+
+#[derive(Clone, Copy)]
+pub enum OrderContactFilter<'f> {
+    /// By key.
+    Keys(&'f [OrderContactKey]),
+    /// The rows whose buyer or payer is one of the ids, or that have this address. The latest change comes first.
+    Person { ids: &'f [BuyerId], email_key: Option<&'f str> },
+    /// By key.
+    After(&'f OrderContactKey),
+    /// The rows whose review is due at this time, the longest due first.
+    Due(UnixMillis),
+}
+
+/// Every method may fail with [`StoreError::Unavailable`], and may then be repeated.
+#[async_trait]
+pub trait OrderContactStore: Debug + Send + Sync {
+    /// Adds or replaces a row.
+    async fn put_order_contact(&self, row: &OrderContactRow) -> Result<(), StoreError>;
+
+    async fn order_contacts(
+        &self,
+        filter: OrderContactFilter<'_>,
+        limit: usize,
+    ) -> Result<Vec<OrderContactRow>, StoreError>;
+
+    /// Sets the time of the next review, unless the row has changed since it was read.
+    async fn keep_order_contact(
+        &self,
+        row: &OrderContactRow,
+        review_at: Option<UnixMillis>,
+    ) -> Result<(), StoreError>;
+
+    /// Deletes a row, unless it has changed since it was read.
+    async fn delete_order_contact(&self, row: &OrderContactRow) -> Result<(), StoreError>;
+}

@@ -1,0 +1,117 @@
+//! The contacts of orders.
+
+use async_trait::async_trait;
+use earlybird_text::contacts::email_key;
+use sqlx::{FromRow, Row as _};
+
+use crate::base::columns::{page_limit, saturating, store_error};
+use crate::base::error::StoreError;
+use crate::base::ids::{BuyerId, HoldId, OrderId, UnixMillis};
+use crate::base::json_rows::encode_rows;
+use crate::contacts::ContactRow;
+use crate::order_contacts::{OrderContactFilter, OrderContactKey, OrderContactRow, OrderContactStore, Payer};
+
+const COLUMNS: &str = "buyer_id, performance_id, hold_id, received_order_id, name, email, phone, language, payer_id, is_account, \
+                       terms_version, secret, corrections, updated_at_ms, review_at_ms";
+const IS_UNCHANGED: &str = "buyer_id = $1 AND performance_id = $2 AND hold_id = $3 AND updated_at_ms = $4";
+
+macro_rules! bind_key {
+    ($query:expr, $key:expr) => {
+        $query.bind($key.buyer.as_str()).bind($key.performance.as_str()).bind(saturating($key.hold.0))
+    };
+}
+
+fn choose_statement(filter: OrderContactFilter<'_>) -> &'static str {
+    match filter {
+        OrderContactFilter::Keys(_) => include_str!("../../sql/shared/order_contacts_by_key.sql"),
+        OrderContactFilter::Person { .. } => include_str!("../../sql/shared/order_contacts_of_person.sql"),
+        OrderContactFilter::After(_) => {
+            "SELECT {columns} FROM order_contact WHERE (buyer_id, performance_id, hold_id) > ($1, $2, $3) \
+             ORDER BY buyer_id, performance_id, hold_id LIMIT $4"
+        }
+        OrderContactFilter::Due(_) => {
+            "SELECT {columns} FROM order_contact WHERE review_at_ms <= $1 ORDER BY review_at_ms LIMIT $2"
+        }
+    }
+}
+
+with_own_statements!(
+    impl FromRow<'_, SqlRow> for OrderContactRow {
+        fn from_row(row: &SqlRow) -> sqlx::Result<Self> {
+            let text = |column: &str| row.try_get::<String, _>(column);
+            let number = |column: &str| row.try_get::<Option<i64>, _>(column).map(|value| value.map(i64::unsigned_abs));
+            let (buyer, is_account) = (BuyerId::from(text("buyer_id")?), number("is_account")? == Some(1));
+            Ok(Self {
+                key: OrderContactKey {
+                    buyer: buyer.clone(),
+                    performance: text("performance_id")?.into(),
+                    hold: HoldId(number("hold_id")?.unwrap_or(0)),
+                },
+                received_order: number("received_order_id")?.map(OrderId),
+                contact: ContactRow {
+                    name: text("name")?,
+                    email: text("email")?,
+                    phone: text("phone")?,
+                    language: text("language")?,
+                    updated_at: UnixMillis(number("updated_at_ms")?.unwrap_or(0)),
+                    ..ContactRow::blank(buyer, "")
+                },
+                payer: row.try_get::<Option<String>, _>("payer_id")?.map(|id| Payer { id: id.into(), is_account }),
+                terms_version: text("terms_version")?,
+                secret: text("secret")?,
+                corrections: text("corrections")?,
+                review_at: number("review_at_ms")?.map(UnixMillis),
+            })
+        }
+    }
+
+    #[async_trait]
+    impl OrderContactStore for SqlStore {
+        async fn put_order_contact(&self, row: &OrderContactRow) -> Result<(), StoreError> {
+            let (contact, payer) = (&row.contact, row.payer.as_ref());
+            let query = bind_key!(sqlx::query(include_str!("../../sql/shared/put_order_contact.sql")), row.key)
+                .bind(row.received_order.map(|order| saturating(order.0)))
+                .bind(&contact.name)
+                .bind(&contact.email)
+                .bind(&contact.phone)
+                .bind(&contact.language)
+                .bind(email_key(&contact.email))
+                .bind(contact.search_text())
+                .bind(payer.map(|payer| payer.id.as_str()))
+                .bind(i64::from(payer.is_some_and(|payer| payer.is_account)))
+                .bind(&row.terms_version)
+                .bind(&row.secret)
+                .bind(&row.corrections)
+                .bind(saturating(contact.updated_at.0))
+                .bind(row.review_at.map(|at| saturating(at.0)));
+            run!(self.workers, query.execute).map(drop)
+        }
+
+        async fn order_contacts(&self, filter: OrderContactFilter<'_>, limit: usize) -> Result<Vec<OrderContactRow>, StoreError> {
+            let sql = with_rows(choose_statement(filter)).replace("{columns}", COLUMNS);
+            let query = sqlx::query_as(&sql);
+            let query = match filter {
+                OrderContactFilter::Keys(keys) => query.bind(encode_rows(
+                    keys.iter().map(|key| (key.buyer.as_str(), key.performance.as_str(), saturating(key.hold.0))),
+                )),
+                OrderContactFilter::Person { ids, email_key } => query.bind(encode_rows(ids.iter().map(|id| [id.as_str()]))).bind(email_key),
+                OrderContactFilter::After(key) => bind_key!(query, key),
+                OrderContactFilter::Due(now) => query.bind(saturating(now.0)),
+            };
+            let query = query.bind(page_limit(limit));
+            run!(self.readers, query.fetch_all)
+        }
+
+        async fn keep_order_contact(&self, row: &OrderContactRow, review_at: Option<UnixMillis>) -> Result<(), StoreError> {
+            let sql = format!("UPDATE order_contact SET review_at_ms = $5 WHERE {IS_UNCHANGED}");
+            let query = bind_key!(sqlx::query(&sql), row.key).bind(saturating(row.contact.updated_at.0)).bind(review_at.map(|at| saturating(at.0)));
+            run!(self.workers, query.execute).map(drop)
+        }
+
+        async fn delete_order_contact(&self, row: &OrderContactRow) -> Result<(), StoreError> {
+            let sql = format!("DELETE FROM order_contact WHERE {IS_UNCHANGED}");
+            let query = bind_key!(sqlx::query(&sql), row.key).bind(saturating(row.contact.updated_at.0));
+            run!(self.workers, query.execute).map(drop)
+        }
+    }
+);
