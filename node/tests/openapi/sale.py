@@ -20,6 +20,7 @@ PLAN = {
 PRICE = "50000"
 ANNOUNCEMENT = {"subject": "Doors", "text": "They open at six."}
 CONTACT = {"buyerId": "ann", "name": "Ann", "email": "ann@example.com"}
+VISITOR = {"accountId": "ann"}
 # Each purpose has its own seat.
 FREE, HELD, SOLD, PAYING, BLOCKED, TAKEN = range(6)
 RESOURCE = re.compile(r"`(?:\w+/\{\w+\}/)?\w+/\{(\w+)\}`")
@@ -352,6 +353,21 @@ class Sale:
                 return {"issuer": "https://id.example", "subject": new_id()}
             case "CompleteSignIn" | "CompleteStaffSignIn":
                 return {"email": "ann@example.com", "code": "000000"}
+            case "CheckSession" | "EndSessions" | "ChangeAddress":
+                session = self.server.call("SignIn/SignInWithIdentity", issuer="https://id.example", subject=new_id())
+                proof = {"email": "ann@example.com", "code": "000000"} if method == "ChangeAddress" else {}
+                return {"session": session} | proof
+            case "SetOrderContact":
+                return {"name": self.hold, "visitor": VISITOR, "contact": {"email": "bob@example.com"}}
+            case "GetOrderContact":
+                return {"name": self.order}
+            case "CorrectOrderContact":
+                return {"contact": {"email": "bob@example.com"}}
+            case "OpenOrder" | "SendOrderLink":
+                return {"name": self.order, "visitor": VISITOR}
+            case "OpenHold" | "ListVisitorOrders":
+                assert self.order
+                return {"visitor": VISITOR}
             case "StartJob":
                 return {"kind": "coupon-expiry"}
         return {}

@@ -26,7 +26,7 @@ CHECKS = [status_code_conformance, content_type_conformance, response_schema_con
 PATHS = [path for path in DOCUMENT["paths"] if not path.startswith("/earlybird.v1.Webhooks/")]
 # The node stores these links, and never follows them.
 STORED_LINKS = {"posterUrl", "receiptUrl", "returnUrl", "consoleUrl"}
-# These need a member, a difference, a stuck refund, a mailed code or a closed ballot. Only their errors are checked.
+# These need a member, a difference, a stuck refund, a mail or a closed ballot. Only their errors are checked.
 NEVER_SUCCEED = {
     "GetMember",
     "CloseDifference",
@@ -34,7 +34,11 @@ NEVER_SUCCEED = {
     "CompleteSignIn",
     "CompleteStaffSignIn",
     "GetBallotRecord",
+    "ChangeAddress",
+    "SendOrderLink",
 }
+# The declared role is the lowest; the handlers of these methods also refuse buyers.
+NOT_FOR_BUYERS = {"SearchContacts": "bff", "GetOrderContact": "bff", "CorrectOrderContact": "cashier"}
 
 
 def name_method(path):
@@ -114,8 +118,7 @@ def test_valid_request_succeeds_with_the_documented_role_only(node, api, path):
     if role not in {"buyer", None}:
         for other in sorted({"buyer", "bff", "cashier"} - {role}):
             assert call(node, case, other).status_code == 403, other
-    # The declared role is the lowest; the handler of this method also refuses buyers.
-    response = call(node, case, "bff" if name_method(path).endswith("SearchContacts") else role)
+    response = call(node, case, NOT_FOR_BUYERS.get(name_method(path), role))
     assert response.status_code in ({400, 404} if name_method(path) in NEVER_SUCCEED else {200}), response.text
 
 

@@ -5,9 +5,10 @@ import { randomUUID } from "node:crypto";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { openShopHouse } from "./house.mjs";
+import { openShopHouse, PLANS } from "./house.mjs";
 import { openInbox } from "./inbox.mjs";
 import { SHOP_SECRET } from "./released-cookies.mjs";
+import { sell } from "./sales.mjs";
 
 export const findLink = mail => mail.text.match(/http:\S+/)?.[0];
 export const readField = (page, name) => new RegExp(`name="${name}" value="(.*?)"`).exec(page.text)?.[1];
@@ -22,6 +23,8 @@ export async function openMailingShop({ nodeSettings = {}, signIn = "optional", 
   return {
     ...house,
     inbox,
+    sellDate: (terms = {}) => sell(house.api, join(PLANS, "club.json"), `date-${randomUUID()}`, "Gala", { transferPolicy: {}, resalePolicy: {}, exchangesMax: 2, ...terms }),
+    takeLink: async (address, subject = /Your booking/) => findLink(await inbox.take(address, subject)),
     async close() {
       await house.close();
       inbox.close();

@@ -24,7 +24,7 @@ after(async () => {
   for (const close of opened.reverse()) await close();
 });
 
-export async function openNode(shopUrl) {
+export async function openNode(shopUrl, settings = {}) {
   const folder = await mkdtemp(join(tmpdir(), "earlybird-own-"));
   opened.push(() => rm(folder, { recursive: true }));
   const secretFile = join(folder, "secret");
@@ -43,6 +43,7 @@ export async function openNode(shopUrl) {
     EARLYBIRD_BROWSERS__LISTEN: "127.0.0.1:0",
     EARLYBIRD_BROWSERS__ORIGINS: JSON.stringify([shopUrl]),
     ...payThrough(provider),
+    ...settings,
   });
   opened.push(node.stop);
   return node;

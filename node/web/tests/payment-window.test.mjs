@@ -127,6 +127,6 @@ test("the provider's window opens only once the shop has the guest's address", a
   await page.getByRole("alert").getByText("Please enter an e-mail address").waitFor();
   await payAs("ann@example.com");
   await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
-  assert.equal((await shop.api.contacts.searchContacts({ email: "ann@example.com" })).contacts[0].name, "Ann");
+  assert.equal((await shop.api.contacts.searchContacts({ text: "ann@example.com" })).contacts[0].name, "Ann");
   await page.context().close();
 });

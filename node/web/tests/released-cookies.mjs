@@ -17,3 +17,8 @@ export const sealAsGuest = (hold, secret) => hash(`${hold} ${secret}`).slice(0, 
 export const writeSession = buyer => `session=${signValue("session", { buyer, email: `${buyer}@example.com` })}`;
 export const writeLinks = order => `links=${hash(`${order.name} ${order.buyerId}`).slice(0, 32)}`;
 export const writeCodes = (performance, code) => `codes=${encode(`${performance} ${code}`)}`;
+
+/** Makes the account that a session of `writeSession` names, and returns its buyer id. */
+export async function createAccount(api) {
+  return (await api.signIn.signInWithIdentity({ issuer: "https://id.example", subject: "member" })).buyerId;
+}

@@ -46,7 +46,7 @@ export const concert = async prices => ({
 });
 
 /** The id of a plan's venue: `my-hall` for `My Hall.json`. */
-const nameVenue = plan => basename(plan, extname(plan)).toLowerCase().replace(/[^a-z0-9]+/g, "-").replace(/^[^a-z]+/, "").slice(0, 60).replace(/-$/, "") || "hall";
+const nameVenue = plan => basename(plan, extname(plan)).toLowerCase().replace(/[^a-z0-9-]+/g, "-").replace(/^[^a-z]+/, "").slice(0, 60).replace(/-$/, "") || "hall";
 
 /** Imports a venue, if it is not there, and opens the sale of a performance in it. The first category is the dearest. `settings` may depend on the prices. */
 export async function sell({ catalog }, plan, performanceId, displayName, settings = {}) {
@@ -100,13 +100,18 @@ export const payThroughStripe = provider => ({
 
 /** Starts a shop's program, and waits until it says that it is open. `lines` gets all that it prints. */
 export async function startShop(program, args, env) {
-  const child = spawn(program, args, { stdio: ["ignore", "pipe", "inherit"], env: { ...process.env, ...env }, cwd: "/" });
+  const child = spawn(program, args, { stdio: ["ignore", "pipe", "pipe"], env: { ...process.env, ...env }, cwd: "/" });
   process.once("exit", () => child.kill());
   const [exit, output, lines] = [once(child, "exit"), createInterface(child.stdout), []];
   output.on("line", line => lines.push(line));
+  let log = "";
+  child.stderr.on("data", text => {
+    log += text;
+    process.stderr.write(text);
+  });
   const [said] = await Promise.race([once(output, "line"), exit.then(([code]) => [`ended with ${code}`])]);
   if (!said.startsWith("The shop is open")) throw new Error(`${program}: ${said}`);
-  return { lines, stop: (signal = "SIGTERM") => (child.kill(signal), exit) };
+  return { lines, readLog: () => log, stop: (signal = "SIGTERM") => (child.kill(signal), exit) };
 }
 
 /**
@@ -139,6 +144,7 @@ export async function openHouse({ folder, programs, port, tossClientKey, stripe,
     webhooks: `http://${node.http}/webhooks/${stripe ? "stripe" : "toss"}`,
     provider: provider.url,
     api: new Earlybird(`http://${node.grpc}`),
+    readShopLog: () => shop.readLog(),
     async killAndRestartShop() {
       await shop.stop("SIGKILL");
       shop = await openShop();

@@ -115,7 +115,7 @@ test("a guest cookie keeps its buyer id, a sign-in links it, and a sign-out leav
   await follow("Sign in");
   await inbox.signIn(page, "old@example.com");
   await follow("My account");
-  await click("Sign out");
+  await click(/^Sign out$/);
   await reads("Events");
   assert.equal(await countOrders(), 0);
   await signIn("old@example.com");

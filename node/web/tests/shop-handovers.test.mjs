@@ -112,6 +112,11 @@ test("a pair is resold to a pair that waits in the sold-out house", async () => 
   await findMap();
   await press(new RegExp(`^${category} `));
   await press(`Wait for 2 in ${category}, together`);
+  await reads("Where shall we send your offer?");
+  await click("Not now");
+  await press(`Wait for 2 in ${category}, together`);
+  await page.getByLabel("E-mail address").fill("dan@example.com");
+  await page.keyboard.press("Enter");
   await shows("Your waitlist");
   await checkPage(page);
   const dan = await rememberBrowser();
@@ -126,6 +131,7 @@ test("a pair is resold to a pair that waits in the sold-out house", async () => 
   await page.getByText("Another customer is buying these tickets.").waitFor();
   assert.deepEqual(await listCodes(cat.buyerId), []);
 
+  await inbox.take("dan@example.com", /Seats are free/);
   await dan();
   await findMap();
   await page.locator("earlybird-seat-map .offer .main").click();

@@ -20,5 +20,5 @@ export const listShopNames = () => [
   ...ask("--help").split("These variables")[1].match(/\b[A-Z_]{4,}\b/g).map(name => `variable own-shop ${name}`),
   ...["ORIGIN", "PORT", "PROGRAMS", "STRIPE"].map(name => `variable shop ${name}`),
   ...listSettings(),
-  ...["address", "codes", "guest", "language", "links", "openid", "session"].map(name => `cookie ${name}`),
+  ...["address", "codes", "guest", "language", "links", "openid", "redeemer", "session"].map(name => `cookie ${name}`),
 ];

@@ -11,15 +11,15 @@ import { timestampFromDate } from "@earlybird/sdk";
 import { checkReleasedNames } from "../../../sdk/typescript/tests/released.mjs";
 import { findFreePort, openShopHouse, PLANS } from "./house.mjs";
 import { opened, openShop } from "./own-node.mjs";
-import { SHOP_SECRET, signValue, writeSession } from "./released-cookies.mjs";
+import { createAccount, SHOP_SECRET, signValue, writeSession } from "./released-cookies.mjs";
 import { concert, sell, sellThroughRoom } from "./sales.mjs";
 
 const RELEASED = join(import.meta.dirname, "../../tests/released");
 const SHOP = join(import.meta.dirname, "../../shop");
 const FRAME = ["layout.html", "parts.html"];
 const performance = "performances/gala";
-const buyerId = "member";
 
+let buyerId;
 let house;
 /** Addresses that together use every template. */
 let paths;
@@ -28,6 +28,7 @@ before(async () => {
   house = await openShopHouse();
   opened.push(() => house.close());
   const { api } = house;
+  buyerId = await createAccount(api);
   const [club, inDays] = [join(PLANS, "club.json"), days => timestampFromDate(new Date(Date.now() + days * 86_400_000))];
   const terms = {
     transferPolicy: {}, resalePolicy: {}, exchangesMax: 2, depositTtl: { seconds: 86_400n }, allotments: [{ id: "fans", seats: [50, 51] }],

@@ -14,7 +14,7 @@ import { readReleasedNames, recordNames } from "../../../sdk/typescript/tests/re
 import { concert, sell } from "./sales.mjs";
 import { eventually, findFreePort, PLANS, PROGRAMS } from "./house.mjs";
 import { opened, openNode, openShop, sign } from "./own-node.mjs";
-import { nameGuest, SHOP_SECRET, sealAsGuest, signValue, writeCodes, writeLinks, writeSession } from "./released-cookies.mjs";
+import { createAccount, nameGuest, SHOP_SECRET, sealAsGuest, signValue, writeCodes, writeLinks, writeSession } from "./released-cookies.mjs";
 import { listShopNames } from "./shop-names.mjs";
 
 recordNames("shop.txt", listShopNames());
@@ -26,6 +26,7 @@ const HOST = process.platform === "linux" ? "127.0.0.2" : "::1";
 
 let api;
 let node;
+let member;
 let address;
 let folder;
 let statusAddress;
@@ -34,6 +35,7 @@ let nextSeat = 0;
 before(async () => {
   node = await openNode(SHOP_URL);
   api = new Earlybird(`http://${node.grpc}`, { token: sign("ops", "admin") });
+  member = await createAccount(api);
   const startTime = timestampFromDate(new Date("2046-11-14T10:30Z"));
   const terms = { transferPolicy: {}, resalePolicy: {}, allotments: [{ id: "fans", seats: [59] }, { id: "club", seats: [58], grades: ["fan"] }] };
   await sell(api, join(PLANS, "club.json"), "late-set", "Late set", async prices => ({ ...(await concert(prices)), startTime, ...terms }));
@@ -81,7 +83,7 @@ const listReleased = prefix => readReleasedNames("shop.txt").filter(line => line
  */
 async function request(route) {
   const [method, template] = route.split(" ");
-  const account = template.startsWith("/account") ? [writeSession("member")] : [];
+  const account = template.startsWith("/account") ? [writeSession(member)] : [];
   const session = await fetch(`${address}/session/${performance}`);
   const headers = { origin: SHOP_URL, cookie: session.headers.getSetCookie().map(cookie => cookie.split(";")[0]).concat(account).join("; ") };
   const { buyer: buyerId } = await session.json();
@@ -178,13 +180,13 @@ test("the status port has its released routes and metrics", async () => {
 
 test("every released cookie has its effect", async () => {
   const has = async (path, cookie, text) => (await (await get(path, cookie)).text()).includes(text) && !(await (await get(path, "")).text()).includes(text);
-  const [ofGuest, ofMember] = [await payHold(await holdSeat(nameGuest("kept"))), await payHold(await holdSeat("member"))];
+  const [ofGuest, ofMember] = [await payHold(await holdSeat(nameGuest("kept"))), await payHold(await holdSeat(member))];
   await api.accessCodes.createAccessCodes({ parent: "accessCodeSets/fans", grade: "fan", buyersMax: 9, codes: ["FAN-CLUB-1"] });
   const attempt = signValue("openid", { state: "s", nonce: "n", verifier: "v".repeat(43), next: "/account" });
   const hasEffect = {
     guest: await has(ofGuest.name, "guest=kept", ofGuest.bookingReference),
-    links: await has(ofGuest.name, writeLinks(ofGuest), ofGuest.bookingReference),
-    session: await has(ofMember.name, writeSession("member"), ofMember.bookingReference),
+    links: await has(ofGuest.name, writeLinks(ofGuest), "Mail a new link"),
+    session: await has(ofMember.name, writeSession(member), ofMember.bookingReference),
     language: await has("", "language=ko", '<html lang="ko"'),
     codes: await has(performance, writeCodes(performance, "FAN-CLUB-1"), "FAN-CLUB-1"),
     address: await has("sign-in/code", `address=${signValue("address", "ann@example.com")}`, "ann@example.com"),

@@ -23,6 +23,7 @@ mod mail;
 mod members;
 mod memory_links;
 mod opening;
+mod order_contacts;
 mod orders;
 mod owners;
 mod payments;
@@ -118,6 +119,11 @@ conformance! {
         sign_ins::{
             of_racing_attempts_one_is_stored,
             address_has_one_buyer_until_an_import_or_an_erasure,
+            address_remembers_its_account_while_it_is_a_members,
+        },
+        order_contacts::{
+            order_contacts_are_found_by_person_and_erased,
+            review_leaves_a_contact_that_has_changed,
         },
         append::{
             entries_come_back_in_order,

@@ -25,4 +25,8 @@ pub(crate) async fn address_has_one_account_and_is_free_after_its_removal(fixtur
     assert_eq!(fixture.store.staff(false).await.unwrap(), std::slice::from_ref(&again));
     let removed = StaffRow { removed_at: Some(UnixMillis(5)), ..account("kim", "") };
     assert_eq!(fixture.store.staff(true).await.unwrap(), [removed, again]);
+    for (id, is_added) in [("blue--kim", true), ("blue--kim-2", false), ("red--kim", true)] {
+        assert_eq!(fixture.store.add_staff(&account(id, "kim@example.com")).await.unwrap(), is_added);
+    }
+    assert!(fixture.store.staff(false).await.unwrap().iter().all(|row| row.email == "kim@example.com"));
 }

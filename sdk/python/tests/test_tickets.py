@@ -84,3 +84,14 @@ def test_scan_whose_reply_is_lost_keeps_its_verdict(connect, relay, admin, perfo
 
     assert call.result().scans[0].verdict == v1.Scan.VALID
     assert admin.check_ins.get_door_status(performance=performance).scans == 1
+
+
+def test_order_opens_to_the_address_of_its_own_contact(client, performance, unique):
+    hold = client.seating.hold_seats(performance=performance, buyer_id="ann", seats=[10])
+    contact = {"email": "bob@example.com"}
+    client.order_contacts.set_order_contact(name=hold.name, visitor={"account_id": "ann"}, contact=contact)
+    order = client.orders.pay_hold(hold=hold.name, buyer_id="ann", amount_minor=hold.amount_minor, payment_key=unique)
+
+    bob = {"account_id": "bob", "verified_email": "bob@example.com"}
+    access = client.order_contacts.open_order(name=order.name, visitor=bob)
+    assert (access.order.name, access.may_refund) == (order.name, False)

@@ -19,6 +19,7 @@ use crate::runtime::time::to_store;
 
 /// The time from a hold's deadline to the review of its contact. It covers the longest extension.
 pub const REVIEW_AFTER: Millis = Millis(7 * 86_400_000);
+const FIRST_REVIEW_AFTER: Duration = Duration::from_secs(5);
 const REVIEW_EVERY: Duration = Duration::from_secs(60);
 const REVIEWED_AT_ONCE_MAX: usize = 500;
 
@@ -32,17 +33,18 @@ pub(crate) struct ContactRetention {
 impl ContactRetention {
     /// One node of a cluster does the reviews.
     pub(crate) async fn keep_reviewing(self: Arc<Self>, directory: Arc<Directory>) {
+        tokio::time::sleep(FIRST_REVIEW_AFTER).await;
         loop {
-            tokio::time::sleep(REVIEW_EVERY).await;
             if Bucket::new(bucket_of("contacts")).is_some_and(|bucket| directory.serves_bucket(bucket))
                 && let Err(error) = self.review_due(self.clock.now()).await
             {
                 tracing::debug!(%error, "cannot review the contacts of orders");
             }
+            tokio::time::sleep(REVIEW_EVERY).await;
         }
     }
 
-    pub(crate) async fn review_due(&self, now: Timestamp) -> Result<(), StoreError> {
+    async fn review_due(&self, now: Timestamp) -> Result<(), StoreError> {
         for row in
             self.store.order_contacts(OrderContactFilter::Due(to_store(now)), REVIEWED_AT_ONCE_MAX).await?
         {

@@ -25,7 +25,7 @@ enum For {
 use For::{Administrators, Buyers, Cashiers, Frontends, FrontendsAndCashiers};
 
 /// Every method. What is told of one buyer is asked for with that buyer's name, and has tests of its own.
-const METHODS: [(&str, &[(&str, For)]); 26] = [
+const METHODS: [(&str, &[(&str, For)]); 27] = [
     (
         "Ballots",
         &[
@@ -103,7 +103,27 @@ const METHODS: [(&str, &[(&str, For)]); 26] = [
     ),
     (
         "SignIn",
-        &[("BeginSignIn", Frontends), ("CompleteSignIn", Frontends), ("SignInWithIdentity", Frontends)],
+        &[
+            ("BeginSignIn", Frontends),
+            ("CompleteSignIn", Frontends),
+            ("SignInWithIdentity", Frontends),
+            ("CheckSession", Frontends),
+            ("EndSessions", Frontends),
+            ("ChangeAddress", Frontends),
+        ],
+    ),
+    // Without a visitor, a correction is that of the box office.
+    (
+        "OrderContacts",
+        &[
+            ("SetOrderContact", Frontends),
+            ("GetOrderContact", FrontendsAndCashiers),
+            ("CorrectOrderContact", Cashiers),
+            ("OpenHold", Frontends),
+            ("OpenOrder", Frontends),
+            ("ListVisitorOrders", Frontends),
+            ("SendOrderLink", Frontends),
+        ],
     ),
     (
         "BoxOffice",
@@ -451,6 +471,10 @@ fn body(method: &str) -> Vec<u8> {
         }
         .encode_to_vec(),
         "QuoteResale" => v1::QuoteResaleRequest { name, buyer_id: "alice".into(), seats }.encode_to_vec(),
+        "CorrectOrderContact" => {
+            v1::CorrectOrderContactRequest { name, request_id: request_id(), ..Default::default() }
+                .encode_to_vec()
+        }
         "QuoteRefund" => v1::QuoteRefundRequest { name, ..Default::default() }.encode_to_vec(),
         "UpdatePerformance" => v1::UpdatePerformanceRequest {
             performance: Some(v1::Performance { name: performance, ..Default::default() }),
@@ -463,7 +487,10 @@ fn body(method: &str) -> Vec<u8> {
 }
 
 /// Methods that a token for one organiser opens whatever it asks for: lists have what is its own, and a member belongs to all.
-const OPEN_TO_ORGANISERS: [&str; 31] = [
+const OPEN_TO_ORGANISERS: [&str; 34] = [
+    "ListVisitorOrders",
+    "CheckSession",
+    "EndSessions",
     "ListBallots",
     "InviteStaff",
     "ListStaff",
@@ -527,6 +554,8 @@ fn house_body(method: &str) -> Vec<u8> {
         "GetCampaign" | "UpdateCampaign" | "EndCampaign" | "IssueCoupon" | "IssueCoupons" | "ClaimCoupon" => {
             "campaigns/summer"
         }
+        "OpenHold" => "performances/night/holds/1",
+        "OpenOrder" | "SendOrderLink" => "performances/night/orders/1",
         "RevokeApiKey" => "apiKeys/shop",
         "RemoveStaff" => "staff/ann",
         _ if method.contains("Ballot") => "ballots/fans",
@@ -606,6 +635,8 @@ async fn a_role_is_asked_for_before_the_request_has_arrived() {
         "ListOrders",
         "ListTickets",
         "SearchContacts",
+        "GetOrderContact",
+        "CorrectOrderContact",
     ];
     for (service, methods) in METHODS {
         for (method, is_for) in methods {

@@ -2,9 +2,11 @@
 
 mod api_keys;
 mod claims;
+mod customers;
 mod issuer;
 mod keys;
 mod long_subjects;
+mod office;
 mod providers;
 mod signing;
 mod staff;

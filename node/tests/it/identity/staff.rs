@@ -1,62 +1,12 @@
 //! Staff accounts on a node that has no identity provider.
 
-use serde_json::{Value, json};
+use serde_json::json;
 use uuid::Uuid;
 
-use super::api_keys::{call_with, create_key, start_with_first_key};
+use super::api_keys::{call_with, create_key};
+use super::office::Office;
 use crate::chaos::eventually;
-use crate::chaos::house::plan_json;
-use crate::mail::smtp_server::Inbox;
-use crate::support::{Options, Server, provider};
-
-struct Office {
-    server: Server,
-    inbox: Inbox,
-    first_key: String,
-}
-
-impl Office {
-    async fn open(options: Options) -> Option<Self> {
-        let mut inbox = Inbox::reserve()?;
-        inbox.start(&[]).await;
-        let (server, first_key) = start_with_first_key(options.mailing_to(&inbox.address)).await;
-        Some(Self { server, inbox, first_key })
-    }
-
-    async fn call(&self, token: &str, method: &str, body: Value) -> Value {
-        call_with(&self.server, token, method, body).await.expect(method)
-    }
-
-    async fn change(&self, token: &str, method: &str, mut body: Value) -> Value {
-        body["requestId"] = json!(Uuid::new_v4().to_string());
-        self.call(token, method, body).await
-    }
-
-    async fn refusal_of(&self, token: &str, method: &str, body: Value) -> String {
-        call_with(&self.server, token, method, body).await.expect_err(method)
-    }
-
-    async fn call_without_token(&self, method: &str, body: Value) -> Value {
-        let response = self.server.post_json(method, body.to_string()).send().await.expect("an answer");
-        serde_json::from_slice(&response.bytes().await.expect("a body")).expect("JSON")
-    }
-
-    /// Returns the request that completes the sign-in.
-    async fn read_code(&self, email: &str) -> Value {
-        self.call_without_token("Staff/BeginStaffSignIn", json!({"email": email})).await;
-        let mail = self.inbox.take(email, "sign-in code").await;
-        json!({"email": email, "code": mail.text.chars().filter(char::is_ascii_digit).collect::<String>()})
-    }
-
-    /// Returns the token of the new account.
-    async fn hire(&self, by: &str, invitation: Value) -> String {
-        let account = self.call(by, "Staff/InviteStaff", invitation).await;
-        let email = account["email"].as_str().expect("an address");
-        self.inbox.take(email, "box office account").await;
-        let session = self.call_without_token("Staff/CompleteStaffSignIn", self.read_code(email).await).await;
-        session["token"].as_str().expect("a token").to_owned()
-    }
-}
+use crate::support::{Options, provider};
 
 #[tokio::test]
 async fn removal_ends_the_tokens_codes_and_keys_of_an_account() {
@@ -127,21 +77,7 @@ async fn organisers_and_cashiers_see_only_their_own_staff_and_money() {
     }
 
     for (prefix, seller) in [("", first), ("blue--", &till)] {
-        let plan = data_encoding::BASE64.encode(&plan_json(2));
-        office
-            .change(
-                first,
-                "Catalog/ImportVenue",
-                json!({"venueId": format!("{prefix}hall"), "seatingPlan": plan}),
-            )
-            .await;
-        let terms = json!({
-            "displayName": "Carmen", "venue": format!("venues/{prefix}hall"), "currencyCode": "KRW",
-            "prices": [{"category": "Front", "amountMinor": 1000}, {"category": "Back", "amountMinor": 1000}],
-            "phases": [{"kind": "GENERAL", "openTime": "2020-01-01T00:00:00Z", "closeTime": "2099-01-01T00:00:00Z"}],
-        });
-        let request = json!({"performanceId": format!("{prefix}carmen"), "performance": terms});
-        let name = office.change(first, "Catalog/CreatePerformance", request).await["name"].clone();
+        let name = office.create_performance(prefix).await;
         for (seat, token, method, field, value) in [
             (0, seller, "BoxOffice/SellHold", "channel", "BOX_OFFICE_CASH".to_owned()),
             (1, first, "Orders/PayHold", "paymentKey", Uuid::new_v4().to_string()),
@@ -176,5 +112,69 @@ async fn organisers_and_cashiers_see_only_their_own_staff_and_money() {
             *kept.entry(line["cashier"].as_str().unwrap_or_default()).or_default() += amount;
         }
         assert_eq!(Vec::from_iter(kept), expected);
+    }
+}
+
+#[tokio::test]
+async fn revocation_and_removal_list_the_access_that_remains() {
+    let Some(office) = Office::open(Options::default()).await else { return };
+    let (first, performance) = (&office.first_key, office.create_performance("").await);
+    let key = create_key(&office.server, first, json!({"apiKeyId": "hour", "roles": ["admin"]})).await;
+    create_key(&office.server, &key, json!({"apiKeyId": "forever", "roles": ["admin"]})).await;
+    let revoked = office.call(first, "ApiKeys/RevokeApiKey", json!({"name": "apiKeys/hour"})).await;
+    assert_eq!(revoked["remainingAccess"]["apiKeys"], json!(["apiKeys/forever"]));
+
+    let ann = office.hire(first, json!({"email": "ann@example.com", "role": "admin"})).await;
+    office.hire(&ann, json!({"email": "bob@example.com", "role": "admin"})).await;
+    office
+        .change(
+            &ann,
+            "CheckIns/CreateScanner",
+            json!({"performance": performance, "scanner": {"displayName": "Door"}}),
+        )
+        .await;
+    office.wait_for_record(&["CreateScanner"]).await;
+    let removed = office.call(first, "Staff/RemoveStaff", json!({"name": "staff/ann"})).await;
+    assert_eq!(removed["remainingAccess"]["staff"], json!(["staff/bob"]));
+    assert_eq!(removed["remainingAccess"]["scannerPerformances"], json!([performance]));
+}
+
+#[tokio::test]
+async fn sign_ins_are_recorded_and_wrong_codes_delay_the_next_code() {
+    let Some(office) = Office::open(Options::default()).await else { return };
+    let email = "ann@example.com";
+    office.hire(&office.first_key, json!({"email": email, "role": "admin"})).await;
+    for _ in 0..2 {
+        office.read_code(email).await;
+        for _ in 0..5 {
+            office
+                .call_without_token("Staff/CompleteStaffSignIn", json!({"email": email, "code": "1"}))
+                .await;
+        }
+    }
+    let refusal = office.call_without_token("Staff/BeginStaffSignIn", json!({"email": email})).await;
+    assert!(refusal.to_string().contains("wrong_codes"), "{refusal}");
+    for (method, outcome) in [
+        ("InviteStaff", "OK"),
+        ("CompleteStaffSignIn", "OK"),
+        ("CompleteStaffSignIn", "SIGN_IN_CODE_INVALID"),
+    ] {
+        assert!(!office.wait_for_record(&[method, "staff/ann", outcome]).await.contains(email));
+    }
+}
+
+#[tokio::test]
+async fn two_organisers_invite_one_cashier() {
+    let Some(office) = Office::open(Options::default()).await else { return };
+    let email = "kim@example.com";
+    for organiser in ["blue", "red"] {
+        office
+            .hire(&office.first_key, json!({"email": email, "role": "cashier", "organiser": organiser}))
+            .await;
+    }
+    let session = office.call_without_token("Staff/CompleteStaffSignIn", office.read_code(email).await).await;
+    for organiser in ["blue", "red"] {
+        let token = session["accountTokens"][format!("staff/{organiser}--kim")].as_str().expect("a token");
+        assert_eq!(office.call(token, "Staff/GetCaller", json!({})).await["organiser"], organiser);
     }
 }

@@ -65,6 +65,17 @@ async fn counter_sale_has_a_name_that_every_list_shows() {
 }
 
 #[tokio::test]
+async fn refused_address_of_an_order_is_shown_and_corrected() {
+    let Some(theatre) = Theatre::open().await else { return };
+    theatre.run_ctl("sell|carmen|--seat|A/1|--cash|--buyer|ann|--name|Zq;=1+2|--email|gone@example.com").await;
+    theatre.wait_for_state("ann", "CONFIRMATION", "FAILED").await;
+    theatre.assert_prints("contacts|show|carmen/1", &["gone@example.com"]).await;
+    theatre.run_ctl("contacts|correct|carmen/1|--email|ann@example.com|--reissue").await;
+    assert!(theatre.inbox.take(ANN, "Your booking").await.read_file(".pdf").is_some());
+    theatre.assert_prints("door|list|carmen", &["Zq;'=1+2"]).await;
+}
+
+#[tokio::test]
 async fn mail_is_listed_previewed_resent_and_tested() {
     let Some(theatre) = Theatre::open().await else { return };
     theatre.buy_as(ANN, 0).await;

@@ -7,6 +7,7 @@ mod faults;
 mod handovers;
 mod management;
 mod messages;
+mod order_contacts;
 mod pdf;
 mod sign_in;
 pub(crate) mod smtp_server;

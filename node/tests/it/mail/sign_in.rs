@@ -47,7 +47,7 @@ async fn code_works_once_for_its_purpose_and_is_shown_nowhere() {
     assert_eq!(theatre.sign_in("Ann@example.com").await, buyer);
     let staff =
         theatre.call("SignIn/CompleteSignIn", theatre.begin_sign_in(ANN, "SIGN_IN_STAFF").await).await;
-    assert_eq!(staff, json!({"buyer_id": "", "email": ANN}));
+    assert_eq!(staff, json!({"buyer_id": "", "email": ANN, "generation": "0"}));
 }
 
 #[tokio::test]

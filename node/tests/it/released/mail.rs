@@ -8,6 +8,7 @@ use earlybird_proto::v1::mail_message::Kind;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
+use super::calls::try_call;
 use super::stores::ReleasedStore;
 use super::{list_releases_since, recorded};
 use crate::mail::smtp_server::Inbox;
@@ -20,9 +21,20 @@ async fn waiting_mail_of_a_release_is_sent() {
     for store in ReleasedStore::list_since(FIRST_WITH_MAIL).await {
         let Some(mut inbox) = Inbox::reserve() else { return };
         inbox.start(&[]).await;
-        let _server = Server::start_with(store.options().mailing_to(&inbox.address)).await;
+        let options =
+            store.options().with("EARLYBIRD_MAIL__ORDER_URL", "https://shop.example/{order}?key={key}");
+        let server = Server::start_with(options.mailing_to(&inbox.address)).await;
+        let booking = inbox.take("unsent@example.com", "Your booking").await;
+        booking.assert_says(&["Unsent Müller"]);
+        let link =
+            booking.text.split_whitespace().find_map(|word| word.strip_prefix("https://shop.example/"));
+        let parts: Vec<&str> = link.expect("a link").split(['?', '=', '&']).collect();
+        let [name, "key", key, "secret", secret] = parts[..] else { panic!("{parts:?}") };
+        for (proof, opens) in [(key, false), (secret, true)] {
+            let visit = json!({"name": name, "visitor": {"link_secrets": [proof]}});
+            assert_eq!(try_call(&server, "OrderContacts/OpenOrder", visit).await.is_ok(), opens);
+        }
         for (subject, text) in [
-            ("Your booking", "Unsent Müller"),
             ("Refund", "KRW 90,000"),
             ("Your new ticket", "Mailed"),
             ("Doors", "They open at six."),

@@ -1,0 +1,65 @@
+//! The contacts of single orders.
+
+use earlybird_persistence::{
+    ContactRow, HoldId, OrderContactFilter, OrderContactKey, OrderContactRow, Payer, UnixMillis,
+};
+
+use crate::support::Fixture;
+
+fn build_row(buyer: &str, payer: &str, email: &str) -> OrderContactRow {
+    OrderContactRow {
+        key: OrderContactKey { buyer: buyer.into(), performance: "carmen".into(), hold: HoldId(1) },
+        received_order: None,
+        contact: ContactRow {
+            name: "김민지".into(),
+            email: email.into(),
+            ..ContactRow::blank(buyer.into(), "")
+        },
+        payer: Some(Payer { id: payer.into(), is_account: true }),
+        terms_version: "1".into(),
+        secret: "secret".into(),
+        corrections: String::new(),
+        review_at: Some(UnixMillis(5)),
+    }
+}
+
+pub(crate) async fn order_contacts_are_found_by_person_and_erased(fixture: &Fixture) {
+    let store = &*fixture.store;
+    let rows = [
+        ("ann", "x", "x@x.example"),
+        ("b", "ann", "x@x.example"),
+        ("c", "c", "ANN@x.example"),
+        ("d", "d", "x@x.example"),
+    ]
+    .map(|(buyer, payer, email)| build_row(buyer, payer, email));
+    for row in &rows {
+        store.put_order_contact(row).await.unwrap();
+    }
+    let ann = OrderContactFilter::Person { ids: &["ann".into()], email_key: Some("ann@x.example") };
+    assert_eq!(store.order_contacts(ann, 9).await.unwrap(), rows[..3]);
+    assert_eq!(store.order_contacts(OrderContactFilter::After(&rows[0].key), 2).await.unwrap(), rows[1..3]);
+
+    store.claim_address("ann@x.example", &"ann".into()).await.unwrap();
+    store.erase_person(&"ann".into(), &"erased-1".into(), &"job".into()).await.unwrap();
+    assert_eq!(store.order_contacts(ann, 9).await.unwrap(), []);
+    let keys = rows.clone().map(|row| row.key);
+    let mut left = store.order_contacts(OrderContactFilter::Keys(&keys), 9).await.unwrap();
+    left.retain(|row| !row.contact.is_blank() || row.secret == "secret");
+    assert_eq!(left, rows[3..]);
+}
+
+pub(crate) async fn review_leaves_a_contact_that_has_changed(fixture: &Fixture) {
+    let (store, old) = (&*fixture.store, build_row("ann", "ann", "ann@x.example"));
+    let count_due =
+        async |at| store.order_contacts(OrderContactFilter::Due(UnixMillis(at)), 9).await.unwrap().len();
+    let mut new = old.clone();
+    (new.contact.updated_at, new.secret) = (UnixMillis(1), "renewed".into());
+    store.put_order_contact(&new).await.unwrap();
+    store.keep_order_contact(&old, None).await.unwrap();
+    store.delete_order_contact(&old).await.unwrap();
+    assert_eq!([count_due(4).await, count_due(6).await], [0, 1]);
+    store.keep_order_contact(&new, Some(UnixMillis(8))).await.unwrap();
+    assert_eq!([count_due(6).await, count_due(9).await], [0, 1]);
+    store.delete_order_contact(&new).await.unwrap();
+    assert_eq!(count_due(9).await, 0);
+}
