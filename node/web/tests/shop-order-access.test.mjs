@@ -120,8 +120,20 @@ for (const way of ["link", "sign-in"]) {
     assert.ok(page.text.replaceAll("&#x2f;", "/").includes(offer) && !page.text.includes(buyerId));
     const order = await phone.pay(offer, email);
     assert.deepEqual([await phone.listOrders(), await phone.canOpen(earlier)], [[order], false]);
+    assert.match((await guest.open(link)).text, /booked on another device/);
   });
 }
+
+test("a forwarded offer belongs to the friend who pays it", async () => {
+  const [{ api }, performance, waiter, friend] = [house, await house.sellDate(), await signIn("waiter@example.com"), await signIn("friend@example.com")];
+  const { name } = await api.seating.holdSeats({ performance, buyerId: "first", seats: [0] });
+  await api.waitlist.joinWaitlist({ performance, buyerId: await waiter.readBuyer(performance), seat: 0 });
+  await api.seating.releaseHold({ name, buyerId: "first" });
+  const { path } = await friend.open(await house.takeLink("waiter@example.com", /free for you/));
+  const order = await friend.pay(path.replace("pay/", ""), "friend@example.com");
+  assert.deepEqual([await friend.listOrders(), await waiter.listOrders(), await waiter.canOpen(order)], [[order], [], false]);
+  assert.doesNotMatch((await waiter.open("account/export")).text, /friend@|receipts/);
+});
 
 test("a return from the provider pays only a hold whose contact is stored, also after a restart", async () => {
   const [parent, buyer] = [await house.sellDate(), openBrowser()];

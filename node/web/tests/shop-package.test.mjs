@@ -92,7 +92,7 @@ test("a member signs in on a phone, queues, pays with 3-D Secure, gets the mail,
   assert.match(mail.text, /Hello <i>Kim<\/i>,/);
 
   await visit(mail.text.match(/http:\S+/)[0], PHONE);
-  assert.match(page.faults.pop(), /404/, "the link of a member's order needs a sign-in");
+  await page.getByText("Only the account that paid").waitFor();
   await page.getByRole("link", { name: "Sign in" }).click();
   await inbox.signIn(page, MEMBER);
   await page.getByRole("link", { name: "My tickets" }).click();

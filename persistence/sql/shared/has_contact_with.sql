@@ -10,6 +10,7 @@ EXISTS (
         ))
 ) OR EXISTS (
     SELECT 1 FROM order_contact own
-    WHERE own.buyer_id = orders.buyer_id AND own.performance_id = orders.performance_id AND own.hold_id = orders.hold_id
+    WHERE own.performance_id = orders.performance_id AND own.hold_id = orders.hold_id
+        AND COALESCE(received_order_id, orders.order_id) = orders.order_id
         AND (search_text LIKE ${text} ESCAPE '\' OR search_text LIKE ${phone} ESCAPE '\')
 )

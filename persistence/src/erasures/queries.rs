@@ -191,6 +191,8 @@ macro_rules! erasure_queries {
             sign_ins.bind(person).execute(&mut *transaction).await.map_err(store_error)?;
             let of_orders = sqlx::query(include_str!("../../sql/shared/clear_order_contacts.sql"));
             of_orders.bind(person).bind(alias).execute(&mut *transaction).await.map_err(store_error)?;
+            let guests = sqlx::query(include_str!("../../sql/shared/forget_guests_of_buyer.sql"));
+            guests.bind(person).execute(&mut *transaction).await.map_err(store_error)?;
             let former = sqlx::query(include_str!("../../sql/shared/request_erasure_of_former_id.sql"));
             former.bind(person).bind(job.as_str()).execute(&mut *transaction).await.map_err(store_error)?;
             let successor = sqlx::query("UPDATE sign_in_address SET former_id = NULL WHERE former_id = $1");

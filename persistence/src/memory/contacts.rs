@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use async_trait::async_trait;
-use earlybird_text::buyers::is_random_id;
+use earlybird_text::buyers::{is_guest_id, is_random_id};
 use earlybird_text::contacts::email_key;
 use earlybird_text::search::BuyerSearch;
 
@@ -40,12 +40,15 @@ impl ContactTables {
     pub(super) fn finds_order(&self, search: &BuyerSearch, is_for_organiser: bool, order: &OrderRow) -> bool {
         let sees_house =
             !is_for_organiser || is_random_id(order.buyer.as_str()) || order.is_paid_at_provider();
-        let key = OrderContactKey {
-            buyer: order.buyer.clone(),
-            performance: order.performance.clone(),
-            hold: order.hold,
-        };
-        let own = self.of_orders.get(&key).map(|row| &row.contact);
+        let own = self
+            .of_orders
+            .values()
+            .filter(|row| {
+                row.key.performance == order.performance
+                    && row.key.hold == order.hold
+                    && row.received_order.is_none_or(|received| received == order.order)
+            })
+            .map(|row| &row.contact);
         let applies = |row: &&ContactRow| {
             row.organiser.is_empty() && sees_house
                 || order.performance.as_str().starts_with(&format!("{}--", row.organiser))
@@ -81,6 +84,8 @@ impl ContactTables {
                 payer.into_iter().for_each(|payer| payer.id = alias.clone());
             }
         }
+        self.contacts
+            .retain(|_, row| !(is_guest_id(row.buyer.as_str()) && emails.contains(&email_key(&row.email))));
         emails.extend(
             self.contacts.extract_if(.., |_, row| row.buyer == *buyer).map(|(_, row)| email_key(&row.email)),
         );

@@ -37,6 +37,15 @@ pub(crate) enum ContactsCommand {
         #[arg(long)]
         reissue: bool,
     },
+    /// Returns transferred tickets to the order's buyer, with new codes
+    TakeBack {
+        /// Order or booking reference
+        #[arg(value_parser = NonEmptyStringValueParser::new())]
+        order: String,
+        /// The buyer id of their recipient, which `contacts show` names
+        #[arg(long, value_name = "ID", value_parser = NonEmptyStringValueParser::new())]
+        recipient: String,
+    },
     /// Prints the data that is stored about a buyer, as JSON
     Export {
         /// Buyer id

@@ -1,14 +1,18 @@
 //! `contacts`: finds and changes contacts, and exports or erases a buyer's data.
 
+use std::collections::BTreeSet;
+
 use earlybird_proto::reflection::write_export_json;
 use earlybird_proto::v1::{
-    Contact, ContactDetails, DismissErasureRequestRequest, ExportBuyerRequest, GetContactRequest,
-    ListErasureRequestsRequest, SearchContactsRequest, UpdateContactRequest,
+    BuyerExport, Contact, ContactDetails, DismissErasureRequestRequest, ExportBuyerRequest,
+    GetContactRequest, ListErasureRequestsRequest, SearchContactsRequest, UpdateContactRequest,
 };
+use earlybird_text::buyers::is_guest_id;
+use earlybird_text::contacts::email_key;
 use prost_types::FieldMask;
 
 use super::jobs::jobs;
-use super::order_contact::{correct_contact, show_contact, to_details};
+use super::order_contact::{correct_contact, show_contact, take_back, to_details};
 use super::pages::read_first;
 use super::retry::call_until_known;
 use crate::cli::{ContactFields, ContactsCommand, JobsCommand, Manner};
@@ -49,9 +53,11 @@ pub(super) async fn contacts(on: &Node, manner: Manner, command: ContactsCommand
         ContactsCommand::Correct { holder, fields, reissue } => {
             correct_contact(on, manner, holder, &fields, reissue).await
         }
+        ContactsCommand::TakeBack { order, recipient } => take_back(on, manner, &order, recipient).await,
         ContactsCommand::Export { buyer } => {
             let export =
                 on.contacts().export_buyer(on.patient(ExportBuyerRequest { buyer_id: buyer })).await?;
+            warn_of_shared_browser(export.get_ref());
             Output::print_json(&write_export_json(export.get_ref()).map_err(Failure::failed)?)
         }
         ContactsCommand::Requests(rows) => {
@@ -77,6 +83,20 @@ pub(super) async fn contacts(on: &Node, manner: Manner, command: ContactsCommand
             eprintln!("The buyer has no open request now.");
             Ok(())
         }
+    }
+}
+
+fn warn_of_shared_browser(export: &BuyerExport) {
+    let of_orders = export.order_contacts.iter().filter_map(|contact| Some(&contact.details.as_ref()?.email));
+    let addresses = of_orders.chain(export.contacts.iter().map(|contact| &contact.email));
+    let count = addresses
+        .filter(|email| !email.is_empty())
+        .map(|email| email_key(email))
+        .collect::<BTreeSet<_>>()
+        .len();
+    if is_guest_id(&export.buyer_id) && count > 1 {
+        eprintln!("This guest is a browser with {count} addresses, so the export may cover several people.");
+        eprintln!("Each can export or erase only their own data under \"My account\" in the shop.");
     }
 }
 

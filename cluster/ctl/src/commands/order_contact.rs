@@ -1,7 +1,10 @@
-//! `contacts show` and `contacts correct`: the contact of one order.
+//! `contacts show`, `correct` and `take-back`: the people of one order.
+
+use std::collections::BTreeMap;
 
 use earlybird_proto::v1::{
-    ContactDetails, CorrectOrderContactRequest, GetOrderContactRequest, ListOrdersRequest, OrderContact,
+    ContactDetails, CorrectOrderContactRequest, GetOrderContactRequest, ListOrdersRequest,
+    ListTicketsRequest, OrderContact, ReturnTicketRequest,
 };
 use earlybird_text::search::parse_booking_reference;
 use uuid::Uuid;
@@ -17,7 +20,35 @@ use crate::rows::OrderContactRow;
 
 pub(super) async fn show_contact(on: &Node, output: Output, holder: &OrderHolder) -> Result<(), Failure> {
     let (order, contact) = read_contact(on, holder).await?;
+    if holder.recipient.is_none() {
+        let request = ListTicketsRequest { parent: order.clone(), with_names: true, ..Default::default() };
+        let tickets = on.tickets().list_tickets(on.quick(request)).await?.into_inner().tickets.into_iter();
+        let holders: BTreeMap<_, _> = tickets.map(|ticket| (ticket.buyer_id, ticket.buyer_name)).collect();
+        for (id, name) in holders.iter().filter(|(id, _)| **id != contact.buyer_id) {
+            eprintln!(
+                "The recipient {id:?}, named {name:?}, holds tickets of this order. `contacts take-back` returns them."
+            );
+        }
+    }
     output.print(&Listing::new(vec![OrderContactRow::new(order, contact)], ""))
+}
+
+pub(super) async fn take_back(
+    on: &Node,
+    manner: Manner,
+    typed: &str,
+    buyer_id: String,
+) -> Result<(), Failure> {
+    let order = find_order(on, typed).await?;
+    confirm(
+        manner,
+        &format!("Void the tickets that {buyer_id} has of {typed}, and return them to its buyer?"),
+    )?;
+    let request =
+        ReturnTicketRequest { order, buyer_id, seats: Vec::new(), request_id: Uuid::new_v4().to_string() };
+    call_until_known(async || on.tickets().return_ticket(on.quick(request.clone())).await).await?;
+    eprintln!("The order's buyer has the tickets again, with new codes.");
+    Ok(())
 }
 
 pub(super) async fn correct_contact(

@@ -55,8 +55,7 @@ impl Visitor {
 
     /// The contact of a person's id can be edited, and applies to all of their orders, so its address opens none.
     fn has_address(&self, found: &HolderContact) -> bool {
-        let is_orders =
-            found.is_anonymous || found.own.as_ref().is_some_and(|row| !row.contact.email.is_empty());
+        let is_orders = found.is_anonymous || found.has_own_address();
         is_orders && self.email_key == Some(email_key(&found.contact.email))
     }
 }
@@ -65,7 +64,6 @@ impl Contacts {
     #[must_use]
     pub fn may_open(&self, visitor: &Visitor, found: &HolderContact) -> bool {
         visitor.has_paid(found)
-            || visitor.account_ids.contains(&found.holder.key.buyer)
             || visitor.has_address(found)
             || visitor.has_secret(&self.derive_order_secret(found))
     }

@@ -1,5 +1,6 @@
 //! Accounts: the ids that an address signs in as, the validity of sessions, and a change of address.
 
+use std::collections::BTreeMap;
 use std::slice::from_ref;
 
 use earlybird_persistence::{
@@ -10,6 +11,7 @@ use earlybird_text::buyers::is_guest_id;
 use earlybird_text::contacts::email_key;
 
 use super::Contacts;
+use super::holder::TicketHolder;
 
 pub struct BuyerAccount {
     /// The present id, and then the one from before a member import, if there is one.
@@ -117,7 +119,30 @@ impl Contacts {
     pub async fn list_order_contacts(&self, buyer: &BuyerId) -> Result<Vec<OrderContactRow>, StoreError> {
         let address = self.store.addresses_of(buyer).await?.pop();
         let filter = OrderContactFilter::Person { ids: from_ref(buyer), email_key: address.as_deref() };
-        self.store.order_contacts(filter, PAGE_ROWS_MAX).await
+        let mut rows = self.store.order_contacts(filter, PAGE_ROWS_MAX).await?;
+        if let Some(address) = &address {
+            rows.extend(self.draft_guest_rows(address).await?);
+        }
+        Ok(rows)
+    }
+
+    /// Rows for the orders that have this address only from a guest's contact.
+    async fn draft_guest_rows(&self, address: &str) -> Result<Vec<OrderContactRow>, StoreError> {
+        let (contacts, mut holders) =
+            (self.store.list_contacts(Some(address), ("", ""), PAGE_ROWS_MAX).await?, BTreeMap::new());
+        for guest in contacts.into_iter().map(|row| row.buyer).filter(|id| is_guest_id(id.as_str())) {
+            let filter = OrderFilter { buyer: Some(guest.clone()), ..OrderFilter::default() };
+            for order in self.store.list_orders(&filter, None, PAGE_ROWS_MAX).await?.orders {
+                let holder = TicketHolder::of_row(&order?, guest.as_str());
+                holders.insert(holder.key.clone(), holder);
+            }
+        }
+        let mut found = self.of_holders(&Vec::from_iter(holders.into_values())).await?;
+        found.retain(|found| !found.has_own_address() && email_key(&found.contact.email) == address);
+        Ok(found
+            .iter()
+            .map(|found| OrderContactRow { contact: found.contact.clone(), ..found.draft_row() })
+            .collect())
     }
 
     /// The orders of a row's hold, the newest first.

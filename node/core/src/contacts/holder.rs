@@ -91,6 +91,10 @@ impl HolderContact {
         if reader == ContactReader::House { &self.contact } else { &self.for_organiser }
     }
 
+    pub(crate) fn has_own_address(&self) -> bool {
+        self.own.as_ref().is_some_and(|row| !row.contact.email.is_empty())
+    }
+
     /// The own row, or a blank one to fill in.
     #[must_use]
     pub fn draft_row(&self) -> OrderContactRow {

@@ -1,9 +1,10 @@
 //! Finds the person whom a message is for, and copies mail about money for the account that paid.
 
-use earlybird_engine::{HoldId, OrderId, SalesChannel};
+use earlybird_engine::{Form, HoldId, OrderId, SalesChannel};
 use earlybird_persistence::{ContactRow, MailRow, PerformanceId};
 use earlybird_proto::names;
 use earlybird_proto::v1::mail_message::Kind;
+use earlybird_text::buyers::is_random_id;
 use earlybird_text::contacts::email_key;
 
 use super::Mail;
@@ -22,13 +23,13 @@ impl Mail {
     ) -> Result<(), MailError> {
         let found = self.find_contact(row, addressee).await?;
         let is_for_account = addressee.is_some_and(|to| to.is_account)
-            || letter.kind == Kind::OrderLink && found.own.is_none();
+            || letter.kind == Kind::OrderLink && !found.has_own_address();
         let person = found.account.as_ref().filter(|_| is_for_account).unwrap_or(&found.contact);
         let shown = if reader == ContactReader::House { person } else { found.show_to(reader) };
         (letter.name, letter.language) = (shown.name.clone(), person.language.clone());
         letter.email = if shown.email == person.email { person.email.clone() } else { MASK.to_owned() };
-        letter.account_copy =
-            (addressee.is_none() && find_other_account(&found).is_some()).then_some(found.holder.key.hold.0);
+        letter.account_copy = (addressee.is_none() && self.find_other_account(&found).is_some())
+            .then_some(found.holder.key.hold.0);
         let contacts = &self.parts.contacts;
         match details {
             MailDetails::Hold(hold) => {
@@ -43,9 +44,12 @@ impl Mail {
             // A shop that stores no contact for a recipient has no page for this link.
             _ if row.order != 0 && (found.holder.received_order.is_none() || found.own.is_some()) => {
                 let target = names::of_order(&names::of_performance(&row.performance), row.order);
+                // An address that cannot open an account's order by a sign-in gets no secret either.
+                let is_unproven = !found.has_own_address()
+                    && found.account.as_ref().is_some_and(|account| has_other_address(account, person));
                 letter.link = Some(LetterLink {
                     key: derive_order_key(&target, &row.buyer),
-                    secret: contacts.derive_order_secret(&found),
+                    secret: if is_unproven { String::new() } else { contacts.derive_order_secret(&found) },
                     target,
                 });
             }
@@ -100,15 +104,20 @@ impl Mail {
         let copy = new_row(&cause, letter.kind, &row.performance, &details, self.parts.clock.now());
         Ok(self.queue(vec![MailRow { buyer: row.buyer.clone(), order: row.order, ..copy }]).await?)
     }
+
+    /// The account that paid, if the order has another address. A member's contact is the house's word on where the member's mail goes,
+    /// but that of any other account may have been overwritten by a gift.
+    pub(super) fn find_other_account<'f>(&self, found: &'f HolderContact) -> Option<&'f ContactRow> {
+        found.account.as_ref().filter(|account| {
+            let may_be_gift =
+                is_random_id(account.buyer.as_str()) && self.parts.journal_form.form_to_write() >= Form::V11;
+            (found.has_own_address() || may_be_gift)
+                && found.holder.received_order.is_none()
+                && has_other_address(account, &found.contact)
+        })
+    }
 }
 
-/// The account that paid, if the order's own contact has another address.
-pub(super) fn find_other_account(found: &HolderContact) -> Option<&ContactRow> {
-    let has_address =
-        found.own.as_ref().is_some_and(|row| !row.contact.email.is_empty() && row.received_order.is_none());
-    found.account.as_ref().filter(|account| {
-        has_address
-            && !account.email.is_empty()
-            && email_key(&account.email) != email_key(&found.contact.email)
-    })
+fn has_other_address(account: &ContactRow, person: &ContactRow) -> bool {
+    !account.email.is_empty() && email_key(&account.email) != email_key(&person.email)
 }

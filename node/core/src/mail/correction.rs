@@ -96,7 +96,13 @@ impl Mail {
             return Err(MailError::Outdated("the order has no address"));
         }
         let cause = format!("{}/{}", self.parts.clock.now().0 / LINK_EVERY_MS, found.contact.email);
-        Ok(self.send_again(&cause, key, order, Kind::OrderLink).await?)
+        // A node of format 10 cannot write the shorter message.
+        let kind = if self.parts.journal_form.form_to_write() < Form::V11 {
+            Kind::Confirmation
+        } else {
+            Kind::OrderLink
+        };
+        Ok(self.send_again(&cause, key, order, kind).await?)
     }
 
     async fn queue_for(

@@ -8,7 +8,6 @@ use earlybird_proto::v1::mail_message::Kind;
 use earlybird_text::contacts::email_key;
 
 use super::Mail;
-use super::addressee::find_other_account;
 use super::error::MailError;
 use super::row::{Addressee, MailDetails, Urgency, kind_of, new_row, queue_of};
 use crate::contacts::{ContactReader, HolderContact, TicketHolder};
@@ -41,7 +40,7 @@ impl Mail {
         for holders in holders.chunks(ORDERS_PER_LOCK) {
             let mut copies = Vec::new();
             for found in self.parts.contacts.of_holders(holders).await? {
-                let account = find_other_account(&found).filter(|_| kind_of(row) != Kind::Announcement);
+                let account = self.find_other_account(&found).filter(|_| kind_of(row) != Kind::Announcement);
                 for (person, is_account) in
                     [(&found.contact, false)].into_iter().chain(account.map(|account| (account, true)))
                 {
@@ -62,7 +61,7 @@ impl Mail {
     fn write_copy(&self, row: &MailRow, found: &HolderContact, is_account: bool) -> MailRow {
         let (buyer, hold) = (found.holder.key.buyer.to_string(), found.holder.key.hold.0);
         let (mut cause, mut details) = (format!("{}/{buyer}", row.id), MailDetails::CopyOf(row.id.clone()));
-        if found.own.is_some() {
+        if found.own.is_some() || is_account {
             (cause, details) = (
                 format!("{hold}/{is_account}/{cause}"),
                 MailDetails::For(Addressee { hold, is_account }, Box::new(details)),

@@ -81,8 +81,11 @@ pub(crate) async fn change_address(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn sign_out_everywhere(visit: &Visit) -> Outcome<Answer> {
-    visit.shop.node.call(v1::EndSessionsRequest { session: visit.read_session() }).await?;
-    sign_out(visit).await
+    match visit.shop.node.call(v1::EndSessionsRequest { session: visit.read_session() }).await {
+        Ok(_) => sign_out(visit).await,
+        Err(error) if error.reason == Reason::OlderNodes => Ok(return_to_account(&error.reason)),
+        Err(error) => Err(error),
+    }
 }
 
 fn return_to_account(failure: &str) -> Answer {

@@ -138,12 +138,31 @@ pub(super) fn return_to_checkout(visit: &Visit, coupon: &str, failure: &str) -> 
 pub(super) async fn leave_hold(visit: &Visit) -> Outcome<Answer> {
     match find_order_of_hold(visit).await?.filter(|order| order.state() != order::State::Declined) {
         Some(order) => Ok(Answer::go_to(&format!("/{}", order.name))),
+        None if is_booked(visit).await.unwrap_or(false) => {
+            let values = context! { note => "find_booking", sign_in => visit.offer_sign_in("/orders") };
+            visit.tell(StatusCode::OK, "paid_elsewhere", values)
+        }
         None => visit.tell(
             StatusCode::OK,
             "failures.HOLD_EXPIRED",
             context! { back => format!("/{}", performance_of(visit.name())) },
         ),
     }
+}
+
+/// Whether the hold in the path has become an order, whoever may open that.
+async fn is_booked(visit: &Visit) -> Outcome<bool> {
+    let (node, name) = (&visit.shop.node, visit.name());
+    let buyer_id =
+        node.call(v1::GetOrderContactRequest { name: name.into(), ..Default::default() }).await?.buyer_id;
+    let request =
+        v1::ListOrdersRequest { parent: performance_of(name).into(), buyer_id, ..Default::default() };
+    Ok(node
+        .call(request)
+        .await?
+        .orders
+        .iter()
+        .any(|order| order.hold == name && order.state() != order::State::Declined))
 }
 
 /// The coupons that a buyer has, and the campaigns of which they may take one. An offer's link shows only the coupon that is applied.

@@ -7,12 +7,13 @@ use earlybird_core::runtime::time::from_store;
 use earlybird_persistence::{BuyerId, MailFilter, PAGE_ROWS_MAX, UnixMillis};
 use earlybird_proto::cluster::ReadClaimsRequest;
 use earlybird_proto::v1;
+use earlybird_text::contacts::email_key;
 
 use super::contact_fields::{wire_contact, wire_order_contact};
 use super::coupons::wire_coupon;
 use super::mail::{END_OF_TIME, wire_mail};
 use super::members::show_member;
-use super::order::listed_order;
+use super::order::{hide_payment, listed_order};
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::Problem;
@@ -46,7 +47,7 @@ impl Api {
         buyer: &BuyerId,
     ) -> Result<v1::BuyerExport, Problem> {
         let (store, organiser, now) = (&self.node.store, caller.organiser(), self.node.clock.now());
-        let (orders, claims) =
+        let (mut orders, claims) =
             (self.list_all_orders(caller, buyer).await?, self.list_claims(caller, buyer).await?);
         let contacts = store.contacts_of(std::slice::from_ref(buyer)).await?.into_iter();
         let coupons = store.list_coupons(buyer, None, PAGE_ROWS_MAX).await?;
@@ -57,7 +58,7 @@ impl Api {
         };
         let erasure_request =
             store.erasure_requests(buyer.as_str(), 1).await?.into_iter().find(|(other, _)| other == buyer);
-        let (order_contacts, other_orders) = self.export_order_contacts(caller, buyer).await?;
+        let (order_contacts, other_orders) = self.export_order_contacts(caller, buyer, &mut orders).await?;
         Ok(v1::BuyerExport {
             order_contacts,
             other_orders,
@@ -100,11 +101,20 @@ impl Api {
         &self,
         caller: &Caller,
         buyer: &BuyerId,
+        own_orders: &mut [v1::Order],
     ) -> Result<(Vec<v1::OrderContact>, Vec<v1::Order>), Problem> {
         let (mut contacts, mut orders) = (Vec::new(), Vec::new());
         let rows = self.node.contacts.list_order_contacts(buyer).await?;
+        let account = self.node.contacts.find_account(buyer).await?;
         for row in rows.iter().filter(|row| caller.sees(row.key.performance.as_str())) {
             let mut contact = wire_order_contact(row);
+            // Somebody else has paid the buyer's offer.
+            if row.payer.as_ref().is_some_and(|payer| !account.ids.contains(&payer.id))
+                && account.email_key() != Some(&email_key(&row.contact.email))
+            {
+                own_orders.iter_mut().filter(|order| order.hold == contact.name).for_each(hide_payment);
+                continue;
+            }
             [&mut contact.buyer_id, &mut contact.payer_id]
                 .into_iter()
                 .filter(|id| *id != buyer.as_str())
@@ -112,14 +122,9 @@ impl Api {
             contacts.push(contact);
             if row.key.buyer != *buyer && row.received_order.is_none() {
                 for order in self.node.contacts.list_orders_of(row).await? {
-                    let [buyer_id, receipt_url, payment_key, payment_intent] = Default::default();
-                    orders.push(v1::Order {
-                        buyer_id,
-                        receipt_url,
-                        payment_key,
-                        payment_intent,
-                        ..listed_order(&self.node, &order).await?
-                    });
+                    let mut order = listed_order(&self.node, &order).await?;
+                    hide_payment(&mut order);
+                    orders.push(v1::Order { buyer_id: String::new(), ..order });
                 }
             }
         }

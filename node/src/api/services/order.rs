@@ -225,6 +225,13 @@ fn state_number(name: &str) -> i32 {
     v1::order::State::from_str_name(name).unwrap_or_default().into()
 }
 
+/// For anybody but the payer, whose card and name are on the provider's receipt.
+pub(super) fn hide_payment(order: &mut v1::Order) {
+    [&mut order.receipt_url, &mut order.payment_key, &mut order.payment_intent]
+        .into_iter()
+        .for_each(String::clear);
+}
+
 #[cfg(test)]
 mod tests {
     use std::time::Duration;

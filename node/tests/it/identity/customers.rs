@@ -38,7 +38,7 @@ async fn organiser_learns_nothing_of_a_member_by_naming_her_number() {
     let Some(office) = Office::open(Options::default()).await else { return };
     let (first, performance) = (&office.first_key, office.create_performance("blue--").await);
     let contact =
-        v1::Contact { name: "Hidden".into(), email: "hidden@example.com".into(), ..Default::default() };
+        v1::MemberContact { name: "Hidden".into(), email: "hidden@example.com".into(), ..Default::default() };
     let member = v1::Member {
         member_id: "1001".into(),
         birth_date: "1985-12-25".into(),

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::{ANN, Theatre, text_of};
+use super::{ANN, CARMEN, Theatre, text_of};
 use crate::support::workspace_program;
 
 impl Theatre {
@@ -67,12 +67,32 @@ async fn counter_sale_has_a_name_that_every_list_shows() {
 #[tokio::test]
 async fn refused_address_of_an_order_is_shown_and_corrected() {
     let Some(theatre) = Theatre::open().await else { return };
-    theatre.run_ctl("sell|carmen|--seat|A/1|--cash|--buyer|ann|--name|Zq;=1+2|--email|gone@example.com").await;
+    theatre
+        .run_ctl("sell|carmen|--seat|A/1|--cash|--buyer|ann|--name|Zq;=1+2|--email|gone@example.com")
+        .await;
     theatre.wait_for_state("ann", "CONFIRMATION", "FAILED").await;
     theatre.assert_prints("contacts|show|carmen/1", &["gone@example.com"]).await;
     theatre.run_ctl("contacts|correct|carmen/1|--email|ann@example.com|--reissue").await;
     assert!(theatre.inbox.take(ANN, "Your booking").await.read_file(".pdf").is_some());
     theatre.assert_prints("door|list|carmen", &["Zq;'=1+2"]).await;
+}
+
+#[tokio::test]
+async fn recipient_is_found_by_name_and_the_ticket_taken_back() {
+    let Some(theatre) = Theatre::open().await else { return };
+    theatre.update_performance("transferPolicy", json!({"transfer_policy": {}})).await;
+    let order = theatre.buy_as(ANN, 0).await;
+    let link = theatre
+        .call("Tickets/TransferTicket", json!({"order": order["name"], "buyer_id": "ann", "seats": [0]}))
+        .await;
+    let request = json!({"performance": CARMEN, "token": link["token"], "buyer_id": "eve", "contact": {"name": "Stranger"}});
+    theatre.call("Tickets/AcceptTransfer", request).await;
+    theatre.assert_prints("orders|--search|stranger", &["carmen/1"]).await;
+    theatre.run_ctl("contacts|take-back|carmen/1|--recipient|eve").await;
+    assert_eq!(
+        theatre.call("Tickets/ListTickets", json!({"parent": CARMEN})).await["tickets"][0]["buyer_id"],
+        "ann"
+    );
 }
 
 #[tokio::test]

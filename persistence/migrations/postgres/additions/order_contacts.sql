@@ -22,6 +22,7 @@ CREATE TABLE order_contact (
 );
 
 CREATE INDEX order_contact_by_email ON order_contact (email_key);
+CREATE INDEX order_contact_by_hold ON order_contact (performance_id, hold_id);
 CREATE INDEX order_contact_by_payer ON order_contact (payer_id);
 CREATE INDEX order_contact_by_review ON order_contact (review_at_ms) WHERE review_at_ms IS NOT NULL;
 

@@ -11,7 +11,7 @@ use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::services::contact_fields::wire_details;
-use crate::api::services::order::read_durable_order;
+use crate::api::services::order::{hide_payment, read_durable_order};
 use crate::api::wire::names;
 
 const CORRECT_WITHIN: Millis = Millis(30 * 60_000);
@@ -114,10 +114,7 @@ impl Api {
     ) -> v1::OrderAccess {
         let may_refund = visitor.may_refund(found);
         if !may_refund {
-            // The provider's receipt has the payer's card and name.
-            [&mut order.receipt_url, &mut order.payment_key, &mut order.payment_intent]
-                .into_iter()
-                .for_each(String::clear);
+            hide_payment(&mut order);
         }
         v1::OrderAccess {
             may_correct: self.may_correct(visitor, found, &order),
@@ -147,7 +144,9 @@ impl Api {
         let (holders, visitor) =
             (self.find_holders(caller, &request.name).await?, self.check_visitor(request.visitor).await?);
         let found = find_by_key(&holders, &visitor)?;
-        self.require_format_11("a mailed link")?;
+        if found.account.is_some() {
+            self.require_format_11("a mailed link to an account's order")?;
+        }
         Ok(self.node.mail.send_order_link(found, holders.order).await?)
     }
 }
