@@ -6,17 +6,21 @@ use serde_json::json;
 use super::api_keys::create_key;
 use super::office::Office;
 use super::with_token;
-use crate::support::Options;
+use crate::support::{Options, provider};
 
 #[tokio::test]
 async fn address_that_a_cashier_changes_is_recorded_and_announced() {
-    let Some(office) = Office::open(Options::default()).await else { return };
+    let provider = provider(0.0).await;
+    let Some(office) = Office::open(Options::default().paying_through(&provider)).await else { return };
     let (first, performance) = (&office.first_key, office.create_performance("").await);
     let till = office.hire(first, json!({"email": "kim@example.com", "role": "cashier"})).await;
     let contact = |email| json!({"contact": {"buyerId": "ann", "email": email}});
     office.call(first, "Contacts/UpdateContact", contact("ann@example.com")).await;
-    let gift = json!({"performance": performance, "buyerId": "ann", "seats": [0]});
-    let order = office.change(first, "BoxOffice/IssueComplimentary", gift).await;
+    let wish = json!({"performance": performance, "buyerId": "ann", "seats": [0]});
+    let hold = office.change(first, "Seating/HoldSeats", wish).await;
+    let payment =
+        json!({"hold": hold["name"], "buyerId": "ann", "amountMinor": 1000, "paymentKey": "card-1"});
+    let order = office.change(first, "Orders/PayHold", payment).await;
 
     office.call(&till, "Contacts/UpdateContact", contact("kim@example.com")).await;
     office.inbox.take("ann@example.com", "address has changed").await;
