@@ -209,6 +209,7 @@ fn explain_failure(visit: &Visit, route: Option<&Route>, error: &ShopError) -> O
         visit.path.clone()
     };
     let sign_in = visit.offer_sign_in(&page);
+    let is_personal = visit.name() != performance_of(visit.name());
     if error.reason == PAYER_ONLY {
         return visit.tell(StatusCode::FORBIDDEN, "payer_only", context! { sign_in });
     }
@@ -219,8 +220,9 @@ fn explain_failure(visit: &Visit, route: Option<&Route>, error: &ShopError) -> O
     if error.code == Code::NotFound
         || error.reason == Reason::NotHolder
         || error.reason == Reason::InvalidField
+        // The shop's key may be another organiser's.
+        || error.reason == Reason::PermissionDenied && is_personal
     {
-        let is_personal = visit.name() != performance_of(visit.name());
         let values = context! { note => is_personal.then_some("find_booking"), sign_in => sign_in.filter(|_| is_personal) };
         return visit.tell(StatusCode::NOT_FOUND, "not_found", values);
     }

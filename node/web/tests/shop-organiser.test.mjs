@@ -29,6 +29,7 @@ test("an account's export and erasure cover what it has bought as a guest", asyn
   const [guest, ann] = [new HttpBrowser({ url, api, inbox }), new HttpBrowser({ url, api, inbox })];
   const order = await guest.buy(performance, [0], "ann@example.com");
   await ann.signIn("ann@example.com");
+  assert.equal((await ann.open("performances/of-the-house/orders/1")).status, 404);
   assert.ok((await ann.open("account/export")).text.includes(order));
   await ann.open("account/erasure", {});
   const { erasureRequests } = await api.contacts.listErasureRequests({});
