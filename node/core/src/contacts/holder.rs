@@ -65,7 +65,7 @@ impl TicketHolder {
     }
 }
 
-/// Who reads a contact.
+/// The party that reads a contact.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum ContactReader {
     House,
@@ -178,7 +178,7 @@ fn resolve(
         });
     let mut contact = own.map_or_else(|| ContactRow::blank(buyer.clone(), ""), |row| row.contact.clone());
     let mut for_organiser = contact.clone();
-    // What a visitor has typed with an address is complete. The buyer's contact may be another person's.
+    // A visitor's typed contact is complete if it has an address. The buyer's contact may be another person's.
     if payer.is_none() || contact.email.is_empty() {
         let organiser = organiser_of(performance);
         for_organiser = fill_gaps(for_organiser, contacts.get(buyer, organiser.unwrap_or_default()));

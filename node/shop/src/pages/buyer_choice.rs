@@ -15,7 +15,7 @@ use crate::visit::Visit;
 /// An admitted buyer must reach the seats even while the room does not answer.
 const TURN_TIME_MAX: Duration = Duration::from_secs(2);
 
-/// What an id has running, the most valuable first.
+/// The running claims of an id, the most valuable first.
 #[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Progress {
     has_hold: bool,

@@ -1,4 +1,4 @@
-//! What cashiers and organisers may know and change of a customer.
+//! The access of cashiers and organisers to a customer's data.
 
 use earlybird_proto::v1::{self, members_client::MembersClient};
 use serde_json::json;

@@ -102,7 +102,7 @@ impl Api {
     }
 }
 
-/// Whoever had the stray link may have made these transfers.
+/// A holder of the stray link may have made these transfers.
 fn list_cancellations(state: &State, holders: &OrderHolders) -> Vec<Action> {
     let steps = state
         .open_transfers(holders.shard.now(), holders.order)
