@@ -45,6 +45,8 @@ pub struct OrderContactRow {
     pub corrections: String,
     /// When to check whether the row is still needed; none for never.
     pub review_at: Option<UnixMillis>,
+    /// Whether the owner of its mailbox has said that the order is another person's.
+    pub is_disowned: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -53,6 +55,8 @@ pub enum OrderContactFilter<'f> {
     Keys(&'f [OrderContactKey]),
     /// The rows whose buyer or payer is one of the ids, or that have this address. The latest change comes first.
     Person { ids: &'f [BuyerId], email_key: Option<&'f str> },
+    /// The rows whose payer is one of the ids, or whose address has this mailbox. The latest change comes first.
+    Mailbox { payers: &'f [BuyerId], mailbox_key: Option<&'f str> },
     /// By key.
     After(&'f OrderContactKey),
     /// The rows whose review is due at this time, the longest due first.
@@ -77,6 +81,8 @@ pub trait OrderContactStore: Debug + Send + Sync {
         row: &OrderContactRow,
         review_at: Option<UnixMillis>,
     ) -> Result<(), StoreError>;
+
+    async fn disown_order_contact(&self, key: &OrderContactKey) -> Result<(), StoreError>;
 
     /// Deletes a row, unless it has changed since it was read.
     async fn delete_order_contact(&self, row: &OrderContactRow) -> Result<(), StoreError>;

@@ -14,7 +14,7 @@ pub struct SignInRow {
     pub revision: u64,
     pub email: String,
     pub language: String,
-    /// The message that has the code.
+    /// The first message that has the code.
     pub mail_id: String,
     pub issued_at: UnixMillis,
     pub attempts_left: u64,
@@ -33,6 +33,8 @@ pub struct AddressRow {
     /// The account that it signed in as before a member import.
     pub former: Option<BuyerId>,
     pub generation: u64,
+    /// Whether it counts apart from the other addresses of its mailbox.
+    pub is_separate: bool,
 }
 
 impl AddressRow {
@@ -79,4 +81,15 @@ pub trait SignInStore: Debug + Send + Sync {
     ) -> Result<bool, StoreError>;
 
     async fn addresses_of(&self, buyer: &BuyerId) -> Result<Vec<String>, StoreError>;
+
+    /// The addresses of a mailbox, by length and then by key.
+    async fn mailbox_addresses(&self, mailbox_key: &str, limit: usize)
+    -> Result<Vec<AddressRow>, StoreError>;
+
+    async fn set_separate(&self, email_key: &str, is_separate: bool) -> Result<(), StoreError>;
+
+    /// Records the first account of a mailbox, unless it has one.
+    async fn claim_mailbox(&self, mailbox_hash: &str, buyer: &BuyerId) -> Result<(), StoreError>;
+
+    async fn first_of_mailbox(&self, mailbox_hash: &str) -> Result<Option<BuyerId>, StoreError>;
 }

@@ -205,6 +205,10 @@ pub struct TermsExtension {
     #[prost(message, optional, tag = "46")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub long_offers: Option<LongOffers>,
+    /// Shops enforce it, because the engine knows only buyer ids. From format 11 on.
+    #[prost(bool, tag = "47")]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub sign_in_required: bool,
 }
 
 /// Lets an offer last one hour for each day until the start.

@@ -169,7 +169,7 @@ impl Settings {
     #[must_use]
     pub fn form_of_extension(&self) -> Option<Form> {
         let extension = self.extension.as_ref()?;
-        Some(if extension.long_offers.is_some() {
+        Some(if extension.long_offers.is_some() || extension.sign_in_required {
             Form::V11
         } else if extension.remaining_seats_must_qualify
             || extension.tax.is_some()
@@ -187,6 +187,11 @@ impl Settings {
     #[must_use]
     pub fn long_offers(&self) -> Option<LongOffers> {
         self.extension.as_ref()?.long_offers
+    }
+
+    #[must_use]
+    pub fn requires_sign_in(&self) -> bool {
+        self.extension.as_ref().is_some_and(|extension| extension.sign_in_required)
     }
 
     /// The life of an offer that is made at `now`.

@@ -1,10 +1,11 @@
-//! Forms, cookies, signed values and ID tokens that reach the shop.
+//! Forms, cookies, forwarding headers, signed values and ID tokens that reach the shop.
 
 #![no_main]
 
-const SEEDS: [&str; 4] = [
+const SEEDS: [&str; 5] = [
     "next=%2Forders&seat=1+2&ticket=10:child",
     "language=ko; guest=abc-_",
+    "192.0.2.7:80, [2001:db8::1], 127.0.0.1",
     "WzEsImEiXQ.AAAA",
     "e30.eyJpc3MiOiJpc3N1ZXIifQ.x",
 ];

@@ -73,6 +73,7 @@ if (opening) {
 /** The provider's return address must not have personal data, so the shop gets it first. */
 async function sendContact() {
   const answer = await fetch(location.pathname.replace("/pay/", "/contact/"), { method: "POST", body: new URLSearchParams(new FormData(form)) });
+  if (answer.headers.has("location")) location.assign(answer.headers.get("location"));
   if (answer.status === 422) throw Object.assign(new Error(await answer.text()), { code: "CONTACT" });
   if (!answer.ok || answer.redirected) throw new Error("the contact was not stored");
 }

@@ -69,11 +69,7 @@ pub(crate) async fn read_order(visit: &Visit) -> Outcome<(OpenedOrder, Event)> {
 /// For a page that moves the order's money.
 pub(crate) async fn read_order_as_payer(visit: &Visit) -> Outcome<(OpenedOrder, Event)> {
     let (order, event) = read_order(visit).await?;
-    if order.may_refund {
-        Ok((order, event))
-    } else {
-        Err(ShopError { reason: PAYER_ONLY.into(), ..ShopError::not_found() })
-    }
+    if order.may_refund { Ok((order, event)) } else { Err(ShopError::refused(PAYER_ONLY)) }
 }
 
 pub(crate) async fn find_order_of_hold(visit: &Visit) -> Outcome<Option<v1::Order>> {

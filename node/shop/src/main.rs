@@ -47,6 +47,7 @@ async fn run_command() -> ExitCode {
         Ok(server) => server,
         Err(error) => return report(&error, ExitCode::from(WRONG_SETTINGS)),
     };
+    server.warn_without_budgets();
     if flags.check_config {
         println!("The settings are valid.");
         return ExitCode::SUCCESS;

@@ -46,6 +46,7 @@ define_rpcs! {
     ChangeAddressRequest "SignIn/ChangeAddress" CompleteSignInResponse,
     CheckSessionRequest "SignIn/CheckSession" CheckSessionResponse,
     ClaimCouponRequest "Coupons/ClaimCoupon" Coupon,
+    ClaimShareRequest "OrderContacts/ClaimShare" ClaimShareResponse,
     CompleteSignInRequest "SignIn/CompleteSignIn" CompleteSignInResponse,
     CorrectOrderContactRequest "OrderContacts/CorrectOrderContact" CorrectOrderContactResponse,
     CreateBallotRequest "Ballots/CreateBallot" Ballot,
@@ -119,6 +120,7 @@ pub struct ShopError {
     pub reason: String,
     pub metadata: HashMap<String, String>,
     pub message: String,
+    pub retry_after: Option<Duration>,
 }
 
 pub type Outcome<T> = Result<T, ShopError>;
@@ -126,6 +128,11 @@ pub type Outcome<T> = Result<T, ShopError>;
 impl ShopError {
     pub(crate) fn not_found() -> Self {
         Status::not_found("no such page").into()
+    }
+
+    /// A refusal by the shop itself.
+    pub(crate) fn refused(reason: &str) -> Self {
+        Self { reason: reason.into(), ..Self::not_found() }
     }
 
     pub(crate) fn internal(cause: impl std::fmt::Display) -> Self {
@@ -156,7 +163,8 @@ impl From<Status> for ShopError {
     fn from(status: Status) -> Self {
         let (reason, metadata) =
             status.get_details_error_info().map(|info| (info.reason, info.metadata)).unwrap_or_default();
-        Self { code: status.code(), reason, metadata, message: status.message().to_owned() }
+        let retry_after = status.get_details_retry_info().and_then(|info| info.retry_delay);
+        Self { code: status.code(), reason, metadata, retry_after, message: status.message().to_owned() }
     }
 }
 

@@ -7,6 +7,7 @@ use anyhow::{Context as _, ensure};
 use bytes::Bytes;
 use data_encoding::BASE64URL_NOPAD;
 use futures::future::BoxFuture;
+use http::StatusCode;
 use http_body_util::{BodyExt as _, Full, Limited};
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client as HttpClient;
@@ -16,7 +17,7 @@ use oauth2::basic::{
     BasicErrorResponse, BasicRevocationErrorResponse, BasicTokenIntrospectionResponse, BasicTokenType,
 };
 use oauth2::{
-    AsyncHttpClient, AuthUrl, AuthorizationCode, ClientId, ClientSecret, CsrfToken, EndpointNotSet,
+    AsyncHttpClient, AuthType, AuthUrl, AuthorizationCode, ClientId, ClientSecret, CsrfToken, EndpointNotSet,
     EndpointSet, ExtraTokenFields, HttpRequest, HttpResponse, PkceCodeChallenge, PkceCodeVerifier,
     RedirectUrl, Scope, StandardRevocableToken, StandardTokenResponse, TokenResponse as _, TokenUrl,
 };
@@ -59,6 +60,27 @@ struct ProviderMetadata {
     authorization_endpoint: AuthUrl,
     token_endpoint: TokenUrl,
     userinfo_endpoint: Option<String>,
+    scopes_supported: Option<Vec<String>>,
+    token_endpoint_auth_methods_supported: Option<Vec<String>>,
+    code_challenge_methods_supported: Option<Vec<String>>,
+}
+
+impl ProviderMetadata {
+    /// Basic is the default of the standard.
+    fn takes_secret_in_form(&self) -> bool {
+        let methods = self.token_endpoint_auth_methods_supported.as_deref();
+        lists(methods, "client_secret_post") && !lists(methods, "client_secret_basic")
+    }
+
+    /// Naver has only `profile`.
+    fn choose_scope(&self) -> Option<&'static str> {
+        let known = self.scopes_supported.as_deref();
+        ["email", "profile"].into_iter().find(|scope| known.is_none() || lists(known, scope))
+    }
+}
+
+fn lists(values: Option<&[String]>, wanted: &str) -> bool {
+    values.unwrap_or_default().iter().any(|value| value == wanted)
 }
 
 /// The secrets of one sign-in. The buyer's cookie keeps them until the provider's answer.
@@ -68,6 +90,8 @@ pub(crate) struct SignInAttempt {
     nonce: String,
     verifier: String,
     pub(crate) next: String,
+    #[serde(default)]
+    pub(crate) provider: String,
 }
 
 pub(crate) struct Identity {
@@ -78,6 +102,8 @@ pub(crate) struct Identity {
 }
 
 pub(crate) struct IdentityProvider {
+    pub(crate) name: String,
+    scopes: Option<Vec<String>>,
     issuer: String,
     client_id: String,
     client_secret: Option<ClientSecret>,
@@ -97,7 +123,16 @@ impl IdentityProvider {
         let connector = if is_local { tls.https_or_http() } else { tls.https_only() }.enable_http1().build();
         let secret =
             settings.client_secret_file.as_deref().map(|path| read_secret("openid.client_secret_file", path));
+        let is_scope = |scope: &String| {
+            !scope.is_empty() && scope.bytes().all(|sign| sign.is_ascii_graphic() && sign != b',')
+        };
+        ensure!(
+            settings.scopes.iter().flatten().all(is_scope),
+            "openid.scopes: must be a list of single words, such as [\"openid\", \"email\"]"
+        );
         Ok(Self {
+            name: settings.name.clone(),
+            scopes: settings.scopes.clone(),
             issuer: settings.issuer.trim_end_matches('/').to_owned(),
             client_id: settings.client_id.clone(),
             client_secret: secret.transpose()?.map(ClientSecret::new),
@@ -109,11 +144,15 @@ impl IdentityProvider {
 
     /// Returns the address of the provider's sign-in page.
     pub(crate) async fn begin(&self, next: &str) -> Outcome<(String, SignInAttempt)> {
-        let client = self.build_client(&*self.discover().await?);
+        let metadata = self.discover().await?;
+        let client = self.build_client(&metadata);
+        let scopes =
+            self.scopes.clone().unwrap_or_else(|| Vec::from_iter(metadata.choose_scope().map(String::from)));
         let ((challenge, verifier), nonce) = (PkceCodeChallenge::new_random_sha256(), draw_secret());
         let request = client
             .authorize_url(CsrfToken::new_random)
-            .add_scopes(["openid", "email"].map(|name| Scope::new(name.into())));
+            .add_scope(Scope::new("openid".into()))
+            .add_scopes(scopes.into_iter().filter(|scope| scope != "openid").map(Scope::new));
         let (url, state) =
             request.add_extra_param("nonce", nonce.clone()).set_pkce_challenge(challenge).url();
         Ok((
@@ -123,6 +162,7 @@ impl IdentityProvider {
                 nonce,
                 verifier: verifier.into_secret(),
                 next: next.to_owned(),
+                provider: self.name.clone(),
             },
         ))
     }
@@ -131,26 +171,43 @@ impl IdentityProvider {
     pub(crate) async fn complete(&self, attempt: &SignInAttempt, code: &str) -> anyhow::Result<Identity> {
         let metadata = self.discover().await?;
         let client = self.build_client(&metadata);
-        let request = client
+        let mut request = client
             .exchange_code(AuthorizationCode::new(code.into()))
             .set_pkce_verifier(PkceCodeVerifier::new(attempt.verifier.clone()));
+        if metadata.takes_secret_in_form() {
+            // Naver wants it again.
+            request = request.add_extra_param("state", attempt.state.clone());
+        }
         let tokens = request.request_async(self).await?;
+        // Naver returns no nonce. PKCE also binds the code to this browser, if the provider checks it.
+        let mut nonces = vec![attempt.nonce.as_str().into()];
+        nonces.extend(
+            lists(metadata.code_challenge_methods_supported.as_deref(), "S256").then_some(Value::Null),
+        );
         let mut claims =
-            read_claims(&tokens.extra_fields().id_token, &metadata.issuer, &self.client_id, &attempt.nonce)?;
+            read_claims(&tokens.extra_fields().id_token, &metadata.issuer, &self.client_id, &nonces)?;
         let subject = claims["sub"].as_str().context("the ID token has no subject")?.to_owned();
-        if let (Value::Null, Some(address)) = (&claims["email"], &metadata.userinfo_endpoint) {
-            claims = self
-                .fetch_json(
-                    http::Request::get(address)
-                        .header("authorization", format!("Bearer {}", tokens.access_token().secret())),
-                )
-                .await?;
-            ensure!(claims["sub"] == subject, "the user info is of another subject");
+        if (claims["email"].is_null() || claims["email_verified"].is_null())
+            && let Some(address) = &metadata.userinfo_endpoint
+            && let Some(info) = self.read_user_info(address, tokens.access_token().secret()).await?
+        {
+            ensure!(info["sub"] == subject, "the user info is of another subject");
+            claims = info;
         }
         let email = claims["email"]
             .as_str()
             .filter(|_| claims["email_verified"] == true || claims["email_verified"] == "true");
         Ok(Identity { issuer: metadata.issuer.clone(), subject, email: email.unwrap_or_default().to_owned() })
+    }
+
+    /// None if the provider withholds it, or has a format of its own. An outage fails the sign-in, because an identity that first signs in
+    /// without its address never joins that address's account.
+    async fn read_user_info(&self, address: &str, token: &str) -> anyhow::Result<Option<Value>> {
+        let request = http::Request::get(address).header("authorization", format!("Bearer {token}"));
+        let response = self.fetch(request.body(Vec::new())?).await?;
+        let is_withheld = matches!(response.status(), StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN);
+        ensure!(response.status().is_success() || is_withheld, "the user info answers {}", response.status());
+        Ok(serde_json::from_slice::<Value>(response.body()).ok().filter(|info| !info["sub"].is_null()))
     }
 
     fn build_client(&self, metadata: &ProviderMetadata) -> OAuthClient {
@@ -160,6 +217,11 @@ impl IdentityProvider {
             client = client.set_client_secret(secret.clone());
         }
         client
+            .set_auth_type(if metadata.takes_secret_in_form() {
+                AuthType::RequestBody
+            } else {
+                AuthType::BasicAuth
+            })
             .set_auth_uri(metadata.authorization_endpoint.clone())
             .set_token_uri(metadata.token_endpoint.clone())
     }
@@ -205,15 +267,29 @@ impl<'c> AsyncHttpClient<'c> for IdentityProvider {
     type Future = BoxFuture<'c, Outcome<HttpResponse>>;
 
     fn call(&'c self, request: HttpRequest) -> Self::Future {
-        Box::pin(async move { self.fetch(request).await.map_err(ShopError::internal) })
+        Box::pin(
+            async move { self.fetch(request).await.map(repair_token_response).map_err(ShopError::internal) },
+        )
     }
+}
+
+/// Naver writes `expires_in` as a string, which the shop does not need, and sends errors with status 200.
+fn repair_token_response(mut response: HttpResponse) -> HttpResponse {
+    if let Ok(Value::Object(mut fields)) = serde_json::from_slice(response.body()) {
+        fields.remove("expires_in");
+        if !fields.contains_key("access_token") {
+            *response.status_mut() = StatusCode::BAD_REQUEST;
+        }
+        *response.body_mut() = Value::Object(fields).to_string().into();
+    }
+    response
 }
 
 pub(crate) fn read_claims(
     id_token: &str,
     issuer: &str,
     client_id: &str,
-    nonce: &str,
+    nonces: &[Value],
 ) -> anyhow::Result<Value> {
     let body = id_token.split('.').nth(1).context("the ID token is not a JWT")?;
     let claims: Value = serde_json::from_slice(&BASE64URL_NOPAD.decode(body.as_bytes())?)?;
@@ -224,7 +300,7 @@ pub(crate) fn read_claims(
             || audience.as_array().is_some_and(|all| all.iter().any(|one| one == client_id)),
         "the ID token is for another client"
     );
-    ensure!(claims["nonce"] == nonce, "the ID token is of another sign-in");
+    ensure!(nonces.contains(&claims["nonce"]), "the ID token is of another sign-in");
     ensure!(claims["exp"].as_u64().is_some_and(|end_s| end_s > now_ms() / 1_000), "the ID token has expired");
     Ok(claims)
 }

@@ -6,8 +6,8 @@ use crate::answer::Answer;
 use crate::assets::BUILT_IN_FILES;
 use crate::node::Outcome;
 use crate::pages::{
-    account, ballots, checkout, contact, correction, event, exchanges, listing, orders, payment, refunds,
-    resale, seats, sign_in, tickets, transfers, waitlist,
+    account, ballots, checkout, contact, correction, entrance, event, exchanges, listing, orders, payment,
+    refunds, resale, seats, share, sign_in, tickets, transfers, waitlist,
 };
 use crate::visit::Visit;
 
@@ -55,6 +55,8 @@ pub(crate) const ROUTES: &[Route] = define_routes! {
     GET "/pay/performances/{performance}/holds/{hold}" Booking checkout::show_checkout,
     POST "/choice/performances/{performance}/holds/{hold}" Booking checkout::choose,
     POST "/contact/performances/{performance}/holds/{hold}" Booking contact::send_contact,
+    GET "/disown/performances/{performance}/holds/{hold}" SignedIn share::ask_to_disown,
+    POST "/disown/performances/{performance}/holds/{hold}" SignedIn share::disown_orders,
     POST "/pay/performances/{performance}/holds/{hold}" Anybody payment::pay,
     GET "/paid/performances/{performance}/holds/{hold}" Anybody payment::pay,
     GET "/returned/performances/{performance}/holds/{hold}" Anybody payment::return_from_bank,
@@ -93,9 +95,10 @@ pub(crate) const ROUTES: &[Route] = define_routes! {
     GET "/sign-in/openid/return" SigningIn sign_in::return_from_provider,
     POST "/sign-out" Leaving sign_in::sign_out,
     GET "/forget" Leaving sign_in::ask_to_forget,
-    POST "/forget" Leaving sign_in::sign_out,
+    POST "/forget" Leaving sign_in::forget_browser,
     GET "/account" SignedIn account::show_account,
     POST "/account" SignedIn account::save_account,
+    GET "/account/duplicate" SignedIn entrance::show_duplicate,
     GET "/account/address" SignedIn account::show_code_form,
     POST "/account/address" SignedIn account::change_address,
     POST "/account/sign-out" SignedIn account::sign_out_everywhere,

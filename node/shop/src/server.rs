@@ -1,12 +1,13 @@
 //! Serves the routes: checks the origin of forms, turns failures into pages, and adds the security headers.
 
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
 use axum::Router;
 use axum::body::{Body, to_bytes};
-use axum::extract::{Request, State};
+use axum::extract::{ConnectInfo, Request, State};
 use axum::response::Response;
 use axum::routing::{MethodFilter, on};
 use axum::serve::ListenerExt as _;
@@ -27,6 +28,7 @@ use crate::answer::Answer;
 use crate::catalogue::performance_of;
 use crate::form::{Form, add_query};
 use crate::node::{Outcome, ShopError};
+use crate::pages::entrance::explain_refusal;
 use crate::routes::{Audience, ROUTES, Route};
 use crate::settings::{Settings, SignInRule, Simulator};
 use crate::shop::Shop;
@@ -49,6 +51,17 @@ impl ShopServer {
     /// A setting or one of the venue's files is wrong.
     pub fn new(settings: Settings, simulator: Option<Simulator>) -> anyhow::Result<Self> {
         Ok(Self(Arc::new(Shop::new(settings, simulator)?)))
+    }
+
+    pub fn warn_without_budgets(&self) {
+        if self.0.proxies.is_none() {
+            let cause = if self.0.settings.sign_in == SignInRule::Off {
+                "sign_in is off"
+            } else {
+                "trusted_proxies is not set"
+            };
+            tracing::warn!("{cause}, so clients have no budgets for guests and sign-in codes");
+        }
     }
 
     /// Serves until `stop`, and then finishes the requests under way. `announce` gets the shop's address once it listens.
@@ -79,8 +92,11 @@ impl ShopServer {
         });
         let (stopping, stopped) = tokio::sync::oneshot::channel::<()>();
         let listener = listener.tap_io(|stream| drop(stream.set_nodelay(true)));
-        let serving = axum::serve(listener, build_router(Arc::clone(&shop)))
-            .with_graceful_shutdown(async { drop(stopped.await) });
+        let serving = axum::serve(
+            listener,
+            build_router(Arc::clone(&shop)).into_make_service_with_connect_info::<SocketAddr>(),
+        )
+        .with_graceful_shutdown(async { drop(stopped.await) });
         let serving = tokio::spawn(serving.into_future());
         announce(url);
         stop.await;
@@ -161,6 +177,12 @@ async fn answer(shop: Arc<Shop>, route: Option<&'static Route>, head: Parts, bod
         Some(query.to_owned().into())
     };
     let mut visit = Visit::new(shop, path, &head.headers, Form::parse(fields.as_deref().unwrap_or_default()));
+    if route.is_some_and(|route| route.audience != Audience::Public)
+        && let (Some(proxies), Some(ConnectInfo::<SocketAddr>(peer))) =
+            (&visit.shop.proxies, head.extensions.get())
+    {
+        visit.client = proxies.find_client(peer.ip(), &head.headers);
+    }
     let outcome = match route {
         None => Err(ShopError::not_found()),
         // Another site's form comes without the buyer's cookie, which a new one must not replace.
@@ -203,6 +225,9 @@ async fn admit(visit: &mut Visit, route: &Route) -> Outcome<Answer> {
 }
 
 fn explain_failure(visit: &Visit, route: Option<&Route>, error: &ShopError) -> Outcome<Answer> {
+    if let Some(answer) = explain_refusal(visit, &error.reason) {
+        return answer;
+    }
     let page = if route.is_some_and(|route| route.is_post) && visit.name().contains("/orders/") {
         format!("/{}", visit.name())
     } else {

@@ -15,6 +15,7 @@ const SESSION_LASTS_S: u64 = 30 * 86_400;
 const CHECK_AGE_MAX: Duration = Duration::from_secs(30);
 /// The cookie keeps the secrets of this many links.
 const LINKS_MAX: usize = 16;
+const PROOFS_MAX: usize = 8;
 const SECRET_DIGITS: usize = 32;
 
 #[derive(Deserialize, Serialize)]
@@ -37,8 +38,12 @@ impl Visit {
             match shop.sessions.get(&key, shop.cache_age_max.min(CHECK_AGE_MAX), check).await {
                 Ok(ids) => {
                     let former = Some(ids.former_buyer_id.clone()).filter(|id| !id.is_empty());
-                    self.account =
-                        Some(Account { buyer: ids.buyer_id.clone(), email: session.email, former });
+                    self.account = Some(Account {
+                        buyer: ids.buyer_id.clone(),
+                        email: session.email,
+                        former,
+                        first_email: ids.duplicate.then(|| ids.first_email.clone()),
+                    });
                 }
                 Err(error) if error.reason == Reason::SessionEnded => {
                     self.guest_secret = self.clear_browser();
@@ -76,12 +81,12 @@ impl Visit {
         let signer = self.shop.signer.as_ref().filter(|_| self.shop.settings.sign_in != SignInRule::Off)?;
         let SessionCookie { buyer, email, generation } =
             signer.verify("session", self.cookies.get("session")?)?;
-        Some(v1::CompleteSignInResponse { buyer_id: buyer, email, generation })
+        Some(v1::CompleteSignInResponse { buyer_id: buyer, email, generation, browser_proof: String::new() })
     }
 
     pub(crate) fn open_session(
         &self,
-        v1::CompleteSignInResponse { buyer_id, email, generation }: v1::CompleteSignInResponse,
+        v1::CompleteSignInResponse { buyer_id, email, generation, browser_proof }: v1::CompleteSignInResponse,
     ) {
         if let Some(signer) = &self.shop.signer {
             let session = signer.sign(
@@ -90,12 +95,22 @@ impl Visit {
                 SESSION_LASTS_S,
             );
             self.cookies.set("session", &session, SESSION_LASTS_S);
+            let earlier = self.read_browser_proofs().into_iter().filter(|proof| *proof != browser_proof);
+            let proofs: Vec<_> =
+                [browser_proof.clone()].into_iter().chain(earlier).take(PROOFS_MAX).collect();
+            self.cookies.set("known", &signer.sign("known", &proofs, YEAR_S), YEAR_S);
         }
         self.cookies.remove("address");
         self.cookies.remove("openid");
     }
 
-    /// Leaves nothing but the language for the browser's next user. Returns the secret of the new guest.
+    /// The node's proofs of this browser's earlier sign-ins. They name no address.
+    pub(crate) fn read_browser_proofs(&self) -> Vec<String> {
+        let signed = self.shop.signer.as_ref().zip(self.cookies.get("known"));
+        signed.and_then(|(signer, cookie)| signer.verify("known", cookie)).unwrap_or_default()
+    }
+
+    /// Leaves only the language and the proofs for the browser's next user. Returns the secret of the new guest.
     pub(crate) fn clear_browser(&self) -> String {
         for name in ["address", "codes", "links", "openid", "redeemer", "session"] {
             self.cookies.remove(name);

@@ -1,11 +1,14 @@
 //! The settings file and the variables. `shop.example.toml` explains each key.
 
+use std::num::{NonZeroU16, NonZeroU32};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail, ensure};
 use earlybird_text::file::read_text_file;
 use jiff::tz::TimeZone;
-use serde::{Deserialize, Serialize};
+use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer};
+use serde::de::{MapAccess, SeqAccess, Visitor};
+use serde::{Deserialize, Deserializer, Serialize};
 use url::Url;
 
 pub const VARIABLES: [&str; 11] = [
@@ -42,7 +45,12 @@ pub struct Settings {
     pub sign_in: SignInRule,
     pub mailed_codes: bool,
     pub secret_file: Option<PathBuf>,
-    pub openid: Option<OpenIdSettings>,
+    #[serde(deserialize_with = "read_providers")]
+    pub openid: Vec<OpenIdSettings>,
+    /// None turns the budgets off.
+    pub trusted_proxies: Option<Vec<String>>,
+    pub guests_per_client_max: NonZeroU16,
+    pub codes_per_client_max: NonZeroU32,
     pub name: String,
     pub logo: String,
     pub accent: String,
@@ -69,6 +77,28 @@ pub struct OpenIdSettings {
     pub issuer: String,
     pub client_id: String,
     pub client_secret_file: Option<PathBuf>,
+    pub scopes: Option<Vec<String>>,
+}
+
+/// Reads one `[openid]` or several `[[openid]]`. An untagged enum would not name a wrong key.
+fn read_providers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<OpenIdSettings>, D::Error> {
+    struct Tables;
+    impl<'de> Visitor<'de> for Tables {
+        type Value = Vec<OpenIdSettings>;
+
+        fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+            f.write_str("a table [[openid]] for each provider")
+        }
+
+        fn visit_map<A: MapAccess<'de>>(self, table: A) -> Result<Self::Value, A::Error> {
+            OpenIdSettings::deserialize(MapAccessDeserializer::new(table)).map(|one| vec![one])
+        }
+
+        fn visit_seq<A: SeqAccess<'de>>(self, tables: A) -> Result<Self::Value, A::Error> {
+            Vec::deserialize(SeqAccessDeserializer::new(tables))
+        }
+    }
+    deserializer.deserialize_any(Tables)
 }
 
 /// The provider whose simulator the node pays through.
@@ -96,7 +126,10 @@ impl Default for Settings {
             sign_in: SignInRule::Off,
             mailed_codes: true,
             secret_file: None,
-            openid: None,
+            openid: Vec::new(),
+            trusted_proxies: None,
+            guests_per_client_max: NonZeroU16::new(6).expect("not 0"),
+            codes_per_client_max: NonZeroU32::new(1_000).expect("not 0"),
             name: "earlybird".into(),
             logo: "/icon.svg".into(),
             accent: String::new(),
@@ -147,14 +180,10 @@ impl Settings {
         let text = read_text_file(path, FILE_BYTES_MAX)
             .with_context(|| format!("cannot read {}", path.display()))?;
         let mut settings: Self = toml::from_str(&text).with_context(|| path.display().to_string())?;
-        let client_secret = settings.openid.as_mut().and_then(|openid| openid.client_secret_file.as_mut());
-        let paths = [
-            settings.token_file.as_mut(),
-            settings.secret_file.as_mut(),
-            settings.files_dir.as_mut(),
-            client_secret,
-        ];
-        for relative in paths.into_iter().flatten() {
+        let client_secrets = settings.openid.iter_mut().map(|openid| openid.client_secret_file.as_mut());
+        let paths =
+            [settings.token_file.as_mut(), settings.secret_file.as_mut(), settings.files_dir.as_mut()];
+        for relative in paths.into_iter().chain(client_secrets).flatten() {
             *relative = path.with_file_name(&*relative);
         }
         Ok(settings)
@@ -193,7 +222,14 @@ impl Settings {
                 self.secret_file.is_some(),
                 "secret_file: is needed for sign-in. Create it with: openssl rand -hex 32"
             );
-            ensure!(self.mailed_codes || self.openid.is_some(), "sign_in: needs mailed_codes or [openid]");
+            ensure!(self.mailed_codes || !self.openid.is_empty(), "sign_in: needs mailed_codes or [openid]");
+        }
+        ensure!(self.guests_per_client_max.get() <= 1_000, "guests_per_client_max: must be 1 to 1,000");
+        for (index, OpenIdSettings { name, .. }) in self.openid.iter().enumerate() {
+            ensure!(
+                self.openid[..index].iter().all(|other| other.name != *name),
+                "openid.name: two providers are named {name:?}"
+            );
         }
         self.check_payments(simulator)?;
         Ok(self)

@@ -10,12 +10,14 @@ use earlybird_templates::Texts;
 use crate::answer::Answer;
 use crate::assets::load_files;
 use crate::bank::SimulatedBank;
+use crate::budgets::Budgets;
 use crate::cache::Cache;
 use crate::catalogue::Catalogue;
+use crate::clients::TrustedProxies;
 use crate::cookies::Signer;
 use crate::node::NodeClient;
 use crate::openid::IdentityProvider;
-use crate::settings::{Settings, Simulator, read_secret};
+use crate::settings::{Settings, SignInRule, Simulator, read_secret};
 use crate::texts::BUILT_IN_TEXTS;
 
 const SECRET_BYTES_MIN: usize = 32;
@@ -30,7 +32,10 @@ pub(crate) struct Shop {
     pub(crate) catalogue: Catalogue,
     pub(crate) bank: Option<SimulatedBank>,
     pub(crate) signer: Option<Signer>,
-    pub(crate) identity_provider: Option<IdentityProvider>,
+    pub(crate) identity_providers: Vec<IdentityProvider>,
+    /// None while the budgets are off.
+    pub(crate) proxies: Option<TrustedProxies>,
+    pub(crate) budgets: Budgets,
     /// With the venue's files.
     pub(crate) texts: Texts,
     pub(crate) built_in_texts: Texts,
@@ -57,17 +62,21 @@ impl Shop {
         };
         ensure!(faults.is_empty(), "files_dir: {}", faults.join("\n"));
         let cache_age_max = Duration::from_millis(settings.cache_ms.into());
+        let proxies = settings.trusted_proxies.as_deref().map(TrustedProxies::parse).transpose()?;
         Ok(Self {
             uses_stripe: !settings.stripe_key.is_empty() || simulator == Some(Simulator::Stripe),
             is_simulated: simulator.is_some(),
             catalogue: Catalogue::new(node.clone(), cache_age_max, settings.time_zone.clone()),
             bank: (simulator == Some(Simulator::Toss)).then(|| SimulatedBank::new(node.clone())),
             signer: secret.as_deref().map(Signer::new),
-            identity_provider: settings
+            identity_providers: settings
                 .openid
-                .as_ref()
+                .iter()
                 .map(|openid| IdentityProvider::new(openid, &settings.url))
-                .transpose()?,
+                .collect::<anyhow::Result<_>>()?,
+            // Without sign-in, a guest past the budget could not buy at all.
+            proxies: proxies.filter(|_| settings.sign_in != SignInRule::Off),
+            budgets: Budgets::new(&settings),
             texts,
             built_in_texts: Texts::built_in(&BUILT_IN_TEXTS),
             files: load_files(&settings)?,

@@ -45,6 +45,18 @@ async fn wrong_settings_are_refused_with_their_key() {
         ("stripe_key = 'sk_live_1'", "publishable"),
         ("toss_client_key = 'live_gsk_1'", "client key"),
         ("toss_client_key = 'live_gck_1'", "cannot be combined"),
+        ("trusted_proxies = ['proxy.example']", "not an IP address"),
+        ("trusted_proxies = ['0.0.0.0/0']", "every client"),
+        ("guests_per_client_max = 0", "guests_per_client_max"),
+        ("[[openid]]\nscope = []", "unknown field `scope`"),
+        (
+            "openid = { name = 'a', issuer = 'https://a.example', client_id = 'a', scopes = ['a, b'] }",
+            "openid.scopes",
+        ),
+        (
+            "openid = [{ name = 'a', issuer = '', client_id = '' }, { name = 'a', issuer = '', client_id = '' }]",
+            "two providers",
+        ),
         ("files_dir = '.'", "order.html"),
     ] {
         let error =
@@ -148,7 +160,7 @@ fn id_token_must_be_for_this_sign_in() {
             &format!("e30.{}.", BASE64URL_NOPAD.encode(claims.to_string().as_bytes())),
             "issuer",
             "shop",
-            "n",
+            &["n".into()],
         )
     };
     assert!(read(&valid).is_ok());

@@ -1,5 +1,6 @@
 //! One request: its buyer, its language and its form.
 
+use std::net::IpAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -28,10 +29,15 @@ pub(crate) struct Account {
     pub(crate) email: String,
     #[serde(skip)]
     pub(crate) former: Option<String>,
+    /// Set for a duplicate: the address of its mailbox's first account, or an empty text.
+    #[serde(skip)]
+    pub(crate) first_email: Option<String>,
 }
 
 pub(crate) struct Visit {
     pub(crate) shop: Arc<Shop>,
+    /// None if no budget applies.
+    pub(crate) client: Option<IpAddr>,
     pub(crate) path: String,
     pub(crate) form: Form,
     pub(crate) cookies: Cookies,
@@ -62,6 +68,7 @@ impl Visit {
         let guest = derive_guest_id(&guest_secret);
         Self {
             shop,
+            client: None,
             path: path.to_owned(),
             form,
             cookies,

@@ -28,6 +28,8 @@ const UNCALLED_METHODS: [(&str, &str); 21] = [
     ("SignIn/EndSessions", OUTSIDE_THE_SALE),
     ("SignIn/ChangeAddress", NEEDS_MAIL),
     ("OrderContacts/SetOrderContact", OUTSIDE_THE_SALE),
+    ("OrderContacts/ClaimShare", "it only tells a shop whether to send a payment, and sends no command"),
+    ("OrderContacts/SeparateAccount", OUTSIDE_THE_SALE),
     ("OrderContacts/SendOrderLink", NEEDS_MAIL),
     (
         "OrderContacts/CorrectOrderContact",

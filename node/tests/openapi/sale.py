@@ -359,6 +359,14 @@ class Sale:
                 return {"session": session} | proof
             case "SetOrderContact":
                 return {"name": self.hold, "visitor": VISITOR, "contact": {"email": "bob@example.com"}}
+            case "ClaimShare":
+                return {"name": self.hold, "visitor": VISITOR}
+            case "ListDuplicates":
+                return {"parent": self.performance}
+            case "SeparateAccount":
+                for email in ["twin@example.com", "twin+2@example.com"]:
+                    session = self.server.call("SignIn/SignInWithIdentity", issuer="a", subject=email, verifiedEmail=email)
+                return {"buyerId": session["buyerId"]}
             case "GetOrderContact":
                 return {"name": self.order}
             case "CorrectOrderContact":

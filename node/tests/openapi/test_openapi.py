@@ -38,7 +38,12 @@ NEVER_SUCCEED = {
     "SendOrderLink",
 }
 # The declared role is the lowest; the handlers of these methods also refuse buyers.
-NOT_FOR_BUYERS = {"SearchContacts": "bff", "GetOrderContact": "bff", "CorrectOrderContact": "cashier"}
+NOT_FOR_BUYERS = {
+    "SearchContacts": "bff",
+    "GetOrderContact": "bff",
+    "CorrectOrderContact": "cashier",
+    "SeparateAccount": "cashier",
+}
 
 
 def name_method(path):

@@ -12,6 +12,12 @@ pub fn is_guest_id(id: &str) -> bool {
     })
 }
 
+/// Whether a sign-in has drawn the id. Any other id with an address is an imported member's.
+#[must_use]
+pub fn is_drawn_id(id: &str) -> bool {
+    id.starts_with("buyer-") && id.len() == 38
+}
+
 /// Whether the id is too long to be a running number, so that only somebody who has served its buyer knows it. `has_contact_with.sql`
 /// has the same rule.
 #[must_use]

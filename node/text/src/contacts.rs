@@ -73,6 +73,19 @@ pub fn email_key(email: &str) -> String {
     email.to_lowercase()
 }
 
+/// The mailbox that a parsed address most likely reaches: without case, a `+tag`, and the dots of Gmail. Two people can have one key, so it
+/// counts purchases and never grants access. The migration `mailboxes.sql` has the same rule.
+#[must_use]
+pub fn mailbox_key(email: &str) -> String {
+    let key = email_key(email);
+    let Some((local, domain)) = key.split_once('@') else { return key };
+    let name = local.split_once('+').map(|(name, _)| name).filter(|name| !name.is_empty()).unwrap_or(local);
+    match domain {
+        "gmail.com" | "googlemail.com" => format!("{}@gmail.com", name.replace('.', "")),
+        _ => format!("{name}@{domain}"),
+    }
+}
+
 /// A parsed address with its domain in Punycode, which every mail server accepts.
 #[must_use]
 pub fn email_for_smtp(email: &str) -> String {
@@ -126,6 +139,8 @@ pub fn check_typed_field(typed: &str) {
             assert_eq!(parse(&stored).as_ref(), Ok(&stored));
         }
     }
+    let mailbox = mailbox_key(&parse_email(typed).unwrap_or_default());
+    assert_eq!(mailbox_key(&mailbox), mailbox);
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ const ask = flag => execFileSync(join(PROGRAMS, "earlybird-shop"), [flag], { enc
 
 /** Each key of the example file with its value, also those in comments. */
 function listSettings() {
-  const [own, openid] = readFileSync(new URL("../../shop/shop.example.toml", import.meta.url), "utf8").split("# [openid]");
+  const [own, openid] = readFileSync(new URL("../../shop/shop.example.toml", import.meta.url), "utf8").split("# [[openid]]");
   const list = (text, prefix) => [...text.matchAll(/^(?:# )?(\w+ = .+)$/gm)].map(([, line]) => `setting ${prefix}${line}`);
   return [...list(own, ""), ...list(openid, "openid.")];
 }
@@ -20,5 +20,5 @@ export const listShopNames = () => [
   ...ask("--help").split("These variables")[1].match(/\b[A-Z_]{4,}\b/g).map(name => `variable own-shop ${name}`),
   ...["ORIGIN", "PORT", "PROGRAMS", "STRIPE"].map(name => `variable shop ${name}`),
   ...listSettings(),
-  ...["address", "codes", "guest", "language", "links", "openid", "redeemer", "session"].map(name => `cookie ${name}`),
+  ...["address", "codes", "guest", "known", "language", "links", "openid", "redeemer", "session"].map(name => `cookie ${name}`),
 ];

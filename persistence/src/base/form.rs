@@ -92,7 +92,8 @@ macro_rules! additions {
             "mail",
             "staff",
             "ballots",
-            "order_contacts"
+            "order_contacts",
+            "mailboxes"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -197,9 +197,15 @@ macro_rules! erasure_queries {
             former.bind(person).bind(job.as_str()).execute(&mut *transaction).await.map_err(store_error)?;
             let successor = sqlx::query("UPDATE sign_in_address SET former_id = NULL WHERE former_id = $1");
             successor.bind(person).execute(&mut *transaction).await.map_err(store_error)?;
-            for table in
-                ["contact", "erasure_request", "mail", "order_contact", "sign_in_address", "waitlist_buyer"]
-            {
+            for table in [
+                "contact",
+                "erasure_request",
+                "mail",
+                "mailbox",
+                "order_contact",
+                "sign_in_address",
+                "waitlist_buyer",
+            ] {
                 let sql = format!("DELETE FROM {table} WHERE buyer_id = $1");
                 sqlx::query(&sql).bind(person).execute(&mut *transaction).await.map_err(store_error)?;
             }

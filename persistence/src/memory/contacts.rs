@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use async_trait::async_trait;
-use earlybird_text::buyers::{is_guest_id, is_random_id};
-use earlybird_text::contacts::email_key;
+use earlybird_text::buyers::{is_drawn_id, is_guest_id, is_random_id};
+use earlybird_text::contacts::{email_key, mailbox_key};
 use earlybird_text::search::BuyerSearch;
 
 use crate::base::error::StoreError;
@@ -25,6 +25,7 @@ pub(super) struct ContactTables {
     prefixes: BTreeMap<PerformanceId, String>,
     pub(super) of_orders: BTreeMap<OrderContactKey, OrderContactRow>,
     addresses: BTreeMap<String, AddressRow>,
+    mailboxes: BTreeMap<String, BuyerId>,
     sign_ins: BTreeMap<String, SignInRow>,
 }
 
@@ -90,11 +91,12 @@ impl ContactTables {
             self.contacts.extract_if(.., |_, row| row.buyer == *buyer).map(|(_, row)| email_key(&row.email)),
         );
         self.sign_ins.retain(|_, row| !emails.contains(&email_key(&row.email)));
+        self.mailboxes.retain(|_, first| first != buyer);
         self.erasure_requests.remove(buyer);
     }
 
     fn put_address(&mut self, key: &str, buyer: &BuyerId, generation: u64) {
-        let is_drawn = |id: &BuyerId| id.as_str().starts_with("buyer-") && id.as_str().len() == 38;
+        let is_drawn = |id: &BuyerId| is_drawn_id(id.as_str());
         let is_replaced =
             |row: &AddressRow| row.buyer == *buyer && row.email_key != key && !row.is_identity();
         let is_lost = |row: &&AddressRow| {
@@ -116,7 +118,13 @@ impl ContactTables {
 }
 
 fn new_address(email_key: &str, buyer: &BuyerId, generation: u64) -> AddressRow {
-    AddressRow { email_key: email_key.to_owned(), buyer: buyer.clone(), former: None, generation }
+    AddressRow {
+        email_key: email_key.to_owned(),
+        buyer: buyer.clone(),
+        former: None,
+        generation,
+        is_separate: false,
+    }
 }
 
 #[async_trait]
@@ -282,6 +290,40 @@ impl SignInStore for MemoryStore {
                 .collect())
         })
         .await
+    }
+
+    async fn mailbox_addresses(&self, wanted: &str, limit: usize) -> Result<Vec<AddressRow>, StoreError> {
+        self.read("mailbox_addresses", |tables, _| {
+            let mut rows = Vec::from_iter(
+                tables.contacts.addresses.values().filter(|row| mailbox_key(&row.email_key) == wanted),
+            );
+            rows.sort_by_key(|row| row.email_key.chars().count());
+            Ok(take_page(rows.into_iter().cloned(), limit))
+        })
+        .await
+    }
+
+    async fn set_separate(&self, email_key: &str, is_separate: bool) -> Result<(), StoreError> {
+        self.change("set_separate", |tables| {
+            tables
+                .contacts
+                .addresses
+                .entry(email_key.to_owned())
+                .and_modify(|row| row.is_separate = is_separate);
+        })
+        .await
+    }
+
+    async fn claim_mailbox(&self, mailbox_hash: &str, buyer: &BuyerId) -> Result<(), StoreError> {
+        self.change("claim_mailbox", |tables| {
+            tables.contacts.mailboxes.entry(mailbox_hash.to_owned()).or_insert_with(|| buyer.clone());
+        })
+        .await
+    }
+
+    async fn first_of_mailbox(&self, mailbox_hash: &str) -> Result<Option<BuyerId>, StoreError> {
+        self.read("first_of_mailbox", |tables, _| Ok(tables.contacts.mailboxes.get(mailbox_hash).cloned()))
+            .await
     }
 }
 

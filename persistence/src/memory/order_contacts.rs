@@ -3,11 +3,11 @@
 use std::cmp::Reverse;
 
 use async_trait::async_trait;
-use earlybird_text::contacts::email_key;
+use earlybird_text::contacts::{email_key, mailbox_key};
 
 use crate::base::error::StoreError;
 use crate::base::ids::UnixMillis;
-use crate::order_contacts::{OrderContactFilter, OrderContactRow, OrderContactStore};
+use crate::order_contacts::{OrderContactFilter, OrderContactKey, OrderContactRow, OrderContactStore};
 
 use super::MemoryStore;
 use super::pages::take_page;
@@ -19,6 +19,10 @@ fn is_selected(filter: OrderContactFilter<'_>, row: &OrderContactRow) -> bool {
             ids.contains(&row.key.buyer)
                 || row.payer.as_ref().is_some_and(|payer| ids.contains(&payer.id))
                 || wanted == Some(&email_key(&row.contact.email))
+        }
+        OrderContactFilter::Mailbox { payers, mailbox_key: wanted } => {
+            row.payer.as_ref().is_some_and(|payer| payers.contains(&payer.id))
+                || wanted == Some(&mailbox_key(&row.contact.email))
         }
         OrderContactFilter::After(key) => row.key > *key,
         OrderContactFilter::Due(now) => row.review_at.is_some_and(|at| at <= now),
@@ -47,7 +51,9 @@ impl OrderContactStore for MemoryStore {
             let mut rows: Vec<_> =
                 tables.contacts.of_orders.values().filter(|row| is_selected(filter, row)).collect();
             match filter {
-                OrderContactFilter::Person { .. } => rows.sort_by_key(|row| Reverse(row.contact.updated_at)),
+                OrderContactFilter::Person { .. } | OrderContactFilter::Mailbox { .. } => {
+                    rows.sort_by_key(|row| Reverse(row.contact.updated_at))
+                }
                 OrderContactFilter::Due(_) => rows.sort_by_key(|row| row.review_at),
                 OrderContactFilter::Keys(_) | OrderContactFilter::After(_) => {}
             }
@@ -67,6 +73,13 @@ impl OrderContactStore for MemoryStore {
             {
                 stored.review_at = review_at;
             }
+        })
+        .await
+    }
+
+    async fn disown_order_contact(&self, key: &OrderContactKey) -> Result<(), StoreError> {
+        self.change("disown_order_contact", |tables| {
+            tables.contacts.of_orders.entry(key.clone()).and_modify(|row| row.is_disowned = true);
         })
         .await
     }

@@ -12,7 +12,7 @@ use crate::contacts::ContactRow;
 use crate::order_contacts::{OrderContactFilter, OrderContactKey, OrderContactRow, OrderContactStore, Payer};
 
 const COLUMNS: &str = "buyer_id, performance_id, hold_id, received_order_id, name, email, phone, language, payer_id, is_account, \
-                       terms_version, secret, corrections, updated_at_ms, review_at_ms";
+                       terms_version, secret, corrections, updated_at_ms, review_at_ms, is_disowned";
 const IS_UNCHANGED: &str = "buyer_id = $1 AND performance_id = $2 AND hold_id = $3 AND updated_at_ms = $4";
 
 macro_rules! bind_key {
@@ -25,6 +25,7 @@ fn choose_statement(filter: OrderContactFilter<'_>) -> &'static str {
     match filter {
         OrderContactFilter::Keys(_) => include_str!("../../sql/shared/order_contacts_by_key.sql"),
         OrderContactFilter::Person { .. } => include_str!("../../sql/shared/order_contacts_of_person.sql"),
+        OrderContactFilter::Mailbox { .. } => include_str!("../../sql/shared/order_contacts_of_mailbox.sql"),
         OrderContactFilter::After(_) => {
             "SELECT {columns} FROM order_contact WHERE (buyer_id, performance_id, hold_id) > ($1, $2, $3) \
              ORDER BY buyer_id, performance_id, hold_id LIMIT $4"
@@ -61,6 +62,7 @@ with_own_statements!(
                 secret: text("secret")?,
                 corrections: text("corrections")?,
                 review_at: number("review_at_ms")?.map(UnixMillis),
+                is_disowned: number("is_disowned")? == Some(1),
             })
         }
     }
@@ -83,7 +85,8 @@ with_own_statements!(
                 .bind(&row.secret)
                 .bind(&row.corrections)
                 .bind(saturating(contact.updated_at.0))
-                .bind(row.review_at.map(|at| saturating(at.0)));
+                .bind(row.review_at.map(|at| saturating(at.0)))
+                .bind(i64::from(row.is_disowned));
             run!(self.workers, query.execute).map(drop)
         }
 
@@ -94,7 +97,9 @@ with_own_statements!(
                 OrderContactFilter::Keys(keys) => query.bind(encode_rows(
                     keys.iter().map(|key| (key.buyer.as_str(), key.performance.as_str(), saturating(key.hold.0))),
                 )),
-                OrderContactFilter::Person { ids, email_key } => query.bind(encode_rows(ids.iter().map(|id| [id.as_str()]))).bind(email_key),
+                OrderContactFilter::Person { ids, email_key: key } | OrderContactFilter::Mailbox { payers: ids, mailbox_key: key } => {
+                    query.bind(encode_rows(ids.iter().map(|id| [id.as_str()]))).bind(key)
+                }
                 OrderContactFilter::After(key) => bind_key!(query, key),
                 OrderContactFilter::Due(now) => query.bind(saturating(now.0)),
             };
@@ -105,6 +110,12 @@ with_own_statements!(
         async fn keep_order_contact(&self, row: &OrderContactRow, review_at: Option<UnixMillis>) -> Result<(), StoreError> {
             let sql = format!("UPDATE order_contact SET review_at_ms = $5 WHERE {IS_UNCHANGED}");
             let query = bind_key!(sqlx::query(&sql), row.key).bind(saturating(row.contact.updated_at.0)).bind(review_at.map(|at| saturating(at.0)));
+            run!(self.workers, query.execute).map(drop)
+        }
+
+        async fn disown_order_contact(&self, key: &OrderContactKey) -> Result<(), StoreError> {
+            let sql = "UPDATE order_contact SET is_disowned = 1 WHERE buyer_id = $1 AND performance_id = $2 AND hold_id = $3";
+            let query = bind_key!(sqlx::query(sql), key);
             run!(self.workers, query.execute).map(drop)
         }
 

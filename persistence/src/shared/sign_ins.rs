@@ -4,7 +4,7 @@ use async_trait::async_trait;
 use earlybird_text::contacts::email_key;
 use sqlx::{Connection as _, FromRow, Row as _};
 
-use crate::base::columns::{corrupt, saturating, store_error, unsigned};
+use crate::base::columns::{corrupt, page_limit, saturating, store_error, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, UnixMillis};
 use crate::base::json_rows::encode_rows;
@@ -46,6 +46,7 @@ with_own_statements!(
                 buyer: row.try_get::<String, _>("buyer_id")?.into(),
                 former: row.try_get::<Option<String>, _>("former_id")?.map(Into::into),
                 generation: row.try_get::<i64, _>("generation")?.unsigned_abs(),
+                is_separate: row.try_get::<i64, _>("is_separate")? == 1,
             })
         }
     }
@@ -69,13 +70,13 @@ with_own_statements!(
                 .bind(saturating(row.attempts_left))
                 .bind(saturating(row.counted_since.0))
                 .bind(saturating(row.codes_counted))
-.bind(saturating(row.wrong_codes));
+                .bind(saturating(row.wrong_codes));
             Ok(run!(self.workers, query.execute)?.rows_affected() == 1)
         }
 
         async fn prune_sign_ins(&self, before: UnixMillis, wrong_before: UnixMillis) -> Result<(), StoreError> {
             let sql = "DELETE FROM sign_in WHERE issued_at_ms < $1 AND (wrong_codes = 0 OR issued_at_ms < $2)";
-let query = sqlx::query(sql).bind(saturating(before.0)).bind(saturating(wrong_before.0));
+            let query = sqlx::query(sql).bind(saturating(before.0)).bind(saturating(wrong_before.0));
             run!(self.workers, query.execute).map(drop)
         }
 
@@ -93,8 +94,8 @@ let query = sqlx::query(sql).bind(saturating(before.0)).bind(saturating(wrong_be
         async fn put_addresses(&self, addresses: &[(String, BuyerId)], generation: u64) -> Result<(), StoreError> {
             let rows = encode_rows(addresses.iter().map(|(email, buyer)| (email, buyer.as_str(), generation)));
             let statements = [
-include_str!("../../sql/shared/drop_identities.sql"),
-include_str!("../../sql/shared/restore_former_ids.sql"),
+                include_str!("../../sql/shared/drop_identities.sql"),
+                include_str!("../../sql/shared/restore_former_ids.sql"),
                 include_str!("../../sql/shared/drop_other_addresses.sql"),
                 include_str!("../../sql/shared/put_addresses.sql"),
             ];
@@ -135,6 +136,31 @@ include_str!("../../sql/shared/restore_former_ids.sql"),
             let sql = "SELECT email_key FROM sign_in_address WHERE buyer_id = $1 AND email_key LIKE '%@%' ORDER BY email_key";
             let query = sqlx::query_scalar(sql).bind(buyer.as_str());
             run!(self.readers, query.fetch_all)
+        }
+
+        async fn mailbox_addresses(&self, mailbox_key: &str, limit: usize) -> Result<Vec<AddressRow>, StoreError> {
+            let sql = "SELECT email_key, buyer_id, former_id, generation, is_separate FROM sign_in_address WHERE mailbox_key = $1 \
+                       ORDER BY length(email_key), email_key LIMIT $2";
+            let query = sqlx::query_as(sql).bind(mailbox_key).bind(page_limit(limit));
+            run!(self.readers, query.fetch_all)
+        }
+
+        async fn set_separate(&self, email_key: &str, is_separate: bool) -> Result<(), StoreError> {
+            let sql = "UPDATE sign_in_address SET is_separate = $2 WHERE email_key = $1";
+            let query = sqlx::query(sql).bind(email_key).bind(i64::from(is_separate));
+            run!(self.workers, query.execute).map(drop)
+        }
+
+        async fn claim_mailbox(&self, mailbox_hash: &str, buyer: &BuyerId) -> Result<(), StoreError> {
+            let sql = "INSERT INTO mailbox (mailbox_hash, buyer_id) VALUES ($1, $2) ON CONFLICT DO NOTHING";
+            let query = sqlx::query(sql).bind(mailbox_hash).bind(buyer.as_str());
+            run!(self.workers, query.execute).map(drop)
+        }
+
+        async fn first_of_mailbox(&self, mailbox_hash: &str) -> Result<Option<BuyerId>, StoreError> {
+            let query = sqlx::query_scalar("SELECT buyer_id FROM mailbox WHERE mailbox_hash = $1").bind(mailbox_hash);
+            let buyer: Option<String> = run!(self.readers, query.fetch_optional)?;
+            Ok(buyer.map(Into::into))
         }
     }
 );

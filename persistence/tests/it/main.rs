@@ -124,6 +124,8 @@ conformance! {
         order_contacts::{
             order_contacts_are_found_by_person_and_erased,
             review_leaves_a_contact_that_has_changed,
+            store_and_program_agree_on_the_mailbox_of_an_address,
+            mailbox_keeps_its_first_account_until_that_is_erased,
         },
         append::{
             entries_come_back_in_order,

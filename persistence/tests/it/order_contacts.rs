@@ -3,6 +3,7 @@
 use earlybird_persistence::{
     ContactRow, HoldId, OrderContactFilter, OrderContactKey, OrderContactRow, Payer, UnixMillis,
 };
+use earlybird_text::contacts::mailbox_key;
 
 use crate::support::Fixture;
 
@@ -20,6 +21,7 @@ fn build_row(buyer: &str, payer: &str, email: &str) -> OrderContactRow {
         secret: "secret".into(),
         corrections: String::new(),
         review_at: Some(UnixMillis(5)),
+        is_disowned: false,
     }
 }
 
@@ -62,4 +64,44 @@ pub(crate) async fn review_leaves_a_contact_that_has_changed(fixture: &Fixture) 
     assert_eq!([count_due(6).await, count_due(9).await], [0, 1]);
     store.delete_order_contact(&new).await.unwrap();
     assert_eq!(count_due(9).await, 0);
+}
+
+pub(crate) async fn store_and_program_agree_on_the_mailbox_of_an_address(fixture: &Fixture) {
+    let store = &*fixture.store;
+    for (email, mailbox) in [
+        ("a.b@x.example", "a.b@x.example"),
+        ("a.c+1+2@x.example", "a.c@x.example"),
+        ("+1+2@x.example", "+1+2@x.example"),
+        ("a.d@gmail.com", "ad@gmail.com"),
+        ("a.e+f.g@googlemail.com", "ae@gmail.com"),
+        ("a.f@notgmail.com", "a.f@notgmail.com"),
+        ("김+민@예시.한국", "김@예시.한국"),
+    ] {
+        assert_eq!(mailbox_key(&email.to_uppercase()), mailbox);
+        let row = build_row(email, email, &email.to_uppercase());
+        store.put_order_contact(&row).await.unwrap();
+        store.disown_order_contact(&row.key).await.unwrap();
+        let filter = OrderContactFilter::Mailbox { payers: &[], mailbox_key: Some(mailbox) };
+        assert_eq!(
+            store.order_contacts(filter, 9).await.unwrap(),
+            [OrderContactRow { is_disowned: true, ..row }]
+        );
+        store.claim_address(email, &email.into()).await.unwrap();
+        store.set_separate(email, true).await.unwrap();
+        let found = store.mailbox_addresses(mailbox, 9).await.unwrap();
+        assert_eq!(
+            Vec::from_iter(found.iter().map(|row| (&*row.email_key, row.is_separate))),
+            [(email, true)]
+        );
+    }
+}
+
+pub(crate) async fn mailbox_keeps_its_first_account_until_that_is_erased(fixture: &Fixture) {
+    let store = &*fixture.store;
+    for buyer in ["ann", "bob"] {
+        store.claim_mailbox("hash", &buyer.into()).await.unwrap();
+    }
+    assert_eq!(store.first_of_mailbox("hash").await.unwrap(), Some("ann".into()));
+    store.erase_person(&"ann".into(), &"erased-1".into(), &"job".into()).await.unwrap();
+    assert_eq!(store.first_of_mailbox("hash").await.unwrap(), None);
 }

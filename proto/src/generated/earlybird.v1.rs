@@ -433,6 +433,10 @@ pub struct Performance {
     /// `limits.offer_ttl`. 1 s to 24 h; not set for `offer_ttl` alone. Needs format version 11.
     #[prost(message, optional, tag = "34")]
     pub offer_ttl_max: ::core::option::Option<::prost_types::Duration>,
+    /// Tells shops to let only accounts queue, apply and hold seats, and only one of each mailbox: see `CheckSessionResponse.duplicate`. A
+    /// performance can join a waiting room only if the room's other dates have the same value. Needs format version 11.
+    #[prost(bool, tag = "35")]
+    pub sign_in_required: bool,
 }
 /// A start that `UpdatePerformance` or `PostponePerformance` has replaced.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4108,7 +4112,7 @@ pub struct UpdatePerformanceRequest {
     /// Which fields to change: `display_name`, `start_time`, `prices`, `ticket_types`, `seat_prices`, `booking_fee_minor`, `phases`, `limits`,
     /// `refund_policy`, `return_policy`, `deposit_ttl`, `allotments`, `companion_release_time`, `exchanges_max`, `reveal_before_start`,
     /// `tax_rates`, `default_tax_rate`, `fee_tax_rate`, `transfer_policy`, `resale_policy`,
-    /// `offer_ttl_max`. Each is replaced as a whole; what is not set in it gets its default.
+    /// `offer_ttl_max`, `sign_in_required`. Each is replaced as a whole; what is not set in it gets its default.
     #[prost(message, optional, tag = "2")]
     pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
     /// Makes a retry harmless; a UUID.
@@ -11833,6 +11837,9 @@ pub struct BeginSignInRequest {
     /// The language of the mail, as in `Contact`; empty for `mail.language`.
     #[prost(string, tag = "3")]
     pub language: ::prost::alloc::string::String,
+    /// The `browser_proof` of earlier sign-ins in this browser; at most 16. With that of this address, other people's attempts do not count.
+    #[prost(string, repeated, tag = "4")]
+    pub browser_proofs: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Response of `BeginSignIn`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -11853,6 +11860,9 @@ pub struct CompleteSignInRequest {
     /// The code as it was typed. Spaces, hyphens and character width are ignored.
     #[prost(string, tag = "3")]
     pub code: ::prost::alloc::string::String,
+    /// As in `BeginSignIn`.
+    #[prost(string, repeated, tag = "4")]
+    pub browser_proofs: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Request of `SignInWithIdentity`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -11879,6 +11889,9 @@ pub struct CompleteSignInResponse {
     /// Changes when the account's sessions end; 0 for a session that was opened without this field.
     #[prost(uint64, tag = "3")]
     pub generation: u64,
+    /// Shows that the browser has signed in with this address, and opens nothing. Keep it beyond the session. Empty before format version 11.
+    #[prost(string, tag = "4")]
+    pub browser_proof: ::prost::alloc::string::String,
 }
 /// Request of `CheckSession`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -11896,6 +11909,12 @@ pub struct CheckSessionResponse {
     /// The id from before that import; may be empty.
     #[prost(string, tag = "2")]
     pub former_buyer_id: ::prost::alloc::string::String,
+    /// Whether another account is the first of this account's mailbox. A sale with `sign_in_required` is open only to that one.
+    #[prost(bool, tag = "3")]
+    pub duplicate: bool,
+    /// The address of that first account; empty if it has moved to another mailbox.
+    #[prost(string, tag = "4")]
+    pub first_email: ::prost::alloc::string::String,
 }
 /// Request of `EndSessions`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -12052,7 +12071,8 @@ pub mod sign_in_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Mails a new code, which replaces the one before. The response is the same whether the address is known or not.
+        /// Mails a code. While one is valid, it mails that code again, so a stranger's request voids nothing. After five messages in an hour, it
+        /// sends one in five minutes, and still succeeds while the code is valid. The response is the same whether the address is known or not.
         ///
         /// Errors: `RESOURCE_EXHAUSTED` (`LIMIT_REACHED` with `RetryInfo`: `sign_ins_per_address`, `wrong_codes`, `sign_ins_per_minute_max`);
         /// `FAILED_PRECONDITION` (`MAIL_OFF`, `OLDER_NODES`).
@@ -12225,6 +12245,9 @@ pub struct BeginStaffSignInRequest {
     /// The language of the mail, as in `Contact`; empty for `mail.language`.
     #[prost(string, tag = "2")]
     pub language: ::prost::alloc::string::String,
+    /// As in `BeginSignIn`.
+    #[prost(string, repeated, tag = "3")]
+    pub browser_proofs: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Request of `CompleteStaffSignIn`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -12235,6 +12258,9 @@ pub struct CompleteStaffSignInRequest {
     /// As in `CompleteSignIn`.
     #[prost(string, tag = "2")]
     pub code: ::prost::alloc::string::String,
+    /// As in `BeginSignIn`.
+    #[prost(string, repeated, tag = "3")]
+    pub browser_proofs: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Response of `CompleteStaffSignIn`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -12251,6 +12277,9 @@ pub struct StaffSession {
         ::prost::alloc::string::String,
         ::prost::alloc::string::String,
     >,
+    /// As in `CompleteSignInResponse`.
+    #[prost(string, tag = "4")]
+    pub browser_proof: ::prost::alloc::string::String,
 }
 /// Request of `GetCaller`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -12696,6 +12725,9 @@ pub struct ListMailResponse {
     /// Asks for the next page; empty when this is the last.
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
+    /// Whether the node sends no mail.
+    #[prost(bool, tag = "3")]
+    pub mail_off: bool,
 }
 /// Request of `PreviewMail`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -13347,7 +13379,7 @@ pub mod contacts_client {
         }
     }
 }
-/// What a shop knows of the person at a browser. Every field may be empty.
+/// The person at a browser, as far as the shop knows. Every field may be empty.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Visitor {
     /// The buyer id of the account that is signed in.
@@ -13489,6 +13521,77 @@ pub struct SendOrderLinkRequest {
 /// Response of `SendOrderLink`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SendOrderLinkResponse {}
+/// Request of `ClaimShare`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ClaimShareRequest {
+    /// `performances/{performance}/holds/{hold}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The `coupons/{coupon}` of the payment; may be empty.
+    #[prost(string, tag = "2")]
+    pub coupon: ::prost::alloc::string::String,
+    /// The visitor. Only the paying account can disown orders, and not those of its present browser.
+    #[prost(message, optional, tag = "3")]
+    pub visitor: ::core::option::Option<Visitor>,
+    /// Records that the guests' orders in the way are other people's. They stay valid, and count no more for this mailbox.
+    #[prost(bool, tag = "4")]
+    pub disown_guest_orders: bool,
+}
+/// Response of `ClaimShare`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ClaimShareResponse {}
+/// Request of `ListDuplicates`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListDuplicatesRequest {
+    /// `performances/{performance}` or `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub parent: ::prost::alloc::string::String,
+}
+/// Response of `ListDuplicates`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListDuplicatesResponse {
+    /// Sorted by `shared`; at most 5,000. An order or application is listed once for each value that it shares.
+    #[prost(message, repeated, tag = "1")]
+    pub duplicates: ::prost::alloc::vec::Vec<Duplicate>,
+    /// The number of entries beyond that limit.
+    #[prost(uint64, tag = "2")]
+    pub left_out: u64,
+}
+/// An order or an application that shares a mailbox or a phone number with another buyer's.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Duplicate {
+    /// The mailbox of the contact or of the paying account, or the last nine digits of the phone number.
+    #[prost(string, tag = "1")]
+    pub shared: ::prost::alloc::string::String,
+    /// The order's name; empty for an application.
+    #[prost(string, tag = "2")]
+    pub order: ::prost::alloc::string::String,
+    /// The payer or the applicant.
+    #[prost(string, tag = "3")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The seats that are left of the order, or applied for.
+    #[prost(uint32, tag = "4")]
+    pub seats: u32,
+    /// The contact.
+    #[prost(message, optional, tag = "5")]
+    pub contact: ::core::option::Option<ContactDetails>,
+    /// Whether the owner of the mailbox has disowned the order.
+    #[prost(bool, tag = "6")]
+    pub disowned: bool,
+}
+/// Request of `SeparateAccount`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SeparateAccountRequest {
+    /// The account.
+    #[prost(string, tag = "1")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// Makes it count with its mailbox again.
+    #[prost(bool, tag = "2")]
+    pub undo: bool,
+}
+/// Response of `SeparateAccount`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SeparateAccountResponse {}
 /// Generated client implementations.
 pub mod order_contacts_client {
     #![allow(
@@ -13586,8 +13689,7 @@ pub mod order_contacts_client {
         /// Stores the contact of a hold before its payment, or that of a buyer's waitlists. It replaces the one before. Before format version 11,
         /// it changes the buyer's contact instead.
         ///
-        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `PAYMENT_IN_PROGRESS`; `RESOURCE_EXHAUSTED`
-        /// (`LIMIT_REACHED`: `seats_per_buyer_max`, counted over all buyer ids under which the account has bought).
+        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `PAYMENT_IN_PROGRESS`.
         pub async fn set_order_contact(
             &mut self,
             request: impl tonic::IntoRequest<super::SetOrderContactRequest>,
@@ -13670,6 +13772,52 @@ pub mod order_contacts_client {
         > {
             let request = crate::unary_client::encode_request(request.into_request());
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/SendOrderLink", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Checks the seat limit and the coupon of a hold against the other orders of the payer's mailbox. Call it after `SetOrderContact`, right
+        /// before each payment. The hold then counts for ten seconds, in which its payment must begin. A hold without its own contact passes.
+        ///
+        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PAYMENT_IN_PROGRESS`; `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `seats_per_buyer_max`,
+        /// `per_member_max`; with the metadata `guest_orders` if `disown_guest_orders` would help).
+        pub async fn claim_share(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ClaimShareRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ClaimShareResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/ClaimShare", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Lists the orders of a performance, or the applications of a ballot, that different buyers have made with one mailbox or one phone
+        /// number. It leaves out orders without seats and withdrawn applications.
+        ///
+        /// Errors: `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`, `BALLOT_NOT_FOUND`).
+        pub async fn list_duplicates(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListDuplicatesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListDuplicatesResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/ListDuplicates", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Lets a duplicate account count as a person of its own, until its address changes. A repetition changes nothing. Needs the role
+        /// `cashier` or `admin`.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`: the buyer is no duplicate); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        pub async fn separate_account(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SeparateAccountRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SeparateAccountResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/SeparateAccount", request);
             crate::unary_client::decode_reply(reply.await)
         }
     }

@@ -190,6 +190,9 @@ pub static METHODS: &[ApiMethod] = &[
     ApiMethod { path: "/earlybird.v1.OrderContacts/OpenOrder", name: "OrderContacts/OpenOrder", request: "earlybird.v1.OpenOrderRequest", access: Access { role: Role::Bff, is_for_organisers: true }, is_for_browsers: false, is_read_only: true, logs_admin_calls: false, routing_field: Some(RoutingField { number: 1, is_performance: false }), is_client_stream: false, is_stream: false },
     ApiMethod { path: "/earlybird.v1.OrderContacts/ListVisitorOrders", name: "OrderContacts/ListVisitorOrders", request: "earlybird.v1.ListVisitorOrdersRequest", access: Access { role: Role::Bff, is_for_organisers: true }, is_for_browsers: false, is_read_only: true, logs_admin_calls: false, routing_field: None, is_client_stream: false, is_stream: false },
     ApiMethod { path: "/earlybird.v1.OrderContacts/SendOrderLink", name: "OrderContacts/SendOrderLink", request: "earlybird.v1.SendOrderLinkRequest", access: Access { role: Role::Bff, is_for_organisers: true }, is_for_browsers: false, is_read_only: false, logs_admin_calls: false, routing_field: Some(RoutingField { number: 1, is_performance: false }), is_client_stream: false, is_stream: false },
+    ApiMethod { path: "/earlybird.v1.OrderContacts/ClaimShare", name: "OrderContacts/ClaimShare", request: "earlybird.v1.ClaimShareRequest", access: Access { role: Role::Bff, is_for_organisers: true }, is_for_browsers: false, is_read_only: false, logs_admin_calls: false, routing_field: Some(RoutingField { number: 1, is_performance: false }), is_client_stream: false, is_stream: false },
+    ApiMethod { path: "/earlybird.v1.OrderContacts/ListDuplicates", name: "OrderContacts/ListDuplicates", request: "earlybird.v1.ListDuplicatesRequest", access: Access { role: Role::Admin, is_for_organisers: true }, is_for_browsers: false, is_read_only: true, logs_admin_calls: false, routing_field: None, is_client_stream: false, is_stream: false },
+    ApiMethod { path: "/earlybird.v1.OrderContacts/SeparateAccount", name: "OrderContacts/SeparateAccount", request: "earlybird.v1.SeparateAccountRequest", access: Access { role: Role::Buyer, is_for_organisers: false }, is_for_browsers: false, is_read_only: false, logs_admin_calls: true, routing_field: None, is_client_stream: false, is_stream: false },
 ];
 
 /// Finds a method by the path of its calls.
@@ -386,6 +389,9 @@ pub fn find_method(path: &str) -> Option<&'static ApiMethod> {
         "/earlybird.v1.OrderContacts/OpenOrder" => Some(&METHODS[187]),
         "/earlybird.v1.OrderContacts/ListVisitorOrders" => Some(&METHODS[188]),
         "/earlybird.v1.OrderContacts/SendOrderLink" => Some(&METHODS[189]),
+        "/earlybird.v1.OrderContacts/ClaimShare" => Some(&METHODS[190]),
+        "/earlybird.v1.OrderContacts/ListDuplicates" => Some(&METHODS[191]),
+        "/earlybird.v1.OrderContacts/SeparateAccount" => Some(&METHODS[192]),
         _ => None,
     }
 }

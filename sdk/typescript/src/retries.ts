@@ -71,6 +71,8 @@ const REPEATABLE: readonly DescMethod[] = [
   Contacts.method.dismissErasureRequest,
   OrderContacts.method.setOrderContact,
   OrderContacts.method.sendOrderLink,
+  OrderContacts.method.claimShare,
+  OrderContacts.method.separateAccount,
   SignIn.method.endSessions,
   Ballots.method.createBallot,
   Ballots.method.updateBallot,

@@ -22,7 +22,12 @@ pub struct BuyerAccount {
 impl BuyerAccount {
     #[must_use]
     pub fn email_key(&self) -> Option<&str> {
-        self.rows.iter().find(|row| !row.is_identity()).map(|row| row.email_key.as_str())
+        self.address().map(|row| row.email_key.as_str())
+    }
+
+    #[must_use]
+    pub fn address(&self) -> Option<&AddressRow> {
+        self.rows.iter().find(|row| !row.is_identity())
     }
 
     #[must_use]
@@ -98,6 +103,10 @@ impl Contacts {
         for contact in contacts {
             self.put(&readdress(contact)).await?;
         }
+        if let Some(old) = account.email_key() {
+            self.settle_mailbox(old, None).await?;
+        }
+        self.settle_mailbox(&new, Some(&account.ids[0])).await?;
         self.store.update_account(&account.ids[0], Some(&new), account.next_generation(now)).await
     }
 

@@ -38,6 +38,12 @@ impl TicketHolder {
         Self::of_hold(performance, engine::HoldId(OrderContactKey::WAITLIST.0), buyer)
     }
 
+    /// An applicant has no row of its own. A ballot's id names its organiser as that of a performance does.
+    #[must_use]
+    pub fn of_applicant(ballot: &str, buyer: &str) -> Self {
+        Self::of_hold(&ballot.into(), engine::HoldId(u64::MAX), buyer)
+    }
+
     /// Any other buyer than the order's is a recipient.
     #[must_use]
     pub fn of_order(performance: &PerformanceId, order: &OrderView<'_>, buyer: &str) -> Self {
@@ -107,6 +113,7 @@ impl HolderContact {
             secret: String::new(),
             corrections: String::new(),
             review_at: None,
+            is_disowned: false,
         })
     }
 }

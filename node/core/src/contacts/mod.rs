@@ -3,8 +3,10 @@
 mod access;
 mod accounts;
 mod holder;
+mod mailboxes;
 mod references;
 mod search;
+mod share;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -20,6 +22,7 @@ pub use access::{Visitor, derive_order_key};
 pub use accounts::BuyerAccount;
 pub use holder::{ContactReader, HolderContact, TicketHolder};
 pub use search::{ContactFilter, ContactPage, FoundContact};
+pub use share::{PayerShare, ShareClaim};
 
 const PREFIXES_CACHED_MAX: usize = 10_000;
 
@@ -28,6 +31,7 @@ pub struct Contacts {
     prefixes: Cache<PerformanceId, Arc<str>>,
     link_key: hmac::Key,
     changing: Mutex<()>,
+    share_claims: share::ShareClaims,
 }
 
 /// The contacts of some buyers, by buyer and organiser.
@@ -53,7 +57,13 @@ impl BuyerContacts {
 impl Contacts {
     #[must_use]
     pub fn new(store: Arc<dyn ContactBookStore>, link_key: hmac::Key) -> Self {
-        Self { store, prefixes: Cache::new(PREFIXES_CACHED_MAX), link_key, changing: Mutex::default() }
+        Self {
+            store,
+            prefixes: Cache::new(PREFIXES_CACHED_MAX),
+            link_key,
+            changing: Mutex::default(),
+            share_claims: Cache::new(share::CLAIMING_PAYERS_MAX),
+        }
     }
 
     /// Serialises this node's changes to the contacts of existing orders, which take several steps. No checkout waits for it.

@@ -24,12 +24,12 @@ mod requests;
 mod row;
 mod sender;
 mod sign_in;
+mod sign_in_limits;
 mod transfer;
 mod upkeep;
 
 use std::sync::Arc;
 
-use earlybird_engine::Timestamp;
 use earlybird_persistence::{MailBatch, MailRow, MailingStore, StoreError};
 use parking_lot::Mutex;
 use ring::hmac;
@@ -44,7 +44,7 @@ pub use letter::{
 pub use mailer::{Mailer, RenderedMail, SmtpAnswer, SmtpOutcome};
 pub use row::is_for_order_address;
 pub use sender::MAIL_OUTCOMES;
-pub use sign_in::SignInScope;
+pub use sign_in::{RequestedCode, SignInScope};
 
 use crate::catalog::Catalog;
 use crate::changes::Changes;
@@ -74,8 +74,7 @@ pub struct Mail {
     connections: Arc<Semaphore>,
     server_health: Mutex<sender::ServerHealth>,
     sign_in_key: hmac::Key,
-    /// The start of the present minute, and the sign-in codes since then.
-    recent_sign_ins: Mutex<(Timestamp, usize)>,
+    code_budgets: sign_in_limits::CodeBudgets,
 }
 
 impl Mail {
@@ -84,7 +83,7 @@ impl Mail {
             connections: Arc::new(Semaphore::new(parts.config.connections)),
             server_health: Mutex::default(),
             sign_in_key: parts.ticket_keys.derive_key("sign-in codes"),
-            recent_sign_ins: Mutex::new((Timestamp(0), 0)),
+            code_budgets: sign_in_limits::CodeBudgets::new(parts.config.sign_ins_per_minute_max),
             parts,
         })
     }

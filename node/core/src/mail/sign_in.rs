@@ -1,9 +1,9 @@
 //! Sign-in by a mailed code. The code is a keyed hash of its message's id, so no table has it.
-
-use std::time::Duration;
+//!
+//! Browsers that have signed in with an address share a second row, with a code and attempts that no stranger can use up.
 
 use data_encoding::HEXLOWER;
-use earlybird_engine::{Millis, Timestamp};
+use earlybird_engine::{Form, Millis, Timestamp};
 use earlybird_persistence::{BuyerId, ContactRow, MailRow, SignInRow};
 use earlybird_proto::v1::SignInPurpose;
 use earlybird_proto::v1::mail_message::Kind;
@@ -17,18 +17,11 @@ use super::Mail;
 use super::error::MailError;
 use super::letter::Letter;
 use super::row::{MailDetails, new_row};
+use super::sign_in_limits::{ATTEMPTS_MAX, COUNTED_FOR, CodeBudget, check_delay, check_pace};
 use crate::contacts::fill_gaps;
-use crate::runtime::clock::time_left;
 use crate::runtime::time::{from_store, to_store};
 
 const CODE_LIFE: Millis = Millis(10 * 60_000);
-const ATTEMPTS_MAX: u64 = 5;
-/// An address gets [`CODES_MAX`] codes in this time.
-pub(super) const COUNTED_FOR: Millis = Millis(60 * 60_000);
-const CODES_MAX: u64 = 5;
-const MINUTE: Millis = Millis(60_000);
-/// At this delay, a year of guessing has a chance of 0.7%.
-const DELAY_MAX: Millis = Millis(6 * 3_600_000);
 
 /// The address, purpose and organiser that a code is bound to.
 pub struct SignInScope {
@@ -36,11 +29,18 @@ pub struct SignInScope {
     pub purpose: SignInPurpose,
     /// Empty for the house.
     pub organiser: String,
+    pub browser_proofs: Vec<String>,
 }
 
-// Each loop repeats only after another call has used up a code or an attempt, so the limits above also bound the loops.
+pub struct RequestedCode {
+    pub expires_at: Timestamp,
+    /// Whether this request has queued a message.
+    pub is_queued: bool,
+}
+
+// Each loop repeats only after another call has used up a code or an attempt, so the rate limits also bound the loops.
 impl Mail {
-    /// Queues a new code. Returns when it expires. Without `is_mailed`, the code counts towards the limits and is sent to nobody.
+    /// Queues the valid code again, or else a new one. Without `is_mailed`, the answer is the same, and the code is sent to nobody.
     ///
     /// # Errors
     /// Mail is off, a rate limit is reached, or the store does not answer.
@@ -49,48 +49,50 @@ impl Mail {
         scope: SignInScope,
         language: String,
         is_mailed: bool,
-    ) -> Result<Timestamp, MailError> {
+    ) -> Result<RequestedCode, MailError> {
         self.require_mailer()?;
-        let (id, now) = (self.identify_scope(&scope), self.parts.clock.now());
+        let (known, now) = (self.identify_known_row(&scope), self.parts.clock.now());
+        let budget = match scope.purpose {
+            _ if !is_mailed => CodeBudget::Unmailed,
+            SignInPurpose::SignInStaff => CodeBudget::Staff,
+            _ if known.is_some() => CodeBudget::KnownBrowsers,
+            _ => CodeBudget::NewBrowsers,
+        };
+        let id = known.unwrap_or_else(|| self.identify_scope(&scope));
         let cause = self.parts.clock.machine().draw_uuid().to_string();
         let mail = MailRow {
             organiser: scope.organiser,
             ..new_row(&cause, Kind::SignIn, "", &MailDetails::SignIn(id.clone()), now)
         };
+        let answer = |issued_at: Timestamp, is_queued| {
+            Ok(RequestedCode { expires_at: issued_at.plus(CODE_LIFE), is_queued })
+        };
         loop {
             let mut row = self.parts.store.sign_in(&id).await?.unwrap_or_default();
-            let counted_until = from_store(row.counted_since).plus(COUNTED_FOR);
-            if now >= counted_until {
+            if now >= from_store(row.counted_since).plus(COUNTED_FOR) {
                 (row.counted_since, row.codes_counted) = (to_store(now), 0);
-            } else if row.codes_counted >= CODES_MAX {
-                return Err(MailError::TooManySignIns {
-                    limit: "sign_ins_per_address",
-                    retry_after: time_left(now, counted_until),
-                });
             }
-            let delayed_until = from_store(row.issued_at).plus(find_delay(row.wrong_codes));
-            if row.wrong_codes > 0 && now < delayed_until {
-                return Err(MailError::TooManySignIns {
-                    limit: "wrong_codes",
-                    retry_after: time_left(now, delayed_until),
-                });
+            if !self.is_open(&row) {
+                check_delay(&row, now).and(check_pace(&row, now))?;
+                (row.mail_id, row.attempts_left) = (mail.id.clone(), ATTEMPTS_MAX);
+            } else if check_pace(&row, now).is_err() {
+                return answer(from_store(row.issued_at), false);
             }
-            self.count_sign_in(now).map_err(|retry_after| MailError::TooManySignIns {
-                limit: "sign_ins_per_minute_max",
-                retry_after,
-            })?;
+            match self.code_budgets.spend(budget, now) {
+                // A refusal would reveal that the address has no account.
+                Err(_) if !is_mailed => return answer(now, false),
+                spent => spent?,
+            }
             let row = SignInRow {
                 email: scope.email.clone(),
                 language: language.clone(),
-                mail_id: mail.id.clone(),
                 issued_at: to_store(now),
-                attempts_left: ATTEMPTS_MAX,
                 codes_counted: row.codes_counted + 1,
                 ..row
             };
             if self.parts.store.put_sign_in(&id, &row).await? {
                 self.queue(Vec::from_iter(is_mailed.then_some(mail))).await?;
-                return Ok(now.plus(CODE_LIFE));
+                return answer(now, is_mailed);
             }
         }
     }
@@ -104,29 +106,12 @@ impl Mail {
         scope: &SignInScope,
         typed: &str,
     ) -> Result<Option<BuyerId>, MailError> {
-        let (id, typed) =
-            (self.identify_scope(scope), comparison_key(typed, Matching::Search).replace([' ', '-'], ""));
-        let row = loop {
-            let row = self
-                .parts
-                .store
-                .sign_in(&id)
-                .await?
-                .filter(|row| self.is_open(row))
-                .ok_or(MailError::NoCode)?;
-            let is_right = bool::from(self.derive_code(&row.mail_id).as_bytes().ct_eq(typed.as_bytes()));
-            // The attempt is stored before its result is told, so parallel guesses share the five attempts.
-            let (attempts_left, wrong_codes) =
-                if is_right { (0, 0) } else { (row.attempts_left - 1, row.wrong_codes + 1) };
-            let row = SignInRow { attempts_left, wrong_codes, ..row };
-            if self.parts.store.put_sign_in(&id, &row).await? {
-                break is_right.then_some(row).ok_or(MailError::WrongCode)?;
-            }
-        };
+        let row =
+            self.use_code(scope, &comparison_key(typed, Matching::Search).replace([' ', '-'], "")).await?;
         if scope.purpose != SignInPurpose::SignInBuyer {
             return Ok(None);
         }
-        let buyer = self.parts.store.claim_address(&email_key(&row.email), &self.draw_buyer()).await?;
+        let buyer = self.open_account(&row.email).await?;
         self.fill_contact(&buyer, &scope.organiser, row.email, row.language).await?;
         Ok(Some(buyer))
     }
@@ -141,16 +126,53 @@ impl Mail {
         subject: &str,
         email: &str,
     ) -> Result<BuyerId, MailError> {
-        let mut first = self.draw_buyer();
-        if !email.is_empty() {
-            first = self.parts.store.claim_address(&email_key(email), &first).await?;
-        }
+        let first = if email.is_empty() { self.draw_buyer() } else { self.open_account(email).await? };
         let identity = digest(&SHA256, format!("{} {issuer} {subject}", issuer.len()).as_bytes());
         let buyer = self.parts.store.claim_address(&HEXLOWER.encode(identity.as_ref()), &first).await?;
         // The identity follows its address to a member's id.
         let buyer =
             if self.parts.contacts.find_account(&buyer).await?.ids[0] == first { first } else { buyer };
         self.fill_contact(&buyer, "", email.to_owned(), String::new()).await?;
+        Ok(buyer)
+    }
+
+    /// A known browser may also type the code that a stranger has requested, since the two messages look alike. Its own row counts the attempt.
+    async fn use_code(&self, scope: &SignInScope, typed: &str) -> Result<SignInRow, MailError> {
+        let (store, ids) =
+            (&self.parts.store, [self.identify_known_row(scope), Some(self.identify_scope(scope))]);
+        let close =
+            |row: &SignInRow| SignInRow { attempts_left: 0, wrong_codes: 0, codes_counted: 0, ..row.clone() };
+        loop {
+            let mut open = Vec::new();
+            for id in ids.iter().flatten() {
+                open.extend(store.sign_in(id).await?.filter(|row| self.is_open(row)).map(|row| (id, row)));
+            }
+            let (id, row) = open.first().ok_or(MailError::NoCode)?;
+            let right = open
+                .iter()
+                .find(|(_, row)| self.derive_code(&row.mail_id).as_bytes().ct_eq(typed.as_bytes()).into());
+            // The attempt is stored before its result is told, so parallel guesses share the five attempts.
+            let wrong = SignInRow {
+                attempts_left: row.attempts_left - 1,
+                wrong_codes: row.wrong_codes + 1,
+                ..row.clone()
+            };
+            if store.put_sign_in(id, &right.map_or(wrong, |_| close(row))).await? {
+                let (right_id, row) = right.ok_or(MailError::WrongCode)?;
+                if right_id == id || store.put_sign_in(right_id, &close(row)).await? {
+                    return Ok(row.clone());
+                }
+            }
+        }
+    }
+
+    /// The buyer of a verified address, which is new at its first sign-in.
+    async fn open_account(&self, email: &str) -> Result<BuyerId, MailError> {
+        let new = self.draw_buyer();
+        let buyer = self.parts.store.claim_address(&email_key(email), &new).await?;
+        if buyer == new && self.writes_format_11() {
+            self.parts.contacts.settle_mailbox(email, Some(&buyer)).await?;
+        }
         Ok(buyer)
     }
 
@@ -178,9 +200,8 @@ impl Mail {
     }
 
     pub(super) async fn compose_sign_in(&self, id: &str, letter: Letter) -> Result<Letter, MailError> {
-        let row =
-            self.parts.store.sign_in(id).await?.filter(|row| row.mail_id == letter.id && self.is_open(row));
-        let row = row.ok_or(MailError::Outdated("the code is used, replaced or expired"))?;
+        let row = self.parts.store.sign_in(id).await?.filter(|row| self.is_open(row));
+        let row = row.ok_or(MailError::Outdated("the code is used or expired"))?;
         Ok(Letter {
             sign_in_code: self.derive_code(&row.mail_id),
             email: row.email,
@@ -193,24 +214,39 @@ impl Mail {
         row.attempts_left > 0 && self.parts.clock.now() < from_store(row.issued_at).plus(CODE_LIFE)
     }
 
-    /// Counts a code against the limit of this node. The error is the time until the next minute.
-    fn count_sign_in(&self, now: Timestamp) -> Result<(), Duration> {
-        let mut recent = self.recent_sign_ins.lock();
-        if now >= recent.0.plus(MINUTE) {
-            *recent = (now, 0);
-        }
-        recent.1 += 1;
-        if recent.1 <= self.parts.config.sign_ins_per_minute_max {
-            Ok(())
+    /// A value for a browser that has signed in. Empty before format 11, because an older node would check the code in the wrong row.
+    #[must_use]
+    pub fn derive_browser_proof(&self, scope: &SignInScope) -> String {
+        if self.writes_format_11() {
+            self.sign_text(&format!("browser {}", self.identify_scope(scope)))
         } else {
-            Err(time_left(now, recent.0.plus(MINUTE)))
+            String::new()
         }
+    }
+
+    /// The id of the row that only browsers with the address's proof reach.
+    fn identify_known_row(&self, scope: &SignInScope) -> Option<String> {
+        let proof = Some(self.derive_browser_proof(scope)).filter(|proof| !proof.is_empty())?;
+        let is_known =
+            scope.browser_proofs.iter().any(|shown| shown.as_bytes().ct_eq(proof.as_bytes()).into());
+        is_known.then(|| self.sign_text(&format!("known {proof}")))
+    }
+
+    fn writes_format_11(&self) -> bool {
+        self.parts.journal_form.form_to_write() >= Form::V11
     }
 
     /// A keyed hash, because the row of a message outlives the erasure of its address.
     fn identify_scope(&self, scope: &SignInScope) -> String {
-        let text =
-            format!("scope {} {} {}", scope.purpose.as_str_name(), scope.organiser, email_key(&scope.email));
+        self.sign_text(&format!(
+            "scope {} {} {}",
+            scope.purpose.as_str_name(),
+            scope.organiser,
+            email_key(&scope.email)
+        ))
+    }
+
+    fn sign_text(&self, text: &str) -> String {
         HEXLOWER.encode(&hmac::sign(&self.sign_in_key, text.as_bytes()).as_ref()[..16])
     }
 
@@ -218,24 +254,5 @@ impl Mail {
         let tag = hmac::sign(&self.sign_in_key, format!("code {mail_id}").as_bytes());
         let number = tag.as_ref()[..8].iter().fold(0, |number, &byte| (number << 8) | u64::from(byte));
         format!("{:06}", number % 1_000_000)
-    }
-}
-
-/// The least time between two codes. It is a minute after ten wrong codes in a row, and doubles with each further five.
-fn find_delay(wrong_codes: u64) -> Millis {
-    let doublings = (wrong_codes / ATTEMPTS_MAX).checked_sub(2);
-    doublings.map_or(Millis(0), |doublings| Millis(MINUTE.0 << doublings.min(16)).min(DELAY_MAX))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn delay_doubles_up_to_six_hours() {
-        assert_eq!(
-            [9, 10, 15, 20, 55, u64::MAX].map(|wrong| find_delay(wrong).0 / MINUTE.0),
-            [0, 1, 2, 4, 360, 360]
-        );
     }
 }

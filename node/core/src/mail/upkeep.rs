@@ -5,7 +5,7 @@ use std::time::Duration;
 use earlybird_persistence::{StoreError, UnixMillis};
 
 use super::Mail;
-use super::sign_in::COUNTED_FOR;
+use super::sign_in_limits::COUNTED_FOR;
 use crate::runtime::clock::interval;
 use crate::runtime::time::to_store;
 

@@ -8,7 +8,7 @@ use minijinja::context;
 use minijinja::value::Serde;
 
 use super::contact::{read_email, save_contact, show_own_contact, update_contact};
-use super::sign_in::{ATTEMPT_LASTS_S, read_address, require_codes, sign_out};
+use super::sign_in::{read_address, request_code, require_codes, sign_out};
 use crate::access::list_orders;
 use crate::answer::Answer;
 use crate::form::add_query;
@@ -35,16 +35,8 @@ pub(crate) async fn save_account(visit: &Visit) -> Outcome<Answer> {
     let is_new = |email: &String| visit.verified_email().is_some_and(|verified| verified != email_key(email));
     let Some(email) = read_email(visit).filter(is_new) else { return Ok(Answer::go_to(SAVED)) };
     let Ok(signer) = require_codes(visit) else { return Ok(return_to_account("ADDRESS_FIXED")) };
-    let request = v1::BeginSignInRequest {
-        email: email.clone(),
-        purpose: v1::SignInPurpose::SignInNewAddress.into(),
-        language: visit.language.tag.clone(),
-    };
-    match visit.shop.node.call_once(request).await {
-        Ok(_) => {
-            visit.cookies.set("address", &signer.sign("address", &email, ATTEMPT_LASTS_S), ATTEMPT_LASTS_S);
-            Ok(Answer::go_to("/account/address"))
-        }
+    match request_code(visit, signer, &email, v1::SignInPurpose::SignInNewAddress).await {
+        Ok(()) => Ok(Answer::go_to("/account/address")),
         Err(error) if error.is_outcome_unknown() => Err(error),
         Err(error) => Ok(return_to_account(if error.reason == Reason::LimitReached {
             "TOO_MANY_SIGN_INS"

@@ -8,6 +8,7 @@ use minijinja::{Value, context};
 use tonic::Code;
 
 use super::contact::{save_contact, show_own_contact};
+use super::entrance::{require_person, requires_sign_in};
 use crate::answer::Answer;
 use crate::catalogue::id_of;
 use crate::form::add_query;
@@ -19,6 +20,19 @@ use crate::visit::Visit;
 /// A guest could apply again with each new cookie, so a shop with sign-in requires it.
 fn find_applicant(visit: &Visit) -> Option<&str> {
     (visit.account.is_some() || visit.shop.settings.sign_in == SignInRule::Off).then(|| visit.buyer())
+}
+
+/// One date that requires sign-in is enough, since a buyer has one application for all.
+async fn admit_applicant(visit: &Visit, ballot: &str) -> Outcome<()> {
+    let (Err(refusal), catalogue) = (require_person(visit), &visit.shop.catalogue) else { return Ok(()) };
+    for name in &catalogue.read_ballot(ballot).await?.performances {
+        match catalogue.read_performance(name).await {
+            Ok(performance) if requires_sign_in(visit, &performance) => return Err(refusal),
+            Err(error) if error.code != Code::NotFound => return Err(error),
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 pub(crate) async fn show_ballot(visit: &Visit) -> Outcome<Answer> {
@@ -53,6 +67,11 @@ async fn write_page(visit: &Visit, failure: &str, draft: Option<v1::Application>
             Err(error) if error.reason == Reason::ApplicationNotFound => None,
             found => Some(found?),
         };
+        if application.is_none()
+            && ballot.status.as_ref().is_some_and(|status| status.state() == v1::ballot_status::State::Open)
+        {
+            admit_applicant(visit, &ballot.name).await?;
+        }
         // The application may be from before a member import.
         let buyer = application.as_ref().map_or(buyer, |own| own.buyer_id.as_str());
         if let Some(choice) = application.as_ref().and_then(|own| own.wins.last()?.choice.as_ref()) {
@@ -102,6 +121,7 @@ pub(crate) async fn change_application(visit: &Visit) -> Outcome<Answer> {
             &[("failure", outcome.as_ref().err().map_or("", name_failure))],
         )));
     }
+    admit_applicant(visit, &ballot).await?;
     let (seats, mut choices) = (form.text("seats").parse().unwrap_or(0), Vec::new());
     for (performance, category) in
         (1..=5).filter_map(|rank| form.text(&format!("choice-{rank}")).split_once(' '))

@@ -7,9 +7,9 @@ use std::time::Duration;
 use earlybird_proto::v1::{self, entrant::State};
 
 use super::access_codes::{has_entered_code, read_grade, takes_codes};
+use super::entrance::{admit_buyer, requires_sign_in};
 use crate::catalogue::list_coming_phases;
 use crate::node::Outcome;
-use crate::settings::SignInRule;
 use crate::visit::Visit;
 
 /// An admitted buyer must reach the seats even while the room does not answer.
@@ -25,19 +25,20 @@ struct Progress {
     has_code: bool,
 }
 
+/// Fails for a visitor who may not take part.
 pub(super) async fn choose_buyer<'v>(visit: &'v Visit, performance: &v1::Performance) -> Outcome<&'v str> {
     let (own, mut best) = (visit.buyer(), (Progress::default(), visit.buyer()));
-    let may_act = |buyer: &&str| {
-        *buyer != own && (*buyer != visit.guest || visit.shop.settings.sign_in != SignInRule::Required)
-    };
+    let may_act =
+        |buyer: &&str| *buyer != own && (*buyer != visit.guest || !requires_sign_in(visit, performance));
     for buyer in visit.buyers().into_iter().filter(may_act).collect::<Vec<_>>() {
         best = best.max((read_progress(visit, performance, buyer).await?, buyer));
     }
     if best.0 == Progress::default()
         || has_presale(visit, performance).await
         || read_progress(visit, performance, own).await? >= best.0
+        || admit_buyer(visit, best.1, performance).is_err()
     {
-        return Ok(own);
+        return admit_buyer(visit, own, performance).map(|()| own);
     }
     Ok(best.1)
 }

@@ -9,10 +9,10 @@ use minijinja::{Value, context};
 use super::access_codes::find_access;
 use super::contact::{save_checkout, show_details};
 use super::seal::write_seal;
+use super::share::link_with_choice;
 use crate::access::{find_order_of_hold, open_hold};
 use crate::answer::Answer;
 use crate::catalogue::{id_of, performance_of};
-use crate::form::add_query;
 use crate::node::Outcome;
 use crate::settings::SignInRule;
 use crate::values::{has_come, show};
@@ -126,12 +126,7 @@ pub(crate) async fn choose(visit: &Visit) -> Outcome<Answer> {
 
 /// The checkout with the ticket types of the form.
 pub(super) fn return_to_checkout(visit: &Visit, coupon: &str, failure: &str) -> Answer {
-    let tickets: Vec<String> =
-        visit.form.tickets().iter().map(|ticket| format!("{}:{}", ticket.seat, ticket.ticket_type)).collect();
-    let fields = [("coupon", coupon), ("failure", failure)]
-        .into_iter()
-        .chain(tickets.iter().map(|ticket| ("ticket", ticket.as_str())));
-    Answer::go_to(&add_query(&format!("/pay/{}", visit.name()), &fields.collect::<Vec<_>>()))
+    Answer::go_to(&link_with_choice(visit, "pay", coupon, failure))
 }
 
 /// The page for a hold that cannot be paid any more. After the back button or in a second tab, that is its order.

@@ -3,8 +3,10 @@
 use earlybird_proto::{Reason, v1};
 use earlybird_text::contacts::{parse_email, parse_name, parse_phone};
 use http::StatusCode;
+use http::header::LOCATION;
 use minijinja::Value;
 
+use super::share::{claim_share, link_to_remedy};
 use crate::answer::Answer;
 use crate::documents::read_version;
 use crate::filters::explain;
@@ -120,7 +122,6 @@ pub(super) async fn store_for_hold(
         buyer_id: String::new(),
     };
     match visit.shop.node.call(request).await {
-        Err(error) if error.reason == Reason::LimitReached => Ok(Err("LIMIT_REACHED")),
         Err(error) if error.reason == Reason::HoldNotFound => Ok(Err("HOLD_NOT_FOUND")),
         Err(error) if error.reason == Reason::PaymentInProgress => Ok(Err("PAYMENT_IN_PROGRESS")),
         stored => Ok(Ok(stored?.buyer_id)),
@@ -130,10 +131,18 @@ pub(super) async fn store_for_hold(
 /// The checkout's script calls this before it opens the provider's window, whose return address must not have personal data.
 pub(crate) async fn send_contact(visit: &Visit) -> Outcome<Answer> {
     // The return from the provider checks the terms.
-    let Some(failure) = save_checkout(visit).await?.err().filter(|failure| *failure != "TERMS_NOT_ACCEPTED")
-    else {
-        return Ok(Answer::new("text/plain", ""));
-    };
+    if let Some(failure) =
+        save_checkout(visit).await?.err().filter(|failure| *failure != "TERMS_NOT_ACCEPTED")
+    {
+        return refuse_contact(visit, failure);
+    }
+    match claim_share(visit, false).await? {
+        Ok(()) => Ok(Answer::new("text/plain", "")),
+        Err(failure) => Ok(refuse_contact(visit, failure)?.with(LOCATION, &link_to_remedy(visit, failure))),
+    }
+}
+
+fn refuse_contact(visit: &Visit, failure: &str) -> Outcome<Answer> {
     let text = explain(&visit.language.templates, failure).map_err(ShopError::internal)?;
     Ok(Answer::new("text/plain; charset=utf-8", text).with_status(StatusCode::UNPROCESSABLE_ENTITY))
 }

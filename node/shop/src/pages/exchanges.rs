@@ -7,9 +7,9 @@ use minijinja::value::Serde;
 use minijinja::{Value, context};
 
 use super::access_codes::find_access;
+use super::entrance::{admit_buyer, open_session};
 use super::orders::{count_exchanges_left, describe_order};
 use super::refunds::return_to_order;
-use super::seats::open_session;
 use crate::access::read_order;
 use crate::answer::Answer;
 use crate::cookies::derive_uuid;
@@ -54,7 +54,11 @@ pub(crate) async fn show_exchange(visit: &Visit) -> Outcome<Answer> {
         ..describe_order(&order, &event)
     };
     if visit.form.find("new").is_none() {
-        let session = Serde(open_session(visit, &order.alias, &event.performance.name).await?);
+        // A visitor who may not buy can still exchange. All such visitors of an order share one id, so its link gives no further ids.
+        let shared_id = |_| format!("viewer-{}", derive_uuid(&order.name));
+        let viewer = admit_buyer(visit, &order.alias, &event.performance)
+            .map_or_else(shared_id, |()| order.alias.clone());
+        let session = Serde(open_session(visit, &viewer, &event.performance).await?);
         let code = find_access(visit, &order.buyer_id, &event.performance).await.code;
         let fee = event.performance.booking_fee_minor;
         let prices: Vec<i64> =

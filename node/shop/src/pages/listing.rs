@@ -13,7 +13,6 @@ use super::event::{describe_sale, find_description};
 use crate::answer::Answer;
 use crate::catalogue::{Event, find_show, id_of, list_coming_phases};
 use crate::node::Outcome;
-use crate::settings::SignInRule;
 use crate::values::{show, to_ms};
 use crate::visit::Visit;
 
@@ -108,7 +107,7 @@ impl ListedDate {
         let name = &self.event.performance.name;
         let ballot = super::ballots::find_ballot(ballots, name);
         let has_page = ballot.is_some()
-            || visit.shop.settings.sign_in == SignInRule::Required
+            || super::entrance::requires_sign_in(visit, &self.event.performance)
             || find_description(visit, name, self.show.as_deref()).is_some();
         let link = if has_page { format!("/events/{}", id_of(name)) } else { format!("/{name}") };
         context! { link, ballot, ..describe_sale(&self.event, seat_map) }

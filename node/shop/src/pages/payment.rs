@@ -12,6 +12,7 @@ use super::access_codes::find_access;
 use super::checkout::{choose, leave_hold, return_to_checkout};
 use super::contact::{save_checkout, store_for_hold};
 use super::seal::{Seal, read_seal};
+use super::share::{claim_share, link_to_remedy};
 use crate::access::{find_order_of_hold, read_order_as_payer};
 use crate::answer::Answer;
 use crate::catalogue::performance_of;
@@ -50,6 +51,11 @@ pub(crate) async fn pay(visit: &Visit) -> Outcome<Answer> {
     let Ok(amount_minor @ 0..) = parse_amount(visit.form.text("amount"), &performance.currency_code) else {
         return Ok(return_to_checkout(visit, coupon, "AMOUNT_MISMATCH"));
     };
+    match claim_share(visit, false).await? {
+        Err(_) if !is_own_browser => return point_to_own_browser(visit, "return_to_browser"),
+        Err(failure) => return Ok(Answer::go_to(&link_to_remedy(visit, failure))),
+        Ok(()) => {}
+    }
     match begin_payment(visit, buyer, &performance, amount_minor).await {
         Ok(order) if !is_own_browser && order.state() == State::Paid => {
             point_to_own_browser(visit, "states.PAID")

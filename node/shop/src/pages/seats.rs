@@ -8,6 +8,7 @@ use serde_json::json;
 
 use super::access_codes::{Access, enter_code_as, find_access, takes_codes};
 use super::buyer_choice::{choose_buyer, find_phase, read_claims, take_turn};
+use super::entrance::open_session;
 use crate::answer::Answer;
 use crate::catalogue::list_coming_phases;
 use crate::form::add_query;
@@ -66,29 +67,12 @@ pub(crate) async fn send_time_left(visit: &Visit) -> Outcome<Answer> {
 
 pub(crate) async fn send_session(visit: &Visit) -> Outcome<Answer> {
     let performance = visit.shop.catalogue.read_performance(visit.name()).await?;
-    Ok(Answer::json(&open_session(visit, choose_buyer(visit, &performance).await?, visit.name()).await?))
+    Ok(Answer::json(&open_session(visit, choose_buyer(visit, &performance).await?, &performance).await?))
 }
 
 pub(crate) async fn enter_code(visit: &Visit) -> Outcome<Answer> {
     let performance = visit.shop.catalogue.read_performance(visit.name()).await?;
     enter_code_as(visit, choose_buyer(visit, &performance).await?).await
-}
-
-/// With this token a page acts for its buyer, in this performance, for some minutes.
-pub(super) async fn open_session(
-    visit: &Visit,
-    buyer: &str,
-    performance: &str,
-) -> Outcome<serde_json::Value> {
-    let request = v1::CreateBrowserSessionRequest {
-        performance: performance.into(),
-        buyer_id: buyer.into(),
-        origin: visit.shop.settings.url.clone(),
-    };
-    let session = visit.shop.node.call(request).await?;
-    Ok(
-        json!({"buyer": buyer, "token": session.token, "lastsS": session.remaining.unwrap_or_default().seconds}),
-    )
 }
 
 /// The first token comes with the page, so that its element need not ask for it.
@@ -100,7 +84,7 @@ async fn describe_page(
 ) -> Outcome<Value> {
     Ok(context! {
         event => context! { name => performance.name.as_str(), display_name => performance.display_name.as_str() },
-        session => minijinja::value::Serde(open_session(visit, buyer, &performance.name).await?),
+        session => minijinja::value::Serde(open_session(visit, buyer, performance).await?),
         code => access.code.as_str(),
         takes_codes => takes_codes(performance),
         failure => name_failure(visit, access),

@@ -4,12 +4,14 @@ use std::time::Duration;
 
 use earlybird_proto::v1;
 use http::StatusCode;
-use minijinja::context;
+use http::header::RETRY_AFTER;
+use minijinja::{Value, context};
 
 use super::access_codes::remember_redeemer;
 use super::contact::{read_email, update_contact};
 use crate::access::list_orders;
 use crate::answer::Answer;
+use crate::budgets::record_refusal;
 use crate::cookies::Signer;
 use crate::form::add_query;
 use crate::node::{Outcome, ShopError};
@@ -17,7 +19,7 @@ use crate::openid::{IdentityProvider, SignInAttempt};
 use crate::visit::Visit;
 
 /// The cookies of a sign-in that is under way outlast its code, so that the page can say why the code fails.
-pub(super) const ATTEMPT_LASTS_S: u64 = 3_600;
+const ATTEMPT_LASTS_S: u64 = 3_600;
 const EVENTS_TIME_MAX: Duration = Duration::from_secs(2);
 
 pub(crate) async fn show_form(visit: &Visit) -> Outcome<Answer> {
@@ -32,21 +34,43 @@ pub(crate) async fn send_code(visit: &Visit) -> Outcome<Answer> {
     let Some(email) = read_email(visit) else {
         return render_form(visit, typed, "EMAIL_INVALID", false);
     };
-    let request = v1::BeginSignInRequest {
-        email: email.clone(),
-        language: visit.language.tag.clone(),
-        ..Default::default()
-    };
-    match visit.shop.node.call_once(request).await {
-        Ok(_) => {
-            visit.cookies.set("address", &signer.sign("address", &email, ATTEMPT_LASTS_S), ATTEMPT_LASTS_S);
-            Ok(Answer::go_to(&add_query("/sign-in/code", &[("next", visit.form.next_page())])))
-        }
+    match request_code(visit, signer, &email, v1::SignInPurpose::SignInBuyer).await {
+        Ok(()) => Ok(Answer::go_to(&add_query("/sign-in/code", &[("next", visit.form.next_page())]))),
         Err(error) if error.reason == "LIMIT_REACHED" => {
-            render_form(visit, typed, "TOO_MANY_SIGN_INS", false)
+            let wait_s = error.retry_after.unwrap_or_default().as_millis().div_ceil(1_000).max(1) as u64;
+            let values = context! { retry_minutes => wait_s.div_ceil(60), ..describe_form(visit, typed, "TOO_MANY_SIGN_INS", false) };
+            Ok(visit
+                .render("sign-in.html", values)?
+                .with_status(StatusCode::TOO_MANY_REQUESTS)
+                .with(RETRY_AFTER, &wait_s.to_string()))
         }
         Err(error) => Err(error),
     }
+}
+
+/// Has a code mailed within the client's budget, and remembers its address in a cookie.
+pub(super) async fn request_code(
+    visit: &Visit,
+    signer: &Signer,
+    email: &str,
+    purpose: v1::SignInPurpose,
+) -> Outcome<()> {
+    let browser_proofs = visit.read_browser_proofs();
+    if let Some(Err(wait)) =
+        visit.client.map(|client| visit.shop.budgets.count_code(client, !browser_proofs.is_empty()))
+    {
+        record_refusal("codes");
+        return Err(ShopError { retry_after: Some(wait), ..ShopError::refused("LIMIT_REACHED") });
+    }
+    let request = v1::BeginSignInRequest {
+        email: email.into(),
+        purpose: purpose.into(),
+        language: visit.language.tag.clone(),
+        browser_proofs,
+    };
+    visit.shop.node.call_once(request).await?;
+    visit.cookies.set("address", &signer.sign("address", &email, ATTEMPT_LASTS_S), ATTEMPT_LASTS_S);
+    Ok(())
 }
 
 pub(crate) async fn show_code_form(visit: &Visit) -> Outcome<Answer> {
@@ -66,6 +90,7 @@ pub(crate) async fn check_code(visit: &Visit) -> Outcome<Answer> {
     let request = v1::CompleteSignInRequest {
         email: email.clone(),
         code: visit.form.text("code").into(),
+        browser_proofs: visit.read_browser_proofs(),
         ..Default::default()
     };
     match visit.shop.node.call_once(request).await {
@@ -78,7 +103,7 @@ pub(crate) async fn check_code(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn go_to_provider(visit: &Visit) -> Outcome<Answer> {
-    let (provider, signer) = require_provider(visit)?;
+    let (provider, signer) = require_provider(visit, visit.form.text("provider"))?;
     match provider.begin(visit.form.next_page()).await {
         Ok((url, attempt)) => {
             visit.cookies.set("openid", &signer.sign("openid", &attempt, ATTEMPT_LASTS_S), ATTEMPT_LASTS_S);
@@ -89,14 +114,14 @@ pub(crate) async fn go_to_provider(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn return_from_provider(visit: &Visit) -> Outcome<Answer> {
-    let (provider, signer) = require_provider(visit)?;
+    let signer = require_provider(visit, "")?.1;
     let attempt: Option<SignInAttempt> =
         visit.cookies.get("openid").and_then(|cookie| signer.verify("openid", cookie));
     let Some(attempt) = attempt.filter(|attempt| attempt.state == visit.form.text("state")) else {
         return Ok(fail_at_provider("", &"this browser has not begun the sign-in"));
     };
     let identity = match visit.form.find("code") {
-        Some(code) => provider.complete(&attempt, code).await,
+        Some(code) => require_provider(visit, &attempt.provider)?.0.complete(&attempt, code).await,
         None => Err(anyhow::anyhow!("the provider says {:?}", visit.form.text("error"))),
     };
     let request = match identity {
@@ -114,8 +139,16 @@ pub(crate) async fn ask_to_forget(visit: &Visit) -> Outcome<Answer> {
     visit.render("forget.html", context! {})
 }
 
+pub(crate) async fn forget_browser(visit: &Visit) -> Outcome<Answer> {
+    visit.cookies.remove("known");
+    sign_out(visit).await
+}
+
 pub(crate) async fn sign_out(visit: &Visit) -> Outcome<Answer> {
     visit.clear_browser();
+    if let Some(sign_in) = visit.form.find("next").and_then(|_| visit.offer_sign_in(visit.form.next_page())) {
+        return Ok(Answer::go_to(&sign_in));
+    }
     // The list of events needs the node, and its failure must not look like that of the sign-out.
     if !matches!(
         tokio::time::timeout(EVENTS_TIME_MAX, visit.shop.catalogue.list_performances()).await,
@@ -161,17 +194,25 @@ async fn finish(visit: &Visit, signed_in: v1::CompleteSignInResponse, next: &str
 }
 
 fn render_form(visit: &Visit, email: &str, failure: &str, has_code: bool) -> Outcome<Answer> {
+    visit.render("sign-in.html", describe_form(visit, email, failure, has_code))
+}
+
+fn describe_form(visit: &Visit, email: &str, failure: &str, has_code: bool) -> Value {
     let (settings, next) = (&visit.shop.settings, visit.form.next_page());
-    let values = context! {
+    let describe_provider = |name: &str| context! { name, link => add_query("/sign-in/openid", &[("next", next), ("provider", name)]) };
+    let providers: Vec<Value> =
+        settings.openid.iter().map(|openid| describe_provider(&openid.name)).collect();
+    context! {
         mails_codes => settings.mailed_codes,
-        provider => settings.openid.as_ref().map(|openid| context! { name => openid.name.as_str(), link => add_query("/sign-in/openid", &[("next", next)]) }),
+        provider => providers.first().cloned(),
+        providers,
+        reason => visit.form.text("reason"),
         restart => add_query("/sign-in", &[("next", next)]),
         email,
         failure,
         has_code,
         next,
-    };
-    visit.render("sign-in.html", values)
+    }
 }
 
 fn fail_at_provider(next: &str, cause: &impl std::fmt::Display) -> Answer {
@@ -189,6 +230,9 @@ pub(super) fn require_codes(visit: &Visit) -> Outcome<&Signer> {
     visit.shop.signer.as_ref().filter(|_| visit.shop.settings.mailed_codes).ok_or_else(ShopError::not_found)
 }
 
-fn require_provider(visit: &Visit) -> Outcome<(&IdentityProvider, &Signer)> {
-    visit.shop.identity_provider.as_ref().zip(visit.shop.signer.as_ref()).ok_or_else(ShopError::not_found)
+/// Links and cookies of 5f07d615 have no name, and mean the first provider.
+fn require_provider<'v>(visit: &'v Visit, name: &str) -> Outcome<(&'v IdentityProvider, &'v Signer)> {
+    let provider =
+        visit.shop.identity_providers.iter().find(|provider| name.is_empty() || provider.name == name);
+    provider.zip(visit.shop.signer.as_ref()).ok_or_else(ShopError::not_found)
 }

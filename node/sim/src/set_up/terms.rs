@@ -97,6 +97,9 @@ impl TermsDraft<'_> {
             add_tax_rates(&mut terms);
             terms.offer_ttl_max =
                 start_time.filter(|time| time.nanos / 1_000_000 % 7 < 2).map(|_| duration(4_000));
+            // The dates of a room must agree.
+            terms.sign_in_required =
+                self.room.is_empty() && start_time.is_some_and(|time| time.nanos / 1_000_000 % 5 == 0);
         }
         terms
     }

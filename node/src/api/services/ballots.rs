@@ -22,7 +22,11 @@ fn open_request<T>(request: Request<T>) -> (Caller, T) {
 }
 
 /// Checks a field with a ballot's name, and that the caller may see the ballot. Returns its id.
-fn see_ballot<'n>(caller: &Caller, field: &'static str, name: &'n str) -> Result<&'n str, Problem> {
+pub(super) fn see_ballot<'n>(
+    caller: &Caller,
+    field: &'static str,
+    name: &'n str,
+) -> Result<&'n str, Problem> {
     let id = name
         .strip_prefix("ballots/")
         .ok_or_else(|| Problem::invalid_field(field, "must have the form ballots/{ballot}"))?;

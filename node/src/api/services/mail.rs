@@ -110,7 +110,11 @@ impl Api {
             self.node.store.list_mail(&filter, before.unwrap_or((END_OF_TIME, "")), size + 1).await?;
         let next_page_token =
             MAIL.cut_page(&list, &mut rows, size, |row| format!("{} {}", row.created_at, row.id));
-        Ok(v1::ListMailResponse { messages: rows.into_iter().map(wire_mail).collect(), next_page_token })
+        Ok(v1::ListMailResponse {
+            messages: rows.into_iter().map(wire_mail).collect(),
+            next_page_token,
+            mail_off: self.node.mail.require_on().is_err(),
+        })
     }
 
     async fn find_mail(&self, caller: &Caller, name: &str) -> Result<MailRow, Problem> {

@@ -16,21 +16,24 @@ use crate::api::wire::validate;
 use crate::api::{Api, Services};
 
 const IDENTITY_BYTES_MAX: usize = 1_000;
+const BROWSER_PROOFS_MAX: usize = 16;
 
 impl SignIn for Services {
     async fn begin_sign_in(
         &self,
         request: Request<v1::BeginSignInRequest>,
     ) -> Result<Response<v1::BeginSignInResponse>, Status> {
-        let v1::BeginSignInRequest { email, purpose, language } = request.get_ref();
-        let (scope, language) =
-            (read_scope(&Caller::of_request(&request), email, *purpose)?, check_language(language)?);
+        let v1::BeginSignInRequest { email, purpose, language, browser_proofs } = request.get_ref();
+        let (scope, language) = (
+            read_scope(&Caller::of_request(&request), email, *purpose, browser_proofs)?,
+            check_language(language)?,
+        );
         self.0.require_format_10("sign-in")?;
         if scope.purpose == SignInPurpose::SignInNewAddress {
             self.0.require_format_11("a change of address")?;
         }
         let expires_at =
-            self.0.node.mail.begin_sign_in(scope, language, true).await.map_err(Problem::from)?;
+            self.0.node.mail.begin_sign_in(scope, language, true).await.map_err(Problem::from)?.expires_at;
         Ok(Response::new(v1::BeginSignInResponse { expire_time: Some(wire_time(expires_at)) }))
     }
 
@@ -38,11 +41,11 @@ impl SignIn for Services {
         &self,
         request: Request<v1::CompleteSignInRequest>,
     ) -> Result<Response<v1::CompleteSignInResponse>, Status> {
-        let v1::CompleteSignInRequest { email, purpose, code } = request.get_ref();
-        let scope = read_scope(&Caller::of_request(&request), email, *purpose)?;
+        let v1::CompleteSignInRequest { email, purpose, code, browser_proofs } = request.get_ref();
+        let scope = read_scope(&Caller::of_request(&request), email, *purpose, browser_proofs)?;
         let buyer =
             self.0.node.mail.complete_sign_in(&scope, require_code(code)?).await.map_err(Problem::from)?;
-        Ok(Response::new(self.0.open_account_session(buyer.as_ref(), &scope.email).await?))
+        Ok(Response::new(self.0.open_account_session(buyer.as_ref(), &scope).await?))
     }
 
     async fn sign_in_with_identity(
@@ -60,7 +63,7 @@ impl SignIn for Services {
         self.0.require_format_10("sign-in")?;
         let buyer =
             self.0.node.mail.sign_in_with_identity(issuer, subject, &email).await.map_err(Problem::from)?;
-        Ok(Response::new(self.0.open_account_session(Some(&buyer), &email).await?))
+        Ok(Response::new(self.0.open_account_session(Some(&buyer), &scope_of_buyer(email)).await?))
     }
 
     async fn check_session(
@@ -71,7 +74,12 @@ impl SignIn for Services {
         let account = self.0.find_session(request.into_inner().session).await?.ok_or_else(session_ended)?;
         let [buyer_id, former_buyer_id] =
             [0, 1].map(|index| account.ids.get(index).map(ToString::to_string).unwrap_or_default());
-        Ok(Response::new(v1::CheckSessionResponse { buyer_id, former_buyer_id }))
+        let first = match self.0.has_format_11() {
+            true => self.0.node.contacts.find_first_address(&account).await.map_err(Problem::from)?,
+            false => None,
+        };
+        let (duplicate, first_email) = (first.is_some(), first.unwrap_or_default());
+        Ok(Response::new(v1::CheckSessionResponse { buyer_id, former_buyer_id, duplicate, first_email }))
     }
 
     async fn end_sessions(
@@ -99,6 +107,7 @@ impl SignIn for Services {
             &Caller::of_request(&request),
             &request.get_ref().email,
             SignInPurpose::SignInNewAddress.into(),
+            &[],
         )?;
         Ok(Response::new(self.0.change_address(&scope, request.into_inner()).await?))
     }
@@ -108,9 +117,13 @@ impl Api {
     async fn open_account_session(
         &self,
         buyer: Option<&BuyerId>,
-        email: &str,
+        scope: &SignInScope,
     ) -> Result<v1::CompleteSignInResponse, Problem> {
-        let mut session = v1::CompleteSignInResponse { email: email_key(email), ..Default::default() };
+        let mut session = v1::CompleteSignInResponse {
+            email: email_key(&scope.email),
+            browser_proof: self.node.mail.derive_browser_proof(scope),
+            ..Default::default()
+        };
         if let Some(buyer) = buyer {
             (session.buyer_id, session.generation) =
                 (buyer.to_string(), self.node.contacts.find_account(buyer).await?.generation());
@@ -123,7 +136,7 @@ impl Api {
         &self,
         session: Option<v1::CompleteSignInResponse>,
     ) -> Result<Option<BuyerAccount>, Problem> {
-        let v1::CompleteSignInResponse { buyer_id, email, generation } = session.unwrap_or_default();
+        let v1::CompleteSignInResponse { buyer_id, email, generation, .. } = session.unwrap_or_default();
         let buyer = check_buyer(buyer_id).map_err(|problem| problem.inside_message("session"))?;
         Ok(Some(self.node.contacts.find_account(&buyer).await?)
             .filter(|account| account.has_session(&buyer, &email, generation)))
@@ -146,7 +159,7 @@ impl Api {
             node.contacts.get(buyer, "").await?.unwrap_or_else(|| ContactRow::blank(buyer.clone(), ""));
         let email = account.email_key().unwrap_or_default().to_owned();
         node.mail.tell_former_addresses(vec![ContactRow { email, updated_at: now, ..contact }]).await?;
-        self.open_account_session(Some(buyer), &scope.email).await
+        self.open_account_session(Some(buyer), &scope_of_buyer(scope.email.clone())).await
     }
 }
 
@@ -158,7 +171,22 @@ pub(super) fn require_code(typed: &str) -> Result<&str, Problem> {
     validate::optional_text("code", typed.trim())?.ok_or_else(|| Problem::invalid_field("code", "required"))
 }
 
-fn read_scope(caller: &Caller, email: &str, purpose: i32) -> Result<SignInScope, Status> {
+pub(super) fn check_proofs(proofs: &[String]) -> Result<Vec<String>, Problem> {
+    let too_many =
+        || Problem::invalid_field("browser_proofs", format!("at most {BROWSER_PROOFS_MAX} values"));
+    (proofs.len() <= BROWSER_PROOFS_MAX).then(|| proofs.to_vec()).ok_or_else(too_many)
+}
+
+fn scope_of_buyer(email: String) -> SignInScope {
+    SignInScope {
+        email,
+        purpose: SignInPurpose::SignInBuyer,
+        organiser: String::new(),
+        browser_proofs: Vec::new(),
+    }
+}
+
+fn read_scope(caller: &Caller, email: &str, purpose: i32, proofs: &[String]) -> Result<SignInScope, Status> {
     caller.require_bff()?;
     let purpose = match purpose.try_into() {
         Ok(SignInPurpose::Unspecified) => SignInPurpose::SignInBuyer,
@@ -183,5 +211,6 @@ fn read_scope(caller: &Caller, email: &str, purpose: i32) -> Result<SignInScope,
         email: require_email(email)?,
         purpose,
         organiser: caller.organiser().unwrap_or_default().to_owned(),
+        browser_proofs: check_proofs(proofs)?,
     })
 }

@@ -1,6 +1,6 @@
 //! The `Staff` service.
 
-use earlybird_core::mail::{MailError, SignInScope};
+use earlybird_core::mail::{MailError, RequestedCode, SignInScope};
 use earlybird_core::runtime::time::{from_store, to_store};
 use earlybird_persistence::{ApiKeyRow, PAGE_ROWS_MAX, StaffRow};
 use earlybird_proto::names::{organiser_of, organiser_prefix};
@@ -9,7 +9,7 @@ use earlybird_text::contacts::{email_key, parse_name};
 use tonic::{Request, Response, Status};
 
 use super::contact_fields::{check_language, require_email};
-use super::sign_in::require_code;
+use super::sign_in::{check_proofs, require_code};
 use crate::api::admin_log::note::LogNote;
 use crate::api::auth::{Caller, Role, STAFF_PREFIX, StaffTokens};
 use crate::api::errors::{Problem, Reason};
@@ -62,18 +62,22 @@ impl Staff for Services {
         &self,
         request: Request<v1::BeginStaffSignInRequest>,
     ) -> Result<Response<v1::BeginSignInResponse>, Status> {
-        let (scope, language) =
-            (read_scope(&request.get_ref().email)?, check_language(&request.get_ref().language)?);
+        let (scope, language) = (
+            read_scope(&request.get_ref().email, &request.get_ref().browser_proofs)?,
+            check_language(&request.get_ref().language)?,
+        );
         self.0.require_format_10("sign-in")?;
         let accounts = self.0.find_staff(&scope.email).await?;
-        let expires_at = self
+        let RequestedCode { expires_at, is_queued } = self
             .0
             .node
             .mail
             .begin_sign_in(scope, language, !accounts.is_empty())
             .await
             .map_err(Problem::from)?;
-        note_accounts(&LogNote::of_request(&request), &accounts);
+        if is_queued {
+            note_accounts(&LogNote::of_request(&request), &accounts);
+        }
         Ok(Response::new(v1::BeginSignInResponse { expire_time: Some(wire_time(expires_at)) }))
     }
 
@@ -81,7 +85,8 @@ impl Staff for Services {
         &self,
         request: Request<v1::CompleteStaffSignInRequest>,
     ) -> Result<Response<v1::StaffSession>, Status> {
-        let (node, scope) = (&self.0.node, read_scope(&request.get_ref().email)?);
+        let (node, scope) =
+            (&self.0.node, read_scope(&request.get_ref().email, &request.get_ref().browser_proofs)?);
         let (code, accounts) =
             (require_code(&request.get_ref().code)?, self.0.find_staff(&scope.email).await?);
         let checked = node.mail.complete_sign_in(&scope, code).await;
@@ -101,6 +106,7 @@ impl Staff for Services {
             token,
             expire_time: Some(wire_time(expires_at)),
             account_tokens,
+            browser_proof: node.mail.derive_browser_proof(&scope),
         }))
     }
 
@@ -221,11 +227,12 @@ fn note_accounts(note: &LogNote, accounts: &[StaffRow]) {
     }
 }
 
-fn read_scope(email: &str) -> Result<SignInScope, Problem> {
+fn read_scope(email: &str, proofs: &[String]) -> Result<SignInScope, Problem> {
     Ok(SignInScope {
         email: require_email(email)?,
         purpose: SignInPurpose::SignInStaff,
         organiser: String::new(),
+        browser_proofs: check_proofs(proofs)?,
     })
 }
 

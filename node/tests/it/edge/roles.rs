@@ -123,6 +123,9 @@ const METHODS: [(&str, &[(&str, For)]); 27] = [
             ("OpenOrder", Frontends),
             ("ListVisitorOrders", Frontends),
             ("SendOrderLink", Frontends),
+            ("ClaimShare", Frontends),
+            ("ListDuplicates", Administrators),
+            ("SeparateAccount", Cashiers),
         ],
     ),
     (
@@ -554,7 +557,7 @@ fn house_body(method: &str) -> Vec<u8> {
         "GetCampaign" | "UpdateCampaign" | "EndCampaign" | "IssueCoupon" | "IssueCoupons" | "ClaimCoupon" => {
             "campaigns/summer"
         }
-        "OpenHold" => "performances/night/holds/1",
+        "OpenHold" | "ClaimShare" => "performances/night/holds/1",
         "OpenOrder" | "SendOrderLink" => "performances/night/orders/1",
         "RevokeApiKey" => "apiKeys/shop",
         "RemoveStaff" => "staff/ann",
@@ -637,6 +640,7 @@ async fn a_role_is_asked_for_before_the_request_has_arrived() {
         "SearchContacts",
         "GetOrderContact",
         "CorrectOrderContact",
+        "SeparateAccount",
     ];
     for (service, methods) in METHODS {
         for (method, is_for) in methods {

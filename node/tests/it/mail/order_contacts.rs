@@ -56,6 +56,9 @@ async fn checkout_writes_the_buyers_contact_before_format_11() {
     let terms =
         json!({"performance": {"name": CARMEN, "offer_ttl_max": "43200s"}, "update_mask": "offerTtlMax"});
     assert_eq!(theatre.refusal_of("Admin/UpdatePerformance", terms).await, "OLDER_NODES");
+    let terms =
+        json!({"performance": {"name": CARMEN, "sign_in_required": true}, "update_mask": "signInRequired"});
+    assert_eq!(theatre.refusal_of("Admin/UpdatePerformance", terms).await, "OLDER_NODES");
 }
 
 #[tokio::test]

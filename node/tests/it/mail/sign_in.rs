@@ -3,6 +3,8 @@
 use serde_json::{Value, json};
 
 use super::{ANN, Theatre, text_of};
+use crate::chaos::eventually;
+use crate::support::Options;
 
 const INVALID: &str = "SIGN_IN_CODE_INVALID";
 
@@ -47,12 +49,12 @@ async fn code_works_once_for_its_purpose_and_is_shown_nowhere() {
     assert_eq!(theatre.sign_in("Ann@example.com").await, buyer);
     let staff =
         theatre.call("SignIn/CompleteSignIn", theatre.begin_sign_in(ANN, "SIGN_IN_STAFF").await).await;
-    assert_eq!(staff, json!({"buyer_id": "", "email": ANN, "generation": "0"}));
+    assert_eq!([&staff["buyer_id"], &staff["email"]], ["", ANN]);
 }
 
 #[tokio::test]
 async fn attempts_codes_and_minutes_are_limited() {
-    let Some(mut theatre) = Theatre::open_unreachable(&[("SIGN_INS_PER_MINUTE_MAX", "6")]).await else {
+    let Some(mut theatre) = Theatre::open_unreachable(&[("SIGN_INS_PER_MINUTE_MAX", "7")]).await else {
         return;
     };
     theatre.inbox.start(&[]).await;
@@ -69,15 +71,24 @@ async fn attempts_codes_and_minutes_are_limited() {
             is_open
         );
     }
+    let valid = theatre.begin_sign_in(ANN, "SIGN_IN_BUYER").await;
     for _ in 2..5 {
-        theatre.begin_sign_in(ANN, "SIGN_IN_BUYER").await;
+        assert_eq!(theatre.begin_sign_in(ANN, "SIGN_IN_BUYER").await, valid);
     }
-    assert_eq!(theatre.refusal_of("SignIn/BeginSignIn", json!({"email": ANN})).await, "LIMIT_REACHED");
+    // These send nothing, and so leave the minute's last code to the next address.
+    for _ in 0..3 {
+        theatre.call("SignIn/BeginSignIn", json!({"email": ANN})).await;
+    }
+    let proof = theatre.call("SignIn/CompleteSignIn", valid).await["browser_proof"].clone();
     let request = theatre.begin_sign_in("bob@example.com", "SIGN_IN_BUYER").await;
     assert_eq!(
-        theatre.refusal_of("SignIn/BeginSignIn", json!({"email": "cat@example.com"})).await,
+        theatre
+            .refusal_of("SignIn/BeginSignIn", json!({"email": "cat@example.com", "browser_proofs": [proof]}))
+            .await,
         "LIMIT_REACHED"
     );
+    theatre.call("SignIn/BeginSignIn", json!({"email": ANN, "browser_proofs": [proof]})).await;
+    theatre.begin_sign_in("cat@example.com", "SIGN_IN_STAFF").await;
 
     let Some(library) = crate::faketime::library() else { return };
     theatre.server.kill9().await;
@@ -119,4 +130,31 @@ async fn identity_joins_the_buyer_of_a_verified_address_and_keeps_that_buyer() {
         theatre.refusal_of("SignIn/SignInWithIdentity", json!({"issuer": "a"})).await,
         "INVALID_FIELD"
     );
+}
+
+#[tokio::test]
+async fn accounts_of_format_10_keep_their_mailbox_against_a_new_spelling() {
+    let options = Options::default().with("EARLYBIRD_STORE__FORM_MAX", "10");
+    let Some(mut theatre) = Theatre::open_from(options, &[]).await else { return };
+    let find_first = async |theatre: &Theatre, email: &str| {
+        let session = theatre
+            .call(
+                "SignIn/SignInWithIdentity",
+                json!({"issuer": "a", "subject": email, "verified_email": email}),
+            )
+            .await;
+        theatre.call("SignIn/CheckSession", json!({"session": session})).await["first_email"].clone()
+    };
+    for email in ["ann+22@example.com", "ann+1@example.com"] {
+        assert_eq!(find_first(&theatre, email).await, "");
+    }
+    theatre.server.kill9().await;
+    theatre.server.set_variable("EARLYBIRD_STORE__FORM_MAX", "11");
+    theatre.server.restart().await;
+    eventually("format 11 has begun", async || {
+        (find_first(&theatre, "ann+22@example.com").await != "").then_some(())
+    })
+    .await;
+    assert_eq!(find_first(&theatre, ANN).await, "ann+1@example.com");
+    assert_eq!(find_first(&theatre, "ann+1@example.com").await, "");
 }

@@ -7,6 +7,10 @@ import { field } from "./form";
 import { explainFailure, language, officeWords as text, shorten, words } from "./format";
 import { CALL } from "./sender";
 
+/** A browser that has signed in before is not delayed by other people's wrong codes. */
+const PROOFS_KEY = "earlybird-browser-proofs";
+const PROOFS_MAX = 16;
+
 /** `notice` says why the last token no longer works; it may be empty. */
 export function createSignIn(api: ConsoleApi, notice: string, onToken: (token: string) => void): HTMLElement {
   const element = h("div", { class: "token" });
@@ -31,12 +35,14 @@ export function createSignIn(api: ConsoleApi, notice: string, onToken: (token: s
   const submit = async ({ name, value }: HTMLInputElement): Promise<void> => {
     const typed = value.normalize("NFKC").trim();
     if (name === "token") return onToken(typed);
+    const browserProofs = localStorage.getItem(PROOFS_KEY)?.split(" ") ?? [];
     if (name === "code") {
-      const { token, accountTokens } = await api.staff.completeStaffSignIn({ email, code: typed }, CALL);
+      const { token, accountTokens, browserProof } = await api.staff.completeStaffSignIn({ email, code: typed, browserProofs }, CALL);
+      localStorage.setItem(PROOFS_KEY, [...new Set([browserProof, ...browserProofs])].slice(0, PROOFS_MAX).join(" "));
       accounts = Object.entries(accountTokens).sort();
       return accounts.length ? undefined : onToken(token);
     }
-    await api.staff.beginStaffSignIn({ email: typed, language }, CALL);
+    await api.staff.beginStaffSignIn({ email: typed, language, browserProofs }, CALL);
     email = typed;
   };
   element.addEventListener("submit", async event => {

@@ -5582,7 +5582,8 @@ pub mod sign_in_server {
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with SignInServer.
     pub trait SignIn: std::marker::Send + std::marker::Sync + 'static {
-        /// Mails a new code, which replaces the one before. The response is the same whether the address is known or not.
+        /// Mails a code. While one is valid, it mails that code again, so a stranger's request voids nothing. After five messages in an hour, it
+        /// sends one in five minutes, and still succeeds while the code is valid. The response is the same whether the address is known or not.
         ///
         /// Errors: `RESOURCE_EXHAUSTED` (`LIMIT_REACHED` with `RetryInfo`: `sign_ins_per_address`, `wrong_codes`, `sign_ins_per_minute_max`);
         /// `FAILED_PRECONDITION` (`MAIL_OFF`, `OLDER_NODES`).
@@ -6480,8 +6481,7 @@ pub mod order_contacts_server {
         /// Stores the contact of a hold before its payment, or that of a buyer's waitlists. It replaces the one before. Before format version 11,
         /// it changes the buyer's contact instead.
         ///
-        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `PAYMENT_IN_PROGRESS`; `RESOURCE_EXHAUSTED`
-        /// (`LIMIT_REACHED`: `seats_per_buyer_max`, counted over all buyer ids under which the account has bought).
+        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `PAYMENT_IN_PROGRESS`.
         fn set_order_contact(
             &self,
             request: tonic::Request<crate::v1::SetOrderContactRequest>,
@@ -6545,6 +6545,40 @@ pub mod order_contacts_server {
             request: tonic::Request<crate::v1::SendOrderLinkRequest>,
         ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::SendOrderLinkResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Checks the seat limit and the coupon of a hold against the other orders of the payer's mailbox. Call it after `SetOrderContact`, right
+        /// before each payment. The hold then counts for ten seconds, in which its payment must begin. A hold without its own contact passes.
+        ///
+        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PAYMENT_IN_PROGRESS`; `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `seats_per_buyer_max`,
+        /// `per_member_max`; with the metadata `guest_orders` if `disown_guest_orders` would help).
+        fn claim_share(
+            &self,
+            request: tonic::Request<crate::v1::ClaimShareRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ClaimShareResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Lists the orders of a performance, or the applications of a ballot, that different buyers have made with one mailbox or one phone
+        /// number. It leaves out orders without seats and withdrawn applications.
+        ///
+        /// Errors: `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`, `BALLOT_NOT_FOUND`).
+        fn list_duplicates(
+            &self,
+            request: tonic::Request<crate::v1::ListDuplicatesRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListDuplicatesResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Lets a duplicate account count as a person of its own, until its address changes. A repetition changes nothing. Needs the role
+        /// `cashier` or `admin`.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`: the buyer is no duplicate); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        fn separate_account(
+            &self,
+            request: tonic::Request<crate::v1::SeparateAccountRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::SeparateAccountResponse>,
             tonic::Status,
         >> + Send;
     }
@@ -6665,6 +6699,24 @@ pub mod order_contacts_server {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
                         crate::unary::encode_reply(<T as OrderContacts>::send_order_link(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.OrderContacts/ClaimShare" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as OrderContacts>::claim_share(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.OrderContacts/ListDuplicates" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as OrderContacts>::list_duplicates(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.OrderContacts/SeparateAccount" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as OrderContacts>::separate_account(inner, request).await)
                     }))
                 }
                 _ => {

@@ -19,6 +19,8 @@ REPEATABLE = {
     "earlybird.v1.CheckIns.RevokeScanner",
     "earlybird.v1.OrderContacts.SetOrderContact",
     "earlybird.v1.OrderContacts.SendOrderLink",
+    "earlybird.v1.OrderContacts.ClaimShare",
+    "earlybird.v1.OrderContacts.SeparateAccount",
     "earlybird.v1.SignIn.EndSessions",
     "earlybird.v1.Contacts.UpdateContact",
     "earlybird.v1.Contacts.RequestErasure",

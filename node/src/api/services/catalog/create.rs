@@ -19,7 +19,7 @@ use super::hints::{changed_hints, read_front};
 use super::performance::{check_spec, wire_performance};
 use super::refund_steps::count_days_at_venue;
 use super::refunds::check_policy_format;
-use super::rooms::{join_rooms, named_rooms};
+use super::rooms::{join_rooms, named_rooms, require_same_sign_in};
 use super::venue::{wire_seat, wire_venue};
 use super::{CatalogService, venue_not_found};
 use crate::api::errors::{Problem, Reason};
@@ -209,6 +209,7 @@ impl CatalogService {
         let rooms = named_rooms(&spec.settings);
         // If the id is taken, the call fails, and must not change a room.
         if !rooms.is_empty() && stored.is_none() {
+            require_same_sign_in(&self.node, &id, &spec.settings, &[]).await?;
             join_rooms(&self.node, &id, &rooms).await?;
         }
         self.store_performance(request.performance_id, venue, spec, request_id, fingerprint, now).await

@@ -73,6 +73,7 @@ pub(super) fn check_spec(
         transfer_policy: wire.transfer_policy.map(|policy| check_transfer_policy(policy, start_time, wrong)),
         resale_policy: wire.resale_policy.map(|policy| check_resale_policy(policy, start_time, wrong)),
         long_offers: check_long_offers(wire, start_time, wrong),
+        sign_in_required: wire.sign_in_required,
         refund_step_hours: read_step_hours(wire.refund_policy.as_ref()),
         ..TermsExtension::default()
     };
@@ -169,6 +170,7 @@ fn show_terms(
     shown.exchanges_max = settings.exchanges_max();
     shown.reveal_before_start = settings.reveal_before_start().map(wire_span);
     shown.offer_ttl_max = settings.long_offers().map(|long| wire_span(Millis(long.ttl_ms_max)));
+    shown.sign_in_required = settings.requires_sign_in();
     shown.former_starts = wire_former_starts(settings);
     show_tax(shown, settings);
     show_handover_policies(shown, settings);

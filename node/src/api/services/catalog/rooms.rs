@@ -9,6 +9,7 @@ use earlybird_core::node::Node;
 use earlybird_engine::{Form, Rejection, Settings};
 use earlybird_persistence::{PerformanceId, ROOM_PERFORMANCES_MAX, RoomJoinOutcome};
 use earlybird_proto::names::organiser_of;
+use earlybird_proto::v1;
 
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
@@ -24,6 +25,44 @@ pub(super) fn check_organiser(performance: &PerformanceId, rooms: &BTreeSet<&str
         Some(room) => Err(other_organiser(room)),
         None => Ok(()),
     }
+}
+
+/// Refuses a room whose other dates differ in `sign_in_required`, because a guest of one date gets a number in the queue of all. The rooms
+/// of the `present` phases are not checked, so that their dates can change the term one after another.
+pub(super) async fn require_same_sign_in(
+    node: &Node,
+    performance: &PerformanceId,
+    settings: &Settings,
+    present: &[v1::SalePhase],
+) -> Result<(), Problem> {
+    let mut rooms = named_rooms(settings);
+    check_organiser(performance, &rooms)?;
+    rooms
+        .retain(|room| present.iter().all(|phase| names::waiting_room_in(&phase.waiting_room) != Some(room)));
+    for room in rooms {
+        let dates =
+            node.store.waiting_room(&room.into()).await?.map(|row| row.performances).unwrap_or_default();
+        for date in dates.iter().filter(|date| *date != performance) {
+            let Some(info) = node.catalog.performance(date).await? else { continue };
+            let changes = node.catalog.changes(date, date).await?.pop().map(|(_, changes)| changes);
+            let terms = changes.as_ref().and_then(|changes| changes.terms.as_ref());
+            let other = terms.map_or(&info.spec.settings, |terms| &terms.settings);
+            if other.requires_sign_in() != settings.requires_sign_in()
+                && other.phases_of_room(room).any(|phase| node.clock.now() < phase.closes_at)
+                && !changes.as_ref().is_some_and(|changes| changes.is_deleted)
+                && node.store.cancellations(date, date).await?.is_empty()
+            {
+                let cause = format!(
+                    "must be {}, as in {}, which shares the waiting room {room}",
+                    other.requires_sign_in(),
+                    info.name
+                );
+                return Err(Problem::new(Reason::InvalidPerformance, "")
+                    .with_field("performance.sign_in_required", cause));
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Safe to repeat.

@@ -25,7 +25,7 @@ use super::former_starts::record_former_starts;
 use super::performance::{check_spec, show_changes, wire_performance};
 use super::refund_steps::count_days_at_venue;
 use super::refunds::check_policy_format;
-use super::rooms::{join_rooms, named_rooms};
+use super::rooms::{join_rooms, named_rooms, require_same_sign_in};
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
@@ -34,7 +34,7 @@ use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
 /// What the mask may name.
-pub(super) const FIELDS: [&str; 21] = [
+pub(super) const FIELDS: [&str; 22] = [
     "display_name",
     "start_time",
     "prices",
@@ -56,6 +56,7 @@ pub(super) const FIELDS: [&str; 21] = [
     "transfer_policy",
     "resale_policy",
     "offer_ttl_max",
+    "sign_in_required",
 ];
 
 /// The fields of a performance that are to change, with their new values.
@@ -127,6 +128,7 @@ impl Api {
             // The first attempt may have ended before it woke the deposits.
             moves_start |= is_repeated || fields.iter().any(|field| field == "start_time");
             if fields.iter().any(|field| field == "phases" || field == "start_time") {
+                require_same_sign_in(&self.node, &info.id, &terms.settings, &present.phases).await?;
                 join_rooms(&self.node, &info.id, &rooms_to_join(&present, &terms.settings, shard.now()))
                     .await?;
             }
@@ -217,6 +219,7 @@ pub(super) fn change_terms(
             "default_tax_rate" => changed.default_tax_rate.clone_from(&wanted.default_tax_rate),
             "fee_tax_rate" => changed.fee_tax_rate.clone_from(&wanted.fee_tax_rate),
             "offer_ttl_max" => changed.offer_ttl_max = wanted.offer_ttl_max,
+            "sign_in_required" => changed.sign_in_required = wanted.sign_in_required,
             "transfer_policy" => changed.transfer_policy = wanted.transfer_policy,
             "resale_policy" => changed.resale_policy = wanted.resale_policy,
             _ => changed.deposit_ttl = wanted.deposit_ttl,

@@ -163,7 +163,7 @@ impl Api {
 }
 
 /// The buyer of a hold, also after it has become an order.
-fn find_holder_of_hold(shard: &Shard, hold: HoldId) -> Result<TicketHolder, Problem> {
+pub(super) fn find_holder_of_hold(shard: &Shard, hold: HoldId) -> Result<TicketHolder, Problem> {
     let id = &shard.performance().id;
     let holder = shard.read_state(|state| {
         let of_order =

@@ -2,10 +2,12 @@
 
 mod correct;
 pub(super) mod counter;
+mod duplicates;
 mod find;
 mod list;
 mod open;
 mod set;
+mod share;
 
 use earlybird_proto::v1::{self, order_contacts_server::OrderContacts};
 use tonic::{Request, Response, Status};
@@ -67,6 +69,32 @@ impl OrderContacts for Services {
     ) -> Result<Response<v1::SendOrderLinkResponse>, Status> {
         self.0.send_order_link(&admit_shop(&request)?, request.into_inner()).await?;
         Ok(Response::new(v1::SendOrderLinkResponse {}))
+    }
+
+    async fn claim_share(
+        &self,
+        request: Request<v1::ClaimShareRequest>,
+    ) -> Result<Response<v1::ClaimShareResponse>, Status> {
+        self.0.claim_share(&admit_shop(&request)?, request.into_inner()).await?;
+        Ok(Response::new(v1::ClaimShareResponse {}))
+    }
+
+    async fn list_duplicates(
+        &self,
+        request: Request<v1::ListDuplicatesRequest>,
+    ) -> Result<Response<v1::ListDuplicatesResponse>, Status> {
+        let caller = Caller::of_request(&request);
+        caller.require_admin()?;
+        Ok(Response::new(self.0.list_duplicates(&caller, &request.get_ref().parent).await?))
+    }
+
+    async fn separate_account(
+        &self,
+        request: Request<v1::SeparateAccountRequest>,
+    ) -> Result<Response<v1::SeparateAccountResponse>, Status> {
+        Caller::of_request(&request).require_role(Role::Cashier)?;
+        self.0.separate_account(request.into_inner()).await?;
+        Ok(Response::new(v1::SeparateAccountResponse {}))
     }
 }
 

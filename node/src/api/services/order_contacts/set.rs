@@ -1,11 +1,11 @@
 //! Stores what a visitor has typed for a hold, a waitlist or a transfer.
 
-use earlybird_core::contacts::{HolderContact, TicketHolder, Visitor, fill_gaps};
+use earlybird_core::contacts::{HolderContact, TicketHolder, fill_gaps};
 use earlybird_core::runtime::time::to_store;
 use earlybird_core::sale::contact_retention::REVIEW_AFTER;
 use earlybird_core::sale::shard::Shard;
-use earlybird_engine::{HoldId, LimitKind, Rejection, State, Timestamp};
-use earlybird_persistence::{ContactRow, OrderContactFilter, OrderContactRow, PAGE_ROWS_MAX};
+use earlybird_engine::{HoldId, Rejection, Timestamp};
+use earlybird_persistence::{ContactRow, OrderContactRow};
 use earlybird_proto::v1;
 use earlybird_text::contacts::email_key;
 
@@ -36,7 +36,6 @@ impl Api {
             .ok_or_else(|| Problem::invalid_field("visitor", "needs an account_id or a guest_id"))?;
         let (found, deadline) = if let Some(hold) = hold {
             let found = self.reach_hold(&shard, hold, &visitor).await?.0;
-            self.require_share(&shard, hold, &visitor).await?;
             (found, find_unpaid_deadline(&shard, hold)?)
         } else {
             let buyer = Some(check_buyer(buyer_id)?).filter(|buyer| visitor.has_id(buyer));
@@ -53,41 +52,6 @@ impl Api {
         let row = OrderContactRow { contact, payer: Some(payer), terms_version, ..found.draft_row() };
         self.store_order_contact(caller, row, deadline).await?;
         Ok(self.show_contact(caller, &self.node.contacts.of_holder(found.holder).await?))
-    }
-
-    /// The engine limits the seats of each id. An account may also have bought as a guest, or before a member import.
-    async fn require_share(&self, shard: &Shard, hold: HoldId, visitor: &Visitor) -> Result<(), Problem> {
-        let ids = &visitor.account_ids;
-        if ids.is_empty() {
-            return Ok(());
-        }
-        let mut rows = self
-            .node
-            .store
-            .order_contacts(OrderContactFilter::Person { ids, email_key: None }, PAGE_ROWS_MAX)
-            .await?;
-        rows.retain(|row| row.key.performance == shard.performance().id && !ids.contains(&row.key.buyer));
-        let find_exceeded = |state: &State| {
-            let hold =
-                state.hold(hold).filter(|hold| state.long_holds().all(|long| long.hold != hold.hold))?;
-            let own: Vec<earlybird_engine::BuyerId> = ids.iter().map(|id| id.as_str().into()).collect();
-            let orders = own
-                .iter()
-                .flat_map(|id| state.orders_of(id))
-                .chain(rows.iter().flat_map(|row| state.orders_of_hold(HoldId(row.key.hold.0))));
-            let (mut seats, mut has_other_id) = (hold.seats.len(), false);
-            for order in orders.filter(|order| order.hold != hold.hold) {
-                let is_paying = order.state == earlybird_engine::OrderStateName::Paying;
-                seats += if is_paying { order.lines.seats().len() } else { order.lines.sold_seats().len() };
-                has_other_id |= order.buyer != hold.buyer;
-            }
-            Some(state.settings().limits.seats_per_buyer_max)
-                .filter(|&max| has_other_id && seats > max as usize)
-        };
-        let exceeded = shard.read_state(find_exceeded);
-        exceeded.map_or(Ok(()), |max| {
-            Err(reject(shard, Rejection::LimitReached { limit: LimitKind::SeatsPerBuyer, max: max.into() }))
-        })
     }
 
     /// Stores the contact of a transfer that is about to be accepted. A transfer that is not open is left to the engine.

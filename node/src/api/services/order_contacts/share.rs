@@ -1,0 +1,160 @@
+//! Counts seats and coupons by the payer's mailbox. The engine and the campaigns count them only for each buyer id.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use earlybird_core::contacts::{PayerShare, ShareClaim, Visitor};
+use earlybird_core::coupons::{ClaimableBy, decode_terms};
+use earlybird_engine::{HoldId, Millis, State};
+use earlybird_persistence::{
+    CouponId, CouponRow, CouponState, OrderContactKey, OrderContactRow, PAGE_ROWS_MAX,
+};
+use earlybird_proto::v1;
+
+use super::find::find_holder_of_hold;
+use super::set::find_unpaid_deadline;
+use crate::api::Api;
+use crate::api::auth::Caller;
+use crate::api::errors::Problem;
+use crate::api::wire::names;
+
+const CLAIM_LASTS: Millis = Millis(10_000);
+/// Each costs a read of its buyer's coupons.
+const COUPON_CHECKOUTS_MAX: usize = 200;
+
+/// The use of one limit by a mailbox.
+struct Tally<'r> {
+    limit: &'static str,
+    max: usize,
+    /// The part that this payment needs.
+    wanted: usize,
+    /// The part of each other purchase, with its checkout if it has one.
+    used: Vec<(usize, Option<&'r OrderContactRow>)>,
+}
+
+impl Tally<'_> {
+    fn check(&self, is_ignored: impl Fn(&OrderContactRow) -> bool) -> Result<(), Problem> {
+        let used: usize =
+            self.used.iter().filter(|(_, row)| !row.is_some_and(&is_ignored)).map(|(part, _)| part).sum();
+        if used == 0 || used + self.wanted <= self.max {
+            return Ok(());
+        }
+        let description =
+            format!("the orders of the payer's mailbox would exceed {}, which is {}", self.limit, self.max);
+        Err(Problem::limit_reached(self.limit, description).with_fact("max", self.max.to_string()))
+    }
+}
+
+impl Api {
+    pub(super) async fn claim_share(
+        &self,
+        caller: &Caller,
+        request: v1::ClaimShareRequest,
+    ) -> Result<(), Problem> {
+        let (id, hold) = names::hold("name", &request.name)?;
+        let coupon =
+            (!request.coupon.is_empty()).then(|| names::coupon("coupon", &request.coupon)).transpose()?;
+        let (shard, visitor) =
+            (self.find_visible_shard(caller, id).await?, self.check_visitor(request.visitor).await?);
+        find_unpaid_deadline(&shard, hold)?;
+        let own = self.node.contacts.of_holder(find_holder_of_hold(&shard, hold)?).await?.own;
+        let Some(OrderContactRow { key, contact, payer: Some(payer), .. }) = own else { return Ok(()) };
+
+        let mut share = self.node.contacts.lock_share(&payer, &contact.email).await?;
+        share.claims.retain(|claim| claim.key != key && self.node.clock.now() < claim.until);
+        let tallies = [
+            shard.read_state(|state| count_seats(state, &share, &key)),
+            self.count_coupons(&share, coupon).await?,
+        ];
+        let may_disown = |row: &OrderContactRow| {
+            visitor.account_ids.contains(&payer.id) && is_of_other_guest(&visitor, row)
+        };
+        tallies.iter().flatten().try_for_each(|tally| tally.check(may_disown))?;
+        for tally in tallies.into_iter().flatten() {
+            let Err(problem) = tally.check(|_| false) else { continue };
+            if !request.disown_guest_orders {
+                return Err(problem.with_fact("guest_orders", "true"));
+            }
+            for (_, row) in tally.used {
+                if let Some(row) = row.filter(|row| may_disown(row)) {
+                    self.node.store.disown_order_contact(&row.key).await?;
+                }
+            }
+        }
+        share.claims.push(ShareClaim { key, coupon, until: self.node.clock.now().plus(CLAIM_LASTS) });
+        Ok(())
+    }
+
+    /// None for a coupon that only staff can issue.
+    async fn count_coupons<'r>(
+        &self,
+        share: &'r PayerShare,
+        coupon: Option<CouponId>,
+    ) -> Result<Option<Tally<'r>>, Problem> {
+        let store = &self.node.store;
+        let Some(id) = coupon else { return Ok(None) };
+        let Some(coupon) = store.coupon(id).await? else { return Ok(None) };
+        let Some(stored) = store.campaign(&coupon.campaign).await? else { return Ok(None) };
+        let is_claimable = decode_terms(&stored)?.claimable_by != ClaimableBy::Nobody;
+        let Some(max) = stored.campaign.per_member_max.filter(|_| is_claimable) else { return Ok(None) };
+        let checkouts = &share.checkouts[..share.checkouts.len().min(COUPON_CHECKOUTS_MAX)];
+        let mut used = Vec::new();
+        for buyer in
+            checkouts.iter().map(|row| &row.key.buyer).chain(&share.account_ids).collect::<BTreeSet<_>>()
+        {
+            for other in store.list_coupons(buyer, None, PAGE_ROWS_MAX).await? {
+                let checkout = checkouts.iter().find(|row| is_used_at(share, &other, &row.key));
+                let is_counted = checkout.is_some() || is_spent(&other) && share.account_ids.contains(buyer);
+                used.extend(
+                    (is_counted && other.id != id && other.campaign == coupon.campaign)
+                        .then_some((1, checkout)),
+                );
+            }
+        }
+        Ok(Some(Tally { limit: "per_member_max", max: max as usize, wanted: 1, used }))
+    }
+}
+
+fn is_of_other_guest(visitor: &Visitor, row: &OrderContactRow) -> bool {
+    row.payer.as_ref().is_some_and(|payer| !payer.is_account && !visitor.has_id(&payer.id))
+}
+
+fn is_spent(coupon: &CouponRow) -> bool {
+    matches!(coupon.state, CouponState::Reserved | CouponState::Redeemed)
+}
+
+fn is_used_at(share: &PayerShare, coupon: &CouponRow, checkout: &OrderContactKey) -> bool {
+    let is_there = match (&coupon.reserved_for, &coupon.order) {
+        (Some(token), _) => token.performance == checkout.performance && token.hold == checkout.hold,
+        (None, order) => order.as_ref().is_some_and(|(performance, _)| *performance == checkout.performance),
+    };
+    is_spent(coupon) && is_there && coupon.member == checkout.buyer
+        || share.claims.iter().any(|claim| claim.key == *checkout && claim.coupon == Some(coupon.id))
+}
+
+/// None for a reservation or a ballot's win, and if all purchases have the hold's buyer id, which the engine has checked.
+fn count_seats<'r>(state: &State, share: &'r PayerShare, own: &OrderContactKey) -> Option<Tally<'r>> {
+    let hold = state
+        .hold(HoldId(own.hold.0))
+        .filter(|hold| state.long_holds().all(|long| long.hold != hold.hold))?;
+    let mut holds = BTreeMap::new();
+    for id in &share.account_ids {
+        holds.extend(state.orders_of(&id.as_str().into()).map(|order| (order.hold, (id, None))));
+    }
+    let checkouts = share.checkouts.iter().filter(|row| row.key.performance == own.performance);
+    holds.extend(checkouts.map(|row| (HoldId(row.key.hold.0), (&row.key.buyer, Some(row)))));
+    holds.remove(&hold.hold);
+    let (mut used, mut has_other_id) = (Vec::new(), false);
+    for (other, (buyer, checkout)) in holds {
+        let is_claimed = checkout.is_some_and(|row| share.claims.iter().any(|claim| claim.key == row.key));
+        let seats = match state.hold(other) {
+            Some(held) if is_claimed || held.order.is_some() => held.seats.len(),
+            _ => state.orders_of_hold(other).map(|order| order.lines.sold_seats().len()).sum(),
+        };
+        if seats > 0 {
+            used.push((seats, checkout));
+            has_other_id |= *buyer != own.buyer;
+        }
+    }
+    let max = state.settings().limits.seats_per_buyer_max as usize;
+    has_other_id.then_some(Tally { limit: "seats_per_buyer_max", max, wanted: hold.seats.len(), used })
+}
