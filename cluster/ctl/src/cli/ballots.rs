@@ -16,6 +16,20 @@ pub(crate) enum BallotsCommand {
         #[arg(value_parser = names::ballot)]
         ballot: String,
     },
+    /// Lists the applications that share a mailbox or a phone number
+    Duplicates {
+        /// Id of the ballot
+        #[arg(value_parser = names::ballot)]
+        ballot: String,
+    },
+    /// Withdraws a buyer's application before the close, without mail
+    Withdraw {
+        /// Id of the ballot
+        #[arg(value_parser = names::ballot)]
+        ballot: String,
+        /// Buyer id
+        buyer: String,
+    },
     /// Calls a ballot off before its close, and mails its applicants
     Cancel {
         /// Id of the ballot

@@ -46,6 +46,20 @@ pub(crate) enum ContactsCommand {
         #[arg(long, value_name = "ID", value_parser = NonEmptyStringValueParser::new())]
         recipient: String,
     },
+    /// Lists the orders that different buyers have made with one mailbox or phone number
+    Duplicates {
+        /// Performance, such as swan-lake
+        #[arg(value_parser = crate::names::performance)]
+        performance: String,
+    },
+    /// Lets the second account of a mailbox count as a person of its own
+    Separate {
+        /// Buyer id, which `contacts search` finds
+        buyer: String,
+        /// Makes the account count with its mailbox again
+        #[arg(long)]
+        undo: bool,
+    },
     /// Prints the data that is stored about a buyer, as JSON
     Export {
         /// Buyer id

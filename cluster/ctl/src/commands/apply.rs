@@ -16,6 +16,7 @@ mod phase_rooms;
 mod scope;
 mod seating_plan;
 mod show;
+mod sign_in;
 mod spelling;
 mod standing_areas;
 mod steps;
@@ -36,6 +37,7 @@ use self::dates::{keep_dropped_dates, warn_of_dropped_dates};
 use self::performance::{HostVenues, WantedPerformance, compare_performance, put_performance};
 use self::phase_rooms::check_named_rooms;
 use self::show::{WantedShow, compare_show, put_show};
+use self::sign_in::{SIGN_IN_KEY, check_sign_in};
 use self::steps::{Review, Wanted};
 use self::summary::Summary;
 use self::venue::{WantedVenue, compare_venue, put_venue};
@@ -154,6 +156,7 @@ async fn compare_sale<'f>(
     for section in &file.ballots {
         ballots.push(compare_ballot(on, (file, section), &performances, review).await?);
     }
+    check_sign_in(on, &performances, &ballots, review).await?;
     Ok(WantedSale { venue, rooms, performances, show, code_sets, campaigns, ballots, readable })
 }
 
@@ -176,7 +179,12 @@ fn list_changes(sale: &WantedSale<'_>) -> (Changes, Summary) {
     (changes, summary)
 }
 
-async fn put_sale(on: &Node, sale: WantedSale<'_>) -> Result<(), Failure> {
+async fn put_sale(on: &Node, mut sale: WantedSale<'_>) -> Result<(), Failure> {
+    // A date can join a waiting room only after the room's other dates have changed their sign-in.
+    sale.performances.sort_by_key(|date| {
+        let changes = |field| date.changes.iter().any(|change| change.outer_field() == field);
+        if date.exists && changes(SIGN_IN_KEY) { u8::from(changes("phases")) } else { u8::MAX }
+    });
     let mut done = Vec::new();
     let made = async {
         let name = sale.venue.venue.name.clone();

@@ -4,8 +4,10 @@ use std::path::Path;
 
 use earlybird_proto::v1::{
     CancelBallotRequest, GetBallotRecordRequest, GetBallotRequest, ListBallotsRequest,
+    WithdrawApplicationRequest,
 };
 
+use super::duplicates::list_duplicates;
 use crate::cli::{BallotsCommand, Manner};
 use crate::confirm::confirm;
 use crate::connect::Node;
@@ -38,6 +40,17 @@ pub(super) async fn ballots(on: &Node, manner: Manner, command: BallotsCommand) 
             confirm(manner, &format!("Cancel the ballot {} for good?", id_of(&name)))?;
             ballots
                 .push(on.ballots().cancel_ballot(on.quick(CancelBallotRequest { name })).await?.into_inner());
+        }
+        BallotsCommand::Duplicates { ballot } => return list_duplicates(on, manner.output, ballot).await,
+        BallotsCommand::Withdraw { ballot, buyer } => {
+            confirm(manner, &format!("Withdraw the application of {buyer} from {}?", id_of(&ballot)))?;
+            on.ballots()
+                .withdraw_application(on.quick(WithdrawApplicationRequest { ballot, buyer_id: buyer }))
+                .await?;
+            eprintln!(
+                "The application is withdrawn. Its buyer gets no mail, and can apply again until the close."
+            );
+            return Ok(());
         }
         BallotsCommand::Record { ballot, file } => return save_record(on, &ballot, &file).await,
     }

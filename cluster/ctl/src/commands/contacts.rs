@@ -11,6 +11,7 @@ use earlybird_text::buyers::is_guest_id;
 use earlybird_text::contacts::email_key;
 use prost_types::FieldMask;
 
+use super::duplicates::{list_duplicates, separate_account};
 use super::jobs::jobs;
 use super::order_contact::{correct_contact, show_contact, take_back, to_details};
 use super::pages::read_first;
@@ -54,6 +55,8 @@ pub(super) async fn contacts(on: &Node, manner: Manner, command: ContactsCommand
             correct_contact(on, manner, holder, &fields, reissue).await
         }
         ContactsCommand::TakeBack { order, recipient } => take_back(on, manner, &order, recipient).await,
+        ContactsCommand::Duplicates { performance } => list_duplicates(on, output, performance).await,
+        ContactsCommand::Separate { buyer, undo } => separate_account(on, buyer, undo).await,
         ContactsCommand::Export { buyer } => {
             let export =
                 on.contacts().export_buyer(on.patient(ExportBuyerRequest { buyer_id: buyer })).await?;

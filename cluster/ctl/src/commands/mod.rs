@@ -14,6 +14,7 @@ mod counter;
 mod coupons;
 mod differences;
 mod door;
+mod duplicates;
 mod exchange;
 mod find;
 mod history;

@@ -1,6 +1,6 @@
 //! Contacts, and requests for erasure.
 
-use earlybird_proto::v1::{Contact, ContactDetails, ErasureRequest, OrderContact};
+use earlybird_proto::v1::{Contact, ContactDetails, Duplicate, ErasureRequest, OrderContact};
 use serde::Serialize;
 
 use super::times::write_utc;
@@ -73,6 +73,38 @@ impl Row for OrderContactRow {
     fn cells(&self) -> Vec<String> {
         let address = format!("{}{}", self.email, if self.undeliverable { " (mail refused)" } else { "" });
         [&self.name, &address, &self.phone, &self.language, &self.payer_id, &self.terms_version]
+            .map(String::clone)
+            .into()
+    }
+}
+
+#[derive(Serialize)]
+pub(crate) struct DuplicateRow {
+    shared: String,
+    buyer_id: String,
+    name: String,
+    email: String,
+    phone: String,
+    seats: u32,
+    order: String,
+    disowned: bool,
+}
+
+impl From<Duplicate> for DuplicateRow {
+    fn from(Duplicate { shared, order, buyer_id, seats, contact, disowned }: Duplicate) -> Self {
+        let ContactDetails { name, email, phone, .. } = contact.unwrap_or_default();
+        Self { shared, buyer_id, name, email, phone, seats, order, disowned }
+    }
+}
+
+impl Row for DuplicateRow {
+    const HEADER: &'static [&'static str] =
+        &["shared", "buyer", "name", "address", "phone", "seats", "order"];
+
+    fn cells(&self) -> Vec<String> {
+        let order = self.order.trim_start_matches("performances/").replace("/orders/", "/")
+            + if self.disowned { " (disowned)" } else { "" };
+        [&self.shared, &self.buyer_id, &self.name, &self.email, &self.phone, &self.seats.to_string(), &order]
             .map(String::clone)
             .into()
     }

@@ -46,7 +46,7 @@ pub(crate) use ballots::{BallotFigures, BallotRow};
 pub(crate) use calls::Calls;
 pub(crate) use changes::Changes;
 pub(crate) use codes::{CodeImport, CodeRow, write_codes_csv};
-pub(crate) use contacts::{ContactRow, ErasureRow, OrderContactRow};
+pub(crate) use contacts::{ContactRow, DuplicateRow, ErasureRow, OrderContactRow};
 pub(crate) use coupons::{CampaignRow, CouponRow};
 pub(crate) use differences::Differences;
 pub(crate) use door::{DoorSummary, PairedScanner, PairedShow, ScannerLine};

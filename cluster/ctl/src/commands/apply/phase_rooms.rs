@@ -69,7 +69,7 @@ pub(super) async fn check_named_rooms(
     Ok(())
 }
 
-async fn find_room(on: &Node, name: &str) -> Result<Option<WaitingRoom>, Failure> {
+pub(super) async fn find_room(on: &Node, name: &str) -> Result<Option<WaitingRoom>, Failure> {
     match on.waiting_rooms().get_waiting_room(on.quick(GetWaitingRoomRequest { name: name.to_owned() })).await
     {
         Ok(found) => Ok(Some(found.into_inner())),
