@@ -1,11 +1,12 @@
 // A browser without scripts for the shop: a cookie jar, forms and redirects.
 
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { openShopHouse, PLANS } from "./house.mjs";
+import { openShopHouse, PLANS, PROGRAMS } from "./house.mjs";
 import { openInbox } from "./inbox.mjs";
 import { SHOP_SECRET } from "./released-cookies.mjs";
 import { sell } from "./sales.mjs";
@@ -13,16 +14,24 @@ import { sell } from "./sales.mjs";
 export const findLink = mail => mail.text.match(/http:\S+/)?.[0];
 export const readField = (page, name) => new RegExp(`name="${name}" value="(.*?)"`).exec(page.text)?.[1];
 
-/** Opens a shop with optional sign-in, terms and mail. */
-export async function openMailingShop({ nodeSettings = {}, signIn = "optional", ...settings } = {}) {
+/** The shop's settings of `init --live`, without its addresses and keys. */
+async function readLiveSettings(folder) {
+  execFileSync(join(PROGRAMS, "earlybirdctl"), ["init", folder, "--live"], { stdio: "ignore" });
+  return (await readFile(join(folder, "shop.toml"), "utf8")).replace(/^(url|browsers|\w+_file|\w+_key) =.*/gm, "");
+}
+
+/** Opens a shop with optional sign-in, terms and mail. `more` is added to its settings file. */
+export async function openMailingShop({ nodeSettings = {}, signIn = "optional", isLive = false, more = "", ...settings } = {}) {
   const [folder, inbox] = [await mkdtemp(join(tmpdir(), "earlybird-people-")), await openInbox()];
   await writeFile(join(folder, "secret"), SHOP_SECRET);
   await writeFile(join(folder, "terms.md"), "No resale.");
-  const config = `cache_ms = 0\nsign_in = "${signIn}"\nsecret_file = "${folder}/secret"\nfiles_dir = "${folder}"`;
+  const base = isLive ? await readLiveSettings(join(folder, "live")) : `cache_ms = 0\nsign_in = "${signIn}"`;
+  const config = `${base}\nsecret_file = "${folder}/secret"\nfiles_dir = "${folder}"\n${more}`;
   const house = await openShopHouse({ config, nodeSettings: url => ({ ...inbox.nodeSettings(url), ...nodeSettings }), ...settings });
   return {
     ...house,
     inbox,
+    folder,
     sellDate: (terms = {}) => sell(house.api, join(PLANS, "club.json"), `date-${randomUUID()}`, "Gala", { transferPolicy: {}, resalePolicy: {}, exchangesMax: 2, ...terms }),
     takeLink: async (address, subject = /Your booking/) => findLink(await inbox.take(address, subject)),
     async close() {
@@ -39,17 +48,23 @@ export class HttpBrowser {
     this.cookies = new Map(Object.entries(cookies));
   }
 
+  /** Comes through a proxy on this machine, from the given address. */
+  from(client) {
+    this.forwarded = { "x-forwarded-for": client };
+    return this;
+  }
+
   /** Sends a form if there is one. Returns the last page. */
   async open(path, form) {
     const url = new URL(path, this.house.url);
-    const headers = { origin: this.house.url, cookie: [...this.cookies].map(pair => pair.join("=")).join("; ") };
+    const headers = { ...this.forwarded, origin: this.house.url, cookie: [...this.cookies].map(pair => pair.join("=")).join("; ") };
     const answer = await fetch(url, { headers, redirect: "manual", ...(form && { method: "POST", body: new URLSearchParams(form) }) });
     for (const [name, value] of answer.headers.getSetCookie().map(line => line.split(";")[0].split("="))) {
       if (value) this.cookies.set(name, value);
       else this.cookies.delete(name);
     }
     const text = await answer.text();
-    return answer.status === 303 ? this.open(answer.headers.get("location")) : { status: answer.status, path: url.pathname.slice(1), text };
+    return answer.status === 303 ? this.open(answer.headers.get("location")) : { status: answer.status, path: url.pathname.slice(1), text, headers: answer.headers };
   }
 
   async canOpen(path) {

@@ -1,0 +1,93 @@
+// Sign-in at stand-ins for Kakao and Naver, which follow those providers' discovery documents and guides.
+
+import assert from "node:assert/strict";
+import { createHash, randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text as readText } from "node:stream/consumers";
+import { after, before, test } from "node:test";
+import { HttpBrowser, importMember, openMailingShop } from "./http-browser.mjs";
+
+const EMAIL = "kim@example.com";
+const PROVIDERS = {
+  Kakao: {
+    settings: 'scopes = ["openid", "account_email"]', scope: "openid account_email", expiresIn: 21_599,
+    claims: nonce => ({ nonce, email: EMAIL }), userInfo: sub => ({ sub, email: EMAIL, email_verified: true }),
+  },
+  Naver: {
+    discovery: { scopes_supported: ["openid", "profile"] }, scope: "openid profile", expiresIn: "3600", wantsState: true,
+    claims: () => ({}), userInfo: id => ({ resultcode: "00", response: { id, email: EMAIL } }),
+  },
+  Lax: { discovery: { code_challenge_methods_supported: [] }, scope: "openid email", claims: () => ({}), userInfo: sub => ({ sub }) },
+};
+let [house, server, folder, performance, changes, asked] = [];
+
+async function answer(request, response) {
+  const { origin, pathname, searchParams } = new URL(request.url, `http://${request.headers.host}`);
+  const [, name, step] = pathname.split("/");
+  const [provider, issuer] = [{ ...PROVIDERS[name], ...changes }, `${origin}/${name}`];
+  const send = body => response.writeHead(body ? 200 : 503, { "content-type": "application/json;charset=utf-8" }).end(JSON.stringify(body));
+  if (step === "user") return send(provider.userInfo(provider.sub));
+  if (step === "authorize") {
+    asked = Object.fromEntries(searchParams);
+    return response.writeHead(303, { location: `${asked.redirect_uri}?state=${asked.state}&${asked.scope === provider.scope ? "code=1" : "error=invalid_scope"}` }).end();
+  }
+  if (step !== "token") {
+    const endpoints = { authorization_endpoint: `${issuer}/authorize`, token_endpoint: `${issuer}/token`, userinfo_endpoint: `${issuer}/user` };
+    return send({ issuer, ...endpoints, token_endpoint_auth_methods_supported: ["client_secret_post"], code_challenge_methods_supported: ["S256"], ...provider.discovery });
+  }
+  const form = Object.fromEntries(new URLSearchParams(await readText(request)));
+  if (form.client_id !== name || form.client_secret !== (provider.secret ?? "secret")) return send({ error: "invalid_client" });
+  if (createHash("sha256").update(form.code_verifier).digest("base64url") !== asked.code_challenge || (provider.wantsState && form.state !== asked.state)) return send({ error: "invalid_request" });
+  const claims = { iss: issuer, aud: name, sub: provider.sub, exp: 2 ** 32, ...provider.claims(asked.nonce) };
+  send({ access_token: "access", token_type: "bearer", expires_in: provider.expiresIn, id_token: `e30.${Buffer.from(JSON.stringify(claims)).toString("base64url")}.` });
+}
+
+before(async () => {
+  folder = await mkdtemp(join(tmpdir(), "earlybird-providers-"));
+  await writeFile(join(folder, "secret"), "secret");
+  server = createServer(answer).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const tables = Object.entries(PROVIDERS).map(([name, { settings = "" }]) =>
+    `[[openid]]\nname = "${name}"\nissuer = "http://127.0.0.1:${server.address().port}/${name}"\nclient_id = "${name}"\nclient_secret_file = "${folder}/secret"\n${settings}`);
+  house = await openMailingShop({ more: tables.join("\n") });
+  performance = await house.sellDate({ signInRequired: true });
+  await importMember(house, "1001", EMAIL);
+});
+after(async () => {
+  server?.close();
+  await house?.close();
+  await rm(folder, { recursive: true });
+});
+
+/** Returns the browser, or null if the sign-in fails. */
+async function signInAt(name, behaviour = {}) {
+  changes = { sub: randomUUID(), ...behaviour };
+  const browser = new HttpBrowser(house);
+  const [, link] = new RegExp(`href="([^"]*)">Sign in with ${name}`).exec((await browser.open(performance)).text);
+  return (await browser.open(link.replaceAll("&#x2f;", "/").replaceAll("&amp;", "&"))).path === performance ? browser : null;
+}
+
+test("Kakao's user info links a verified address to its member, and no other", async () => {
+  assert.equal(await (await signInAt("Kakao")).readBuyer(performance), "1001");
+  assert.notEqual(await (await signInAt("Kakao", { userInfo: sub => ({ sub, email: EMAIL, email_verified: false }) })).readBuyer(performance), "1001");
+});
+
+test("a buyer of Naver keeps one account, without an address", async () => {
+  const browser = await signInAt("Naver", { sub: "n" });
+  assert.notEqual(await browser.readBuyer(performance), "1001");
+  const order = await browser.buy(performance, [0], "lee@example.com");
+  assert.deepEqual(await (await signInAt("Naver", { sub: "n" })).listOrders(), [order]);
+});
+
+test("a sign-in fails without a proof that it is this browser's, and when the provider fails", async () => {
+  assert.equal(await signInAt("Naver", { secret: "other" }), null);
+  assert.equal(await signInAt("Lax"), null);
+  for (const behaviour of [{ claims: () => ({ nonce: "other" }) }, { userInfo: () => ({ sub: "other" }) }, { userInfo: () => null }]) {
+    assert.equal(await signInAt("Kakao", behaviour), null);
+  }
+  assert.match(house.readShopLog(), /invalid_client/);
+});
