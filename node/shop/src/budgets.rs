@@ -2,19 +2,22 @@
 
 use std::convert::Infallible;
 use std::net::IpAddr;
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use governor::clock::Clock as _;
 use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
-use parking_lot::Mutex;
 use quick_cache::sync::Cache;
+use tokio::sync::Mutex;
 
 use crate::settings::Settings;
 
 const CLIENTS_MAX: usize = 100_000;
 /// With a large budget, the shop remembers fewer clients.
 const GUESTS_MAX: usize = 600_000;
+/// For one request. Each is a call to the node.
+const IDLE_CHECKS_MAX: usize = 6;
 
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) enum BudgetOwner {
@@ -36,35 +39,47 @@ pub(crate) struct Budgets {
 
 impl Budgets {
     pub(crate) fn new(settings: &Settings) -> Self {
-        let guests_max = usize::from(settings.guests_per_client_max.get());
+        let guests_max = settings.guests_per_client_max;
         Self {
             guests_max,
             guests: Cache::new(CLIENTS_MAX.min(GUESTS_MAX / guests_max)),
-            code_quota: Quota::per_hour(settings.codes_per_client_max),
+            code_quota: Quota::per_hour(
+                settings.codes_per_client_max.try_into().expect("the settings are checked"),
+            ),
             codes: Cache::new(CLIENTS_MAX),
         }
     }
 
-    /// Counts a guest for at least this long. Returns false if the owner has too many others.
-    pub(crate) fn count_guest(
+    /// Counts a guest for at least this long. Returns false if the owner has too many others. A guest whose time is over makes room only
+    /// if it `is_idle`, because an offer, a deposit or a pause keeps seats for longer than a hold.
+    pub(crate) async fn count_guest<F: Future<Output = bool>>(
         &self,
         owner: &BudgetOwner,
         guest: &str,
-        now: Instant,
-        lasts: Duration,
+        time: Range<Instant>,
+        is_idle: impl Fn(String) -> F,
     ) -> bool {
-        let Ok(active) =
+        let Ok(guests) =
             self.guests.get_or_insert_with(owner, || Ok::<_, Infallible>(ActiveGuests::default()));
-        let mut active = active.lock();
-        active.retain(|(_, until)| now < *until);
-        if let Some((_, until)) = active.iter_mut().find(|(known, _)| **known == *guest) {
-            *until = (now + lasts).max(*until);
-        } else if active.len() < self.guests_max {
-            active.push((guest.into(), now + lasts));
-        } else {
-            return false;
+        let mut guests = guests.lock().await;
+        if let Some((_, until)) = guests.iter_mut().find(|(known, _)| **known == *guest) {
+            *until = time.end.max(*until);
+            return true;
         }
-        true
+        if guests.len() < self.guests_max {
+            guests.push((guest.into(), time.end));
+            return true;
+        }
+        for (other, until) in
+            guests.iter_mut().filter(|(_, until)| *until <= time.start).take(IDLE_CHECKS_MAX)
+        {
+            *until = time.end;
+            if is_idle(other.to_string()).await {
+                *other = guest.into();
+                return true;
+            }
+        }
+        false
     }
 
     /// Counts a request for a code. The error is the time until the next one is allowed.
@@ -81,33 +96,43 @@ pub(crate) fn record_refusal(budget: &'static str) {
 
 #[cfg(test)]
 mod tests {
+    use std::future::ready;
     use std::net::Ipv4Addr;
 
     use super::*;
 
     const MINUTE: Duration = Duration::from_secs(60);
 
-    #[test]
-    fn guest_keeps_its_place_while_it_is_active() {
+    #[tokio::test]
+    async fn guest_keeps_its_place_while_it_has_a_token_or_a_claim() {
         let (budgets, start) = (Budgets::new(&Settings::default()), Instant::now());
-        let count = |client: u32, guest: u32, minute: u32| {
-            let owner = BudgetOwner::Client(Ipv4Addr::from_bits(client).into());
-            budgets.count_guest(&owner, &guest.to_string(), start + MINUTE * minute, MINUTE * 30)
+        let count = async |client: u32, guests: Range<u32>, minute: u32| {
+            let (owner, mut admitted) = (BudgetOwner::Client(Ipv4Addr::from_bits(client).into()), 0);
+            for guest in guests {
+                let time = start + MINUTE * minute..start + MINUTE * (minute + 30);
+                admitted += u32::from(
+                    budgets.count_guest(&owner, &guest.to_string(), time, |other| ready(other != "1")).await,
+                );
+            }
+            admitted
         };
-        assert_eq!((0..100).filter(|&guest| count(1, guest, 0)).count(), 6);
-        assert_eq!([count(1, 0, 29), count(1, 6, 29), count(2, 6, 29)], [true, false, true]);
-        assert_eq!((6..100).filter(|&guest| count(1, guest, 30)).count(), 5);
-        assert_eq!([count(1, 0, 31), count(1, 1, 31)], [true, false]);
+        assert_eq!(count(1, 0..100, 0).await, 6);
+        assert_eq!([count(1, 0..1, 29).await, count(1, 6..7, 29).await, count(2, 6..7, 29).await], [1, 0, 1]);
+        assert_eq!(count(1, 6..100, 30).await, 4);
+        assert_eq!([count(1, 0..2, 31).await, count(1, 2..6, 31).await], [2, 0]);
     }
 
-    #[test]
-    fn memory_is_bounded_and_a_busy_client_is_not_forgotten() {
+    #[tokio::test]
+    async fn memory_is_bounded_and_a_busy_client_is_not_forgotten() {
         let (budgets, now) = (Budgets::new(&Settings::default()), Instant::now());
         let mut admitted = 0;
         for number in 0..2 * CLIENTS_MAX as u32 {
             let client = IpAddr::from(Ipv4Addr::from_bits(if number % 100 == 0 { 0 } else { number }));
-            let is_counted =
-                budgets.count_guest(&BudgetOwner::Client(client), &number.to_string(), now, MINUTE);
+            let is_counted = budgets
+                .count_guest(&BudgetOwner::Client(client), &number.to_string(), now..now + MINUTE, |_| {
+                    ready(true)
+                })
+                .await;
             admitted += usize::from(is_counted && client.is_unspecified());
             assert!(budgets.count_code(client, false).is_ok() || client.is_unspecified());
         }

@@ -38,11 +38,14 @@ impl Visit {
             match shop.sessions.get(&key, shop.cache_age_max.min(CHECK_AGE_MAX), check).await {
                 Ok(ids) => {
                     let former = Some(ids.former_buyer_id.clone()).filter(|id| !id.is_empty());
+                    // Without codes, an address leads to no other account than its provider does.
+                    let is_duplicate =
+                        ids.duplicate && (shop.settings.mailed_codes || ids.first_email != session.email);
                     self.account = Some(Account {
                         buyer: ids.buyer_id.clone(),
                         email: session.email,
                         former,
-                        first_email: ids.duplicate.then(|| ids.first_email.clone()),
+                        first_email: is_duplicate.then(|| ids.first_email.clone()),
                     });
                 }
                 Err(error) if error.reason == Reason::SessionEnded => {

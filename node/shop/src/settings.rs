@@ -1,6 +1,5 @@
 //! The settings file and the variables. `shop.example.toml` explains each key.
 
-use std::num::{NonZeroU16, NonZeroU32};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail, ensure};
@@ -49,8 +48,8 @@ pub struct Settings {
     pub openid: Vec<OpenIdSettings>,
     /// None turns the budgets off.
     pub trusted_proxies: Option<Vec<String>>,
-    pub guests_per_client_max: NonZeroU16,
-    pub codes_per_client_max: NonZeroU32,
+    pub guests_per_client_max: usize,
+    pub codes_per_client_max: u32,
     pub name: String,
     pub logo: String,
     pub accent: String,
@@ -128,8 +127,8 @@ impl Default for Settings {
             secret_file: None,
             openid: Vec::new(),
             trusted_proxies: None,
-            guests_per_client_max: NonZeroU16::new(6).expect("not 0"),
-            codes_per_client_max: NonZeroU32::new(1_000).expect("not 0"),
+            guests_per_client_max: 6,
+            codes_per_client_max: 1_000,
             name: "earlybird".into(),
             logo: "/icon.svg".into(),
             accent: String::new(),
@@ -224,7 +223,14 @@ impl Settings {
             );
             ensure!(self.mailed_codes || !self.openid.is_empty(), "sign_in: needs mailed_codes or [openid]");
         }
-        ensure!(self.guests_per_client_max.get() <= 1_000, "guests_per_client_max: must be 1 to 1,000");
+        ensure!(
+            (1..=1_000_000).contains(&self.codes_per_client_max),
+            "codes_per_client_max: must be 1 to 1,000,000"
+        );
+        ensure!(
+            (1..=1_000).contains(&self.guests_per_client_max),
+            "guests_per_client_max: must be 1 to 1,000"
+        );
         for (index, OpenIdSettings { name, .. }) in self.openid.iter().enumerate() {
             ensure!(
                 self.openid[..index].iter().all(|other| other.name != *name),

@@ -47,7 +47,8 @@ async fn wrong_settings_are_refused_with_their_key() {
         ("toss_client_key = 'live_gck_1'", "cannot be combined"),
         ("trusted_proxies = ['proxy.example']", "not an IP address"),
         ("trusted_proxies = ['0.0.0.0/0']", "every client"),
-        ("guests_per_client_max = 0", "guests_per_client_max"),
+        ("guests_per_client_max = 0", "1 to 1,000"),
+        ("codes_per_client_max = 0", "1 to 1,000,000"),
         ("[[openid]]\nscope = []", "unknown field `scope`"),
         (
             "openid = { name = 'a', issuer = 'https://a.example', client_id = 'a', scopes = ['a, b'] }",

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use earlybird_proto::methods::METHODS;
 
 /// Each with the reason why no client calls it.
-const UNCALLED_METHODS: [(&str, &str); 21] = [
+const UNCALLED_METHODS: [(&str, &str); 23] = [
     (
         "Browsers/CreateBrowserSession",
         "it stores nothing, and its token is for the port for browsers, which is not simulated",

@@ -365,7 +365,9 @@ class Sale:
                 return {"parent": self.performance}
             case "SeparateAccount":
                 for email in ["twin@example.com", "twin+2@example.com"]:
-                    session = self.server.call("SignIn/SignInWithIdentity", issuer="a", subject=email, verifiedEmail=email)
+                    session = self.server.call(
+                        "SignIn/SignInWithIdentity", issuer="a", subject=email, verifiedEmail=email
+                    )
                 return {"buyerId": session["buyerId"]}
             case "GetOrderContact":
                 return {"name": self.order}

@@ -44,6 +44,18 @@ test("a client that keeps opening guest sessions never holds more than 5% of the
   assert.ok(Math.max(...heldCounts) >= 40 && Math.max(...heldCounts) <= 50, String(heldCounts));
 });
 
+test("guests with offers that outlast their tokens still count", async () => {
+  const performance = await house.sellDate({ limits: { holdTtl: { seconds: 1n } }, offerTtlMax: { seconds: 3_600n } });
+  const arrive = () => new HttpBrowser(house).from("192.0.2.8");
+  const { name } = await house.api.boxOffice.issueComplimentary({ performance, seats: range(5), buyerId: "press", note: "review" });
+  for (const seat of range(5)) await house.api.waitlist.joinWaitlist({ performance, seat, buyerId: await arrive().readBuyer(performance) });
+  await house.api.orders.refundOrder({ name, seats: range(3), reason: "ill" });
+  await arrive().readBuyer(performance);
+  await eventually("the place of the idle guest", async () => (await arrive().open(performance)).path === performance);
+  await sleep(1_000);
+  assert.equal((await arrive().open(performance)).path, "sign-in");
+});
+
 test("past the budget, no page gives a guest or a second account a token or a try at a code", async () => {
   const [performance, arrive] = [await house.sellDate(), () => new HttpBrowser(house).from("192.0.2.2")];
   const order = await arrive().buy(performance, [0], "eve@example.com");

@@ -93,7 +93,7 @@ test("six guests with one mailbox who pay at once get one limit, and one use of 
   for (const [dates, promo, refusal] of [[[await house.sellDate(TWO_SEATS)], "", /exceed the limit/], [[await house.sellDate(), await house.sellDate()], "ONCE", /already used/]]) {
     const prepareGuest = index => prepare(arrive(), dates[index % dates.length], [2 * index, 2 * index + 1], `Bob+${index}@example.com`, promo);
     const payments = await Promise.all([0, 1, 2, 3, 4, 5].map(prepareGuest));
-    assert.equal((await Promise.all(payments.map(pay => pay()))).filter(({ text }) => refusal.test(text)).length, 5);
+    assert.equal((await Promise.all(payments.map(pay => pay()))).filter(({ text }) => refusal.test(text) || /still open/.test(text)).length, 5);
     assert.equal((await Promise.all(dates.map(countOrders))).reduce((sum, count) => sum + count), 1);
     // The count outlasts the node's memory, and also stops the provider's window before it opens.
     await house.withoutNode(async () => {});
@@ -112,7 +112,7 @@ test("an account's gift, an abandoned checkout and a refunded order use nothing 
   assert.equal(await countOrders(performance), 3);
 });
 
-test("the owner of a mailbox disowns a stranger's order, but not that of the own browser", async () => {
+test("the owner of a mailbox disowns a stranger's order", async () => {
   const [performance, stranger] = [await house.sellDate(TWO_SEATS), arrive()];
   const foreign = await stranger.buy(performance, [0, 1], "dan+x@example.com");
   const pay = await prepare(await arrive().signIn("dan@example.com"), performance, [2, 3], "dan@example.com");
@@ -122,12 +122,28 @@ test("the owner of a mailbox disowns a stranger's order, but not that of the own
   assert.equal(await stranger.canOpen(foreign), true);
   const rows = await eventually("both orders", () => listDuplicates("contacts", performance).then(found => found.length && found));
   assert.deepEqual(rows.map(row => [row.shared, row.disowned]), [["dan@example.com", false], ["dan@example.com", true]]);
+});
 
-  const fay = arrive();
-  await fay.buy(performance, [4, 5], "fay@example.com");
-  await house.takeLink("fay@example.com");
-  const payAgain = await prepare(await fay.signIn("fay@example.com"), performance, [6], "fay@example.com");
-  for (const page of ["pay", "disown", "pay"]) assert.match((await payAgain(page)).text, /limit per customer/);
+test("an open deposit and a listed seat count, and the refusal offers a sign-in", async () => {
+  const [performance, email] = [await house.sellDate({ ...TWO_SEATS, depositTtl: { seconds: 3_600n } }), "fay@example.com"];
+  const first = arrive();
+  const { path } = await (await prepare(first, performance, [0, 1], email))("pay", { paymentKey: "sim.KRW.virtual-account.1" });
+  const pay = await prepare(arrive(), performance, [2, 3], email);
+  assert.match((await pay()).text, /is still open.*after a sign-in/s);
+  await first.open(`cancel/${path}`, { request: crypto.randomUUID() });
+  const order = await eventually("an order", async () => /.*orders\/\d+/.exec((await pay()).path)?.[0]);
+  await house.api.orders.listForResale({ name: order, buyerId: (await house.api.orders.getOrder({ name: order })).buyerId, seats: [2, 3] });
+  assert.match((await (await prepare(arrive(), performance, [4], email))()).text, /exceed the limit/);
+});
+
+test("only the first account of a mailbox accepts a transfer in a sale that requires sign-in", async () => {
+  const [performance, sender] = [await house.sellDate({ signInRequired: true }), await arrive().signIn("gus@example.com")];
+  const order = await sender.buy(performance, [0], "gus@example.com");
+  await eventually("a paid order", async () => (await house.api.orders.getOrder({ name: order })).seatsLeft.length);
+  const { token } = await house.api.tickets.transferTicket({ order, buyerId: await sender.readBuyer(performance), seats: [0] });
+  const accept = async browser => (await browser.open(`${performance}/transfers/${token}`, { buyerName: "Hal", email: "hal@example.com" })).path;
+  const [first, second] = [await arrive().signIn("hal@example.com"), await arrive().signIn("hal+2@example.com")];
+  assert.deepEqual([await accept(arrive()), await accept(second), await accept(first)], ["sign-in", "account/duplicate", `received/${order}`]);
 });
 
 test("apply warns of a room without sign-in, and changes all of its dates or none", async () => {
@@ -137,7 +153,7 @@ test("apply warns of a room without sign-in, and changes all of its dates or non
   const apply = text => writeFile(file, text).then(() => runCtl("apply", file));
   assert.match((await apply(sample)).stderr, /one person can enter waitingRooms.on-sale several times/);
   await assert.rejects(apply(addDate(sample, "sign_in_required = true")), /all dates of waitingRooms.on-sale must agree/);
-  assert.doesNotMatch((await apply(addDate(sample.replace("# sign_in_required", "sign_in_required"), ""))).stderr, /warning/);
+  assert.match((await apply(addDate(sample.replace("# sign_in_required", "sign_in_required"), ""))).stderr, /^warning: .* lose their numbers\n(?!warning)/);
   for (const id of ["preview", "opening-night"]) assert.equal((await arrive().open(`performances/${id}`)).path, "sign-in");
 });
 

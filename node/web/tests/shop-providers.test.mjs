@@ -54,7 +54,7 @@ before(async () => {
   const tables = Object.entries(PROVIDERS).map(([name, { settings = "" }]) =>
     `[[openid]]\nname = "${name}"\nissuer = "http://127.0.0.1:${server.address().port}/${name}"\nclient_id = "${name}"\nclient_secret_file = "${folder}/secret"\n${settings}`);
   house = await openMailingShop({ more: tables.join("\n") });
-  performance = await house.sellDate({ signInRequired: true });
+  performance = await house.sellDate({ signInRequired: true, limits: { seatsPerBuyerMax: 1 } });
   await importMember(house, "1001", EMAIL);
 });
 after(async () => {
@@ -63,7 +63,7 @@ after(async () => {
   await rm(folder, { recursive: true });
 });
 
-/** Returns the browser, or null if the sign-in fails. */
+/** Returns the browser, or null if it does not reach the seat map. */
 async function signInAt(name, behaviour = {}) {
   changes = { sub: randomUUID(), ...behaviour };
   const browser = new HttpBrowser(house);
@@ -81,6 +81,18 @@ test("a buyer of Naver keeps one account, without an address", async () => {
   assert.notEqual(await browser.readBuyer(performance), "1001");
   const order = await browser.buy(performance, [0], "lee@example.com");
   assert.deepEqual(await (await signInAt("Naver", { sub: "n" })).listOrders(), [order]);
+  const other = await signInAt("Naver");
+  const hold = await other.hold(performance, [1]);
+  assert.match((await other.open(`pay/${hold}`, await other.fillCheckout(hold, "lee+2@example.com"))).text, /exceed the limit/);
+});
+
+test("an address that a provider verifies later gives no second share", async () => {
+  const consent = (sub, email) => signInAt("Kakao", { sub, userInfo: () => ({ sub, email, email_verified: true }) });
+  const buyer = await (await consent("late")).readBuyer(performance);
+  assert.equal(await (await consent("late", "park@example.com")).readBuyer(performance), buyer);
+  assert.equal(await (await new HttpBrowser(house).signIn("park@example.com")).readBuyer(performance), buyer);
+  assert.ok(await consent("member"));
+  assert.equal(await consent("member", EMAIL), null);
 });
 
 test("a sign-in fails without a proof that it is this browser's, and when the provider fails", async () => {

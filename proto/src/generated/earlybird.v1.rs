@@ -12102,7 +12102,8 @@ pub mod sign_in_client {
             crate::unary_client::decode_reply(reply.await)
         }
         /// Returns the buyer of an identity that the caller has verified, such as one of OpenID Connect. At its first sign-in, an identity gets
-        /// the buyer of its `verified_email`, or a new one. It keeps that buyer. The call needs no mail server.
+        /// the buyer of its `verified_email`, or a new one. It keeps that buyer, which gets a later address if both are free. The call needs no
+        /// mail server.
         ///
         /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
         pub async fn sign_in_with_identity(
@@ -13530,7 +13531,7 @@ pub struct ClaimShareRequest {
     /// The `coupons/{coupon}` of the payment; may be empty.
     #[prost(string, tag = "2")]
     pub coupon: ::prost::alloc::string::String,
-    /// The visitor. Only the paying account can disown orders, and not those of its present browser.
+    /// The visitor. Only the paying account can disown orders, if it has a verified address.
     #[prost(message, optional, tag = "3")]
     pub visitor: ::core::option::Option<Visitor>,
     /// Records that the guests' orders in the way are other people's. They stay valid, and count no more for this mailbox.
@@ -13778,7 +13779,8 @@ pub mod order_contacts_client {
         /// before each payment. The hold then counts for ten seconds, in which its payment must begin. A hold without its own contact passes.
         ///
         /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PAYMENT_IN_PROGRESS`; `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `seats_per_buyer_max`,
-        /// `per_member_max`; with the metadata `guest_orders` if `disown_guest_orders` would help).
+        /// `per_member_max`; with the metadata `guest_orders` if `disown_guest_orders` would help, and `open_payments` if only payments that have
+        /// not ended are in the way).
         pub async fn claim_share(
             &mut self,
             request: impl tonic::IntoRequest<super::ClaimShareRequest>,

@@ -28,23 +28,34 @@ pub struct ShareClaim {
 
 pub struct PayerShare {
     pub account_ids: Vec<BuyerId>,
+    /// False if the payer has only typed the address.
+    pub is_verified: bool,
     /// Of all performances, paid or not.
     pub checkouts: Vec<OrderContactRow>,
     /// The lock makes this node check the payments of one mailbox one after another.
     pub claims: OwnedMutexGuard<Vec<ShareClaim>>,
 }
 
+impl PayerShare {
+    /// False for a checkout that counts only by its typed address.
+    #[must_use]
+    pub fn is_paid_by_account(&self, checkout: &OrderContactRow) -> bool {
+        checkout.payer.as_ref().is_some_and(|payer| self.account_ids.contains(&payer.id))
+    }
+}
+
 impl Contacts {
-    /// An account counts by the address that it signs in with, and a guest by the `typed` one.
+    /// An account counts by the address that it signs in with. A guest, and an account without an address, count by the `typed` one.
     ///
     /// # Errors
     /// The store does not answer.
     pub async fn lock_share(&self, payer: &Payer, typed: &str) -> Result<PayerShare, StoreError> {
-        let (mut account_ids, mut address) = (Vec::new(), email_key(typed));
+        let (mut account_ids, mut verified) = (Vec::new(), None);
         if payer.is_account {
             let account = self.find_account(&payer.id).await?;
-            (address, account_ids) = (account.email_key().unwrap_or_default().to_owned(), account.ids);
+            (verified, account_ids) = (account.email_key().map(str::to_owned), account.ids);
         }
+        let (is_verified, address) = (verified.is_some(), verified.unwrap_or_else(|| email_key(typed)));
         let Mailbox { key, together, apart } =
             if address.is_empty() { Mailbox::default() } else { self.read_mailbox(&address).await? };
         let find_apart = |address: &str| apart.iter().find(|row| row.email_key == address);
@@ -62,11 +73,28 @@ impl Contacts {
         let claims = claims.lock_owned().await;
         let filter = OrderContactFilter::Mailbox { payers: &account_ids, mailbox_key };
         let mut checkouts = self.store.order_contacts(filter, PAGE_ROWS_MAX).await?;
+        let payers = checkouts.iter().filter_map(|row| row.payer.as_ref());
+        let givers = Vec::from_iter(
+            payers
+                .filter(|payer| payer.is_account && !account_ids.contains(&payer.id))
+                .map(|payer| payer.id.clone()),
+        );
+        let givers =
+            if givers.is_empty() { Vec::new() } else { self.store.address_rows(&givers, None).await? };
+        let has_own_mailbox = |id: &BuyerId| {
+            givers
+                .iter()
+                .any(|row| !row.is_identity() && (row.buyer == *id || row.former.as_ref() == Some(id)))
+        };
         checkouts.retain(|row| match &row.payer {
-            Some(payer) if payer.is_account => account_ids.contains(&payer.id),
-            Some(_) => !row.is_disowned && find_apart(&email_key(&row.contact.email)) == own,
+            Some(payer) if account_ids.contains(&payer.id) => true,
+            Some(payer) => {
+                !has_own_mailbox(&payer.id)
+                    && !row.is_disowned
+                    && find_apart(&email_key(&row.contact.email)) == own
+            }
             None => false,
         });
-        Ok(PayerShare { account_ids, checkouts, claims })
+        Ok(PayerShare { account_ids, is_verified, checkouts, claims })
     }
 }

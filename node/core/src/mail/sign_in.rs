@@ -111,7 +111,7 @@ impl Mail {
         if scope.purpose != SignInPurpose::SignInBuyer {
             return Ok(None);
         }
-        let buyer = self.open_account(&row.email).await?;
+        let buyer = self.open_account(&row.email, self.draw_buyer()).await?;
         self.fill_contact(&buyer, &scope.organiser, row.email, row.language).await?;
         Ok(Some(buyer))
     }
@@ -126,9 +126,19 @@ impl Mail {
         subject: &str,
         email: &str,
     ) -> Result<BuyerId, MailError> {
-        let first = if email.is_empty() { self.draw_buyer() } else { self.open_account(email).await? };
-        let identity = digest(&SHA256, format!("{} {issuer} {subject}", issuer.len()).as_bytes());
-        let buyer = self.parts.store.claim_address(&HEXLOWER.encode(identity.as_ref()), &first).await?;
+        let identity = HEXLOWER
+            .encode(digest(&SHA256, format!("{} {issuer} {subject}", issuer.len()).as_bytes()).as_ref());
+        let mut first = self.draw_buyer();
+        if !email.is_empty() {
+            // A buyer who consents to the address later keeps the account, unless the address has one.
+            if let Some(known) = self.parts.store.address_rows(&[], Some(&identity)).await?.pop()
+                && self.parts.contacts.find_account(&known.buyer).await?.address().is_none()
+            {
+                first = known.buyer;
+            }
+            first = self.open_account(email, first).await?;
+        }
+        let buyer = self.parts.store.claim_address(&identity, &first).await?;
         // The identity follows its address to a member's id.
         let buyer =
             if self.parts.contacts.find_account(&buyer).await?.ids[0] == first { first } else { buyer };
@@ -166,9 +176,8 @@ impl Mail {
         }
     }
 
-    /// The buyer of a verified address, which is new at its first sign-in.
-    async fn open_account(&self, email: &str) -> Result<BuyerId, MailError> {
-        let new = self.draw_buyer();
+    /// The buyer of a verified address, which is `new` at its first sign-in.
+    async fn open_account(&self, email: &str, new: BuyerId) -> Result<BuyerId, MailError> {
         let buyer = self.parts.store.claim_address(&email_key(email), &new).await?;
         if buyer == new && self.writes_format_11() {
             self.parts.contacts.settle_mailbox(email, Some(&buyer)).await?;

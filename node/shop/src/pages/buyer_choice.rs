@@ -36,9 +36,9 @@ pub(super) async fn choose_buyer<'v>(visit: &'v Visit, performance: &v1::Perform
     if best.0 == Progress::default()
         || has_presale(visit, performance).await
         || read_progress(visit, performance, own).await? >= best.0
-        || admit_buyer(visit, best.1, performance).is_err()
+        || admit_buyer(visit, best.1, performance).await.is_err()
     {
-        return admit_buyer(visit, own, performance).map(|()| own);
+        return admit_buyer(visit, own, performance).await.map(|()| own);
     }
     Ok(best.1)
 }

@@ -74,6 +74,7 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
         contact => (shop.settings.sign_in != SignInRule::Off).then(|| show_details(alias, details)),
         coupons => list_coupons(visit, buyer, performance, coupon).await?,
         own_price_seats => performance.seat_prices.iter().flat_map(|own| own.seats.clone()).collect::<Vec<_>>(),
+        sign_in => visit.offer_sign_in(&visit.path).filter(|_| failure.starts_with("MAILBOX_")),
         seal => write_seal(visit),
         stripe => context! { methods => shop.settings.stripe_methods.as_str(), decimals => count_stripe_decimals(currency) },
         coupon,

@@ -10,11 +10,14 @@ use serde_json::json;
 
 use crate::answer::Answer;
 use crate::budgets::{BudgetOwner, record_refusal};
+use crate::catalogue::performance_of;
 use crate::form::add_query;
 use crate::node::{Outcome, ShopError};
 use crate::settings::SignInRule;
 use crate::visit::Visit;
 
+/// The other guests of the client wait meanwhile.
+const CLAIMS_TIME_MAX: Duration = Duration::from_secs(1);
 const SIGN_IN_REQUIRED: &str = "SIGN_IN_REQUIRED";
 const MANY_GUESTS: &str = "MANY_GUESTS";
 const DUPLICATE_ACCOUNT: &str = "DUPLICATE_ACCOUNT";
@@ -33,7 +36,7 @@ pub(super) fn require_person(visit: &Visit) -> Outcome<()> {
 }
 
 /// Checks that the visitor may act under one of their ids.
-pub(super) fn admit_buyer(visit: &Visit, buyer: &str, performance: &v1::Performance) -> Outcome<()> {
+pub(super) async fn admit_buyer(visit: &Visit, buyer: &str, performance: &v1::Performance) -> Outcome<()> {
     if requires_sign_in(visit, performance) {
         return if buyer == visit.guest {
             Err(ShopError::refused(SIGN_IN_REQUIRED))
@@ -41,7 +44,7 @@ pub(super) fn admit_buyer(visit: &Visit, buyer: &str, performance: &v1::Performa
             require_person(visit)
         };
     }
-    if spend_budget(visit, buyer, performance, 0) {
+    if spend_budget(visit, buyer, performance, 0).await {
         return Ok(());
     }
     record_refusal("guests");
@@ -49,7 +52,7 @@ pub(super) fn admit_buyer(visit: &Visit, buyer: &str, performance: &v1::Performa
 }
 
 /// A guest counts until the last hold that its token can make has ended. A duplicate account costs as little, and counts in the same way.
-fn spend_budget(visit: &Visit, buyer: &str, performance: &v1::Performance, token_ms: i64) -> bool {
+async fn spend_budget(visit: &Visit, buyer: &str, performance: &v1::Performance, token_ms: i64) -> bool {
     let owner = match (visit.client, require_person(visit)) {
         (Some(client), Err(_)) => BudgetOwner::Client(client),
         (Some(_), Ok(())) if buyer == visit.guest => BudgetOwner::Account(visit.buyer().into()),
@@ -57,12 +60,19 @@ fn spend_budget(visit: &Visit, buyer: &str, performance: &v1::Performance, token
     };
     let hold_ms =
         duration_ms(&performance.limits.and_then(|limits| limits.hold_total_max).unwrap_or_default());
-    visit.shop.budgets.count_guest(
-        &owner,
-        buyer,
-        Instant::now(),
-        Duration::from_millis((token_ms + hold_ms).unsigned_abs()),
-    )
+    let (now, lasts) = (Instant::now(), Duration::from_millis((token_ms + hold_ms).unsigned_abs()));
+    visit.shop.budgets.count_guest(&owner, buyer, now..now + lasts, |other| has_no_claims(visit, other)).await
+}
+
+/// True also while a node does not answer, so that an outage turns no guest away.
+async fn has_no_claims(visit: &Visit, buyer_id: String) -> bool {
+    let claims = visit
+        .shop
+        .node
+        .call_within(v1::ListBuyerClaimsRequest { buyer_id }, CLAIMS_TIME_MAX)
+        .await
+        .unwrap_or_default();
+    claims.holds.is_empty() && claims.waitlist_entries.is_empty() && claims.group_entries.is_empty()
 }
 
 /// With this token a page acts for an admitted buyer, in this performance, for some minutes.
@@ -78,7 +88,7 @@ pub(super) async fn open_session(
     };
     let session = visit.shop.node.call(request).await?;
     let remaining = session.remaining.unwrap_or_default();
-    spend_budget(visit, buyer, performance, duration_ms(&remaining));
+    spend_budget(visit, buyer, performance, duration_ms(&remaining)).await;
     Ok(json!({"buyer": buyer, "token": session.token, "lastsS": remaining.seconds}))
 }
 
@@ -87,7 +97,11 @@ pub(crate) fn explain_refusal(visit: &Visit, reason: &str) -> Option<Outcome<Ans
     let next = if visit.name().is_empty() { visit.path.clone() } else { format!("/{}", visit.name()) };
     Some(match reason {
         SIGN_IN_REQUIRED if visit.shop.settings.sign_in == SignInRule::Off => {
-            tracing::error!("{next} has sign_in_required, but sign_in is off in this shop");
+            // The path of a transfer has its secret.
+            tracing::error!(
+                "{} has sign_in_required, but sign_in is off in this shop",
+                performance_of(&next[1..])
+            );
             visit.tell(StatusCode::FORBIDDEN, "not_sold_here", context! { note => "no_sign_in" })
         }
         SIGN_IN_REQUIRED | MANY_GUESTS => {

@@ -57,6 +57,7 @@ pub(crate) async fn show_exchange(visit: &Visit) -> Outcome<Answer> {
         // A visitor who may not buy can still exchange. All such visitors of an order share one id, so its link gives no further ids.
         let shared_id = |_| format!("viewer-{}", derive_uuid(&order.name));
         let viewer = admit_buyer(visit, &order.alias, &event.performance)
+            .await
             .map_or_else(shared_id, |()| order.alias.clone());
         let session = Serde(open_session(visit, &viewer, &event.performance).await?);
         let code = find_access(visit, &order.buyer_id, &event.performance).await.code;

@@ -25,9 +25,9 @@ pub(super) async fn claim_share(
     match visit.shop.node.call(request).await {
         Err(error) if error.reason == Reason::LimitReached => Ok(Err(match error.detail("limit") {
             _ if !error.detail("guest_orders").is_empty() => GUEST_ORDERS,
+            _ if !error.detail("open_payments").is_empty() => "MAILBOX_PAYING",
             "per_member_max" => "MAILBOX_COUPON",
-            _ if visit.account.is_none() => "MAILBOX_LIMIT",
-            _ => "LIMIT_REACHED",
+            _ => "MAILBOX_LIMIT",
         })),
         // The payment answers a repetition with its order.
         Err(error) if error.reason == Reason::HoldNotFound || error.reason == Reason::PaymentInProgress => {
@@ -62,7 +62,7 @@ pub(super) fn link_to_remedy(visit: &Visit, failure: &str) -> String {
 
 pub(crate) async fn ask_to_disown(visit: &Visit) -> Outcome<Answer> {
     let tickets = list_ticket_fields(visit);
-    let values = context! { hold => visit.name(), coupon => visit.form.text("coupon"), back => link_with_choice(visit, "pay", "", ""), tickets };
+    let values = context! { hold => visit.name(), coupon => visit.form.text("coupon"), back => link_with_choice(visit, "pay", "", GUEST_ORDERS), tickets };
     visit.render("disown.html", values)
 }
 

@@ -4,6 +4,7 @@ use earlybird_proto::v1;
 use minijinja::context;
 
 use super::contact::{TypedContact, show_details, show_own_contact};
+use super::entrance::require_person;
 use super::orders::describe_order;
 use super::refunds::derive_request_id;
 use super::tickets::{describe_tickets, list_tickets, print_tickets};
@@ -61,7 +62,14 @@ pub(crate) async fn change_transfers(visit: &Visit) -> Outcome<Answer> {
 }
 
 /// The link itself changes nothing, because mail programs open links.
+/// A received ticket counts for the recipient's limit, so a new guest id would lift that.
+async fn admit_recipient(visit: &Visit) -> Outcome<()> {
+    let performance = visit.shop.catalogue.read_performance(performance_of(visit.name())).await?;
+    if performance.sign_in_required { require_person(visit) } else { Ok(()) }
+}
+
 pub(crate) async fn show_offer(visit: &Visit) -> Outcome<Answer> {
+    admit_recipient(visit).await?;
     let contact = if visit.account.is_some() {
         show_own_contact(visit).await?
     } else {
@@ -87,6 +95,7 @@ async fn write_offer(visit: &Visit, contact: minijinja::Value, failure: &str) ->
 }
 
 pub(crate) async fn accept(visit: &Visit) -> Outcome<Answer> {
+    admit_recipient(visit).await?;
     let (buyer_id, typed) = (visit.buyer().to_owned(), TypedContact::read(visit));
     if let Some(failure) = typed.failure {
         return write_offer(visit, show_details(&buyer_id, typed.details), failure).await;

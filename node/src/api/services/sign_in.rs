@@ -71,10 +71,13 @@ impl SignIn for Services {
         request: Request<v1::CheckSessionRequest>,
     ) -> Result<Response<v1::CheckSessionResponse>, Status> {
         Caller::of_request(&request).require_bff()?;
-        let account = self.0.find_session(request.into_inner().session).await?.ok_or_else(session_ended)?;
+        let session = request.into_inner().session.unwrap_or_default();
+        let account = self.0.find_session(Some(session.clone())).await?.ok_or_else(session_ended)?;
         let [buyer_id, former_buyer_id] =
             [0, 1].map(|index| account.ids.get(index).map(ToString::to_string).unwrap_or_default());
         let first = match self.0.has_format_11() {
+            // The provider has verified an address that another account had by then.
+            true if account.address().is_none() => Some(session.email).filter(|email| !email.is_empty()),
             true => self.0.node.contacts.find_first_address(&account).await.map_err(Problem::from)?,
             false => None,
         };

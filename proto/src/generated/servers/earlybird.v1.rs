@@ -5605,7 +5605,8 @@ pub mod sign_in_server {
             tonic::Status,
         >> + Send;
         /// Returns the buyer of an identity that the caller has verified, such as one of OpenID Connect. At its first sign-in, an identity gets
-        /// the buyer of its `verified_email`, or a new one. It keeps that buyer. The call needs no mail server.
+        /// the buyer of its `verified_email`, or a new one. It keeps that buyer, which gets a later address if both are free. The call needs no
+        /// mail server.
         ///
         /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
         fn sign_in_with_identity(
@@ -6551,7 +6552,8 @@ pub mod order_contacts_server {
         /// before each payment. The hold then counts for ten seconds, in which its payment must begin. A hold without its own contact passes.
         ///
         /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PAYMENT_IN_PROGRESS`; `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `seats_per_buyer_max`,
-        /// `per_member_max`; with the metadata `guest_orders` if `disown_guest_orders` would help).
+        /// `per_member_max`; with the metadata `guest_orders` if `disown_guest_orders` would help, and `open_payments` if only payments that have
+        /// not ended are in the way).
         fn claim_share(
             &self,
             request: tonic::Request<crate::v1::ClaimShareRequest>,

@@ -26,6 +26,14 @@ pub(super) async fn check_sign_in(
             .for_each(|room| rooms.entry(room).or_default().push(date));
     }
     for (room, dates) in &rooms {
+        let is_switched = |date: &Wanted<'_, Performance>| {
+            date.changes.iter().any(|change| change.outer_field() == SIGN_IN_KEY)
+        };
+        if dates.iter().any(|date| date.exists && date.wanted.sign_in_required && is_switched(date)) {
+            review.notes.push(format!(
+                "warning: with {SIGN_IN_KEY}, guests who are already in {room} lose their numbers"
+            ));
+        }
         let outside = read_other_dates(on, room, performances).await?;
         let mut all = dates
             .iter()

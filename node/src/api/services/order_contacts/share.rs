@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use earlybird_core::contacts::{PayerShare, ShareClaim, Visitor};
+use earlybird_core::contacts::{PayerShare, ShareClaim};
 use earlybird_core::coupons::{ClaimableBy, decode_terms};
 use earlybird_engine::{HoldId, Millis, State};
 use earlybird_persistence::{
@@ -27,20 +27,32 @@ struct Tally<'r> {
     max: usize,
     /// The part that this payment needs.
     wanted: usize,
-    /// The part of each other purchase, with its checkout if it has one.
-    used: Vec<(usize, Option<&'r OrderContactRow>)>,
+    others: Vec<OtherUse<'r>>,
+}
+
+/// The part of a limit that another purchase has.
+struct OtherUse<'r> {
+    part: usize,
+    checkout: Option<&'r OrderContactRow>,
+    /// Whether its payment has not ended.
+    is_open: bool,
 }
 
 impl Tally<'_> {
-    fn check(&self, is_ignored: impl Fn(&OrderContactRow) -> bool) -> Result<(), Problem> {
-        let used: usize =
-            self.used.iter().filter(|(_, row)| !row.is_some_and(&is_ignored)).map(|(part, _)| part).sum();
-        if used == 0 || used + self.wanted <= self.max {
-            return Ok(());
-        }
+    fn fits_without(&self, is_ignored: impl Fn(&OtherUse<'_>) -> bool) -> bool {
+        let used: usize = self.others.iter().filter(|other| !is_ignored(other)).map(|other| other.part).sum();
+        used == 0 || used + self.wanted <= self.max
+    }
+
+    fn refuse(&self) -> Problem {
         let description =
             format!("the orders of the payer's mailbox would exceed {}, which is {}", self.limit, self.max);
-        Err(Problem::limit_reached(self.limit, description).with_fact("max", self.max.to_string()))
+        let problem = Problem::limit_reached(self.limit, description).with_fact("max", self.max.to_string());
+        if self.fits_without(|other| other.is_open) {
+            problem.with_fact("open_payments", "true")
+        } else {
+            problem
+        }
     }
 }
 
@@ -65,17 +77,22 @@ impl Api {
             shard.read_state(|state| count_seats(state, &share, &key)),
             self.count_coupons(&share, coupon).await?,
         ];
-        let may_disown = |row: &OrderContactRow| {
-            visitor.account_ids.contains(&payer.id) && is_of_other_guest(&visitor, row)
+        let is_owner = share.is_verified && visitor.account_ids.contains(&payer.id);
+        let may_disown = |other: &OtherUse<'_>| {
+            is_owner && other.checkout.is_some_and(|row| !share.is_paid_by_account(row))
         };
-        tallies.iter().flatten().try_for_each(|tally| tally.check(may_disown))?;
+        if let Some(tally) = tallies.iter().flatten().find(|tally| !tally.fits_without(may_disown)) {
+            return Err(tally.refuse());
+        }
         for tally in tallies.into_iter().flatten() {
-            let Err(problem) = tally.check(|_| false) else { continue };
-            if !request.disown_guest_orders {
-                return Err(problem.with_fact("guest_orders", "true"));
+            if tally.fits_without(|_| false) {
+                continue;
             }
-            for (_, row) in tally.used {
-                if let Some(row) = row.filter(|row| may_disown(row)) {
+            if !request.disown_guest_orders {
+                return Err(tally.refuse().with_fact("guest_orders", "true"));
+            }
+            for other in &tally.others {
+                if let Some(row) = other.checkout.filter(|_| may_disown(other)) {
                     self.node.store.disown_order_contact(&row.key).await?;
                 }
             }
@@ -97,25 +114,20 @@ impl Api {
         let is_claimable = decode_terms(&stored)?.claimable_by != ClaimableBy::Nobody;
         let Some(max) = stored.campaign.per_member_max.filter(|_| is_claimable) else { return Ok(None) };
         let checkouts = &share.checkouts[..share.checkouts.len().min(COUPON_CHECKOUTS_MAX)];
-        let mut used = Vec::new();
+        let mut others = Vec::new();
         for buyer in
             checkouts.iter().map(|row| &row.key.buyer).chain(&share.account_ids).collect::<BTreeSet<_>>()
         {
             for other in store.list_coupons(buyer, None, PAGE_ROWS_MAX).await? {
                 let checkout = checkouts.iter().find(|row| is_used_at(share, &other, &row.key));
                 let is_counted = checkout.is_some() || is_spent(&other) && share.account_ids.contains(buyer);
-                used.extend(
-                    (is_counted && other.id != id && other.campaign == coupon.campaign)
-                        .then_some((1, checkout)),
-                );
+                others.extend((is_counted && other.id != id && other.campaign == coupon.campaign).then_some(
+                    OtherUse { part: 1, checkout, is_open: other.state != CouponState::Redeemed },
+                ));
             }
         }
-        Ok(Some(Tally { limit: "per_member_max", max: max as usize, wanted: 1, used }))
+        Ok(Some(Tally { limit: "per_member_max", max: max as usize, wanted: 1, others }))
     }
-}
-
-fn is_of_other_guest(visitor: &Visitor, row: &OrderContactRow) -> bool {
-    row.payer.as_ref().is_some_and(|payer| !payer.is_account && !visitor.has_id(&payer.id))
 }
 
 fn is_spent(coupon: &CouponRow) -> bool {
@@ -143,18 +155,19 @@ fn count_seats<'r>(state: &State, share: &'r PayerShare, own: &OrderContactKey) 
     let checkouts = share.checkouts.iter().filter(|row| row.key.performance == own.performance);
     holds.extend(checkouts.map(|row| (HoldId(row.key.hold.0), (&row.key.buyer, Some(row)))));
     holds.remove(&hold.hold);
-    let (mut used, mut has_other_id) = (Vec::new(), false);
+    let (mut others, mut has_other_id) = (Vec::new(), false);
     for (other, (buyer, checkout)) in holds {
         let is_claimed = checkout.is_some_and(|row| share.claims.iter().any(|claim| claim.key == row.key));
-        let seats = match state.hold(other) {
-            Some(held) if is_claimed || held.order.is_some() => held.seats.len(),
-            _ => state.orders_of_hold(other).map(|order| order.lines.sold_seats().len()).sum(),
-        };
-        if seats > 0 {
-            used.push((seats, checkout));
+        let paying = state.hold(other).filter(|held| is_claimed || held.order.is_some());
+        // A listed seat can return to its seller.
+        let paid =
+            state.orders_of_hold(other).map(|order| order.lines.sold_seats().len() + order.resales.len());
+        let (is_open, part) = (paying.is_some(), paying.map_or_else(|| paid.sum(), |held| held.seats.len()));
+        if part > 0 {
+            others.push(OtherUse { part, checkout, is_open });
             has_other_id |= *buyer != own.buyer;
         }
     }
     let max = state.settings().limits.seats_per_buyer_max as usize;
-    has_other_id.then_some(Tally { limit: "seats_per_buyer_max", max, wanted: hold.seats.len(), used })
+    has_other_id.then_some(Tally { limit: "seats_per_buyer_max", max, wanted: hold.seats.len(), others })
 }
