@@ -73,23 +73,6 @@ test("past the budget, no page gives a guest or a second account a token or a tr
   assert.equal((await (await arrive().signIn("eve+1@example.com")).open(performance)).path, "account/duplicate");
 });
 
-test("500 buyers behind one address all buy, and so do two guests at one computer", async () => {
-  const [performance, computer] = [await sellHall("campus"), new HttpBrowser(house).from("192.0.2.4")];
-  await computer.buy(performance, [600, 601], "one@example.com");
-  await computer.buy(performance, [602, 603], "two@example.com");
-  await computer.open("forget", {});
-  await computer.buy(performance, range(8).map(seat => 604 + seat), "three@example.com");
-  // All sign in before the first pays, so that no code waits for the mail server to finish tickets.
-  const students = range(500).map(seat => ({ seat, browser: new HttpBrowser(house).from("192.0.2.3"), email: `student${seat}@example.com` }));
-  const runAll = (step, waiting = students.values()) => Promise.all(range(50).map(async () => {
-    for (const student of waiting) await step(student);
-  }));
-  await runAll(async ({ browser, email }) => (await browser.open(performance)).path === "sign-in" && browser.signIn(email));
-  assert.equal(students.filter(({ browser }) => browser.cookies.has("session")).length, 494);
-  await runAll(({ browser, seat, email }) => browser.buy(performance, [seat], email));
-  await eventually("512 sold seats", async () => (await house.api.seating.getSeatMap({ performance })).counts.sold === 512);
-});
-
 test("a buyer and an administrator sign in while another client keeps asking for their codes, and guesses", async t => {
   const shop = await openMailingShop({ isLive: true });
   t.after(() => shop.close());
@@ -173,4 +156,22 @@ test("only Caddy and its CDN name clients", async t => {
   } finally {
     caddy.kill("SIGKILL");
   }
+});
+
+// Last, because its node goes on writing tickets.
+test("500 buyers behind one address all buy, and so do two guests at one computer", async () => {
+  const [performance, computer] = [await sellHall("campus"), new HttpBrowser(house).from("192.0.2.4")];
+  await computer.buy(performance, [600, 601], "one@example.com");
+  await computer.buy(performance, [602, 603], "two@example.com");
+  await computer.open("forget", {});
+  await computer.buy(performance, range(8).map(seat => 604 + seat), "three@example.com");
+  // All sign in before the first pays, so that no code waits for the mail server to finish tickets.
+  const students = range(500).map(seat => ({ seat, browser: new HttpBrowser(house).from("192.0.2.3"), email: `student${seat}@example.com` }));
+  const runAll = (step, waiting = students.values()) => Promise.all(range(50).map(async () => {
+    for (const student of waiting) await step(student);
+  }));
+  await runAll(async ({ browser, email }) => (await browser.open(performance)).path === "sign-in" && browser.signIn(email));
+  assert.equal(students.filter(({ browser }) => browser.cookies.has("session")).length, 494);
+  await runAll(({ browser, seat, email }) => browser.buy(performance, [seat], email));
+  await eventually("512 sold seats", async () => (await house.api.seating.getSeatMap({ performance })).counts.sold === 512);
 });

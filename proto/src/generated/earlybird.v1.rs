@@ -12102,8 +12102,8 @@ pub mod sign_in_client {
             crate::unary_client::decode_reply(reply.await)
         }
         /// Returns the buyer of an identity that the caller has verified, such as one of OpenID Connect. At its first sign-in, an identity gets
-        /// the buyer of its `verified_email`, or a new one. It keeps that buyer, which gets a later address if both are free. The call needs no
-        /// mail server.
+        /// the buyer of its `verified_email`, or a new one. It keeps that buyer. If that has no address, it gets a later one that no other
+        /// account has. The call needs no mail server.
         ///
         /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
         pub async fn sign_in_with_identity(

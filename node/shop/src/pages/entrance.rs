@@ -17,7 +17,7 @@ use crate::settings::SignInRule;
 use crate::visit::Visit;
 
 /// The other guests of the client wait meanwhile.
-const CLAIMS_TIME_MAX: Duration = Duration::from_secs(1);
+const CLAIMS_TIME_MAX: Duration = Duration::from_secs(3);
 const SIGN_IN_REQUIRED: &str = "SIGN_IN_REQUIRED";
 const MANY_GUESTS: &str = "MANY_GUESTS";
 const DUPLICATE_ACCOUNT: &str = "DUPLICATE_ACCOUNT";
