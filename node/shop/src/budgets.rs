@@ -16,7 +16,7 @@ use crate::settings::Settings;
 const CLIENTS_MAX: usize = 100_000;
 /// With a large budget, the shop remembers fewer clients.
 const GUESTS_MAX: usize = 600_000;
-/// For one request. Each is a call to the node.
+/// One request asks the node about this many guests at most.
 const IDLE_CHECKS_MAX: usize = 6;
 
 #[derive(Clone, PartialEq, Eq, Hash)]

@@ -175,7 +175,7 @@ impl IdentityProvider {
             .exchange_code(AuthorizationCode::new(code.into()))
             .set_pkce_verifier(PkceCodeVerifier::new(attempt.verifier.clone()));
         if metadata.takes_secret_in_form() {
-            // Naver wants it again.
+            // Naver needs the state in the token request too.
             request = request.add_extra_param("state", attempt.state.clone());
         }
         let tokens = request.request_async(self).await?;
@@ -200,7 +200,7 @@ impl IdentityProvider {
         Ok(Identity { issuer: metadata.issuer.clone(), subject, email: email.unwrap_or_default().to_owned() })
     }
 
-    /// None if the provider withholds it, or has a format of its own. An outage fails the sign-in, because an identity that first signs in
+    /// None if the user info is withheld, or has no standard format. An outage fails the sign-in, because an identity that first signs in
     /// without its address never joins that address's account.
     async fn read_user_info(&self, address: &str, token: &str) -> anyhow::Result<Option<Value>> {
         let request = http::Request::get(address).header("authorization", format!("Bearer {token}"));

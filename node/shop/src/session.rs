@@ -38,7 +38,7 @@ impl Visit {
             match shop.sessions.get(&key, shop.cache_age_max.min(CHECK_AGE_MAX), check).await {
                 Ok(ids) => {
                     let former = Some(ids.former_buyer_id.clone()).filter(|id| !id.is_empty());
-                    // Without codes, an address leads to no other account than its provider does.
+                    // Without mailed codes, the buyer cannot reach another account of the same address.
                     let is_duplicate =
                         ids.duplicate && (shop.settings.mailed_codes || ids.first_email != session.email);
                     self.account = Some(Account {

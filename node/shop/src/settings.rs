@@ -90,7 +90,10 @@ fn read_providers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Open
         }
 
         fn visit_map<A: MapAccess<'de>>(self, table: A) -> Result<Self::Value, A::Error> {
-            OpenIdSettings::deserialize(MapAccessDeserializer::new(table)).map(|one| vec![one])
+            let mut provider = OpenIdSettings::deserialize(MapAccessDeserializer::new(table))?;
+            // Settings of 5f07d615 rely on this scope, and a discovery document need not list it.
+            provider.scopes.get_or_insert_with(|| vec!["email".into()]);
+            Ok(vec![provider])
         }
 
         fn visit_seq<A: SeqAccess<'de>>(self, tables: A) -> Result<Self::Value, A::Error> {

@@ -100,6 +100,15 @@ async fn venue_template_replaces_the_built_in_one_unless_it_fails() {
 }
 
 #[test]
+fn single_openid_table_asks_for_the_address_whatever_its_provider_lists() {
+    for (header, scopes) in [("[openid]", Some(vec!["email".to_owned()])), ("[[openid]]", None)] {
+        let settings: Settings =
+            toml::from_str(&format!("{header}\nname = 'a'\nissuer = 'b'\nclient_id = 'c'")).unwrap();
+        assert_eq!(settings.openid[0].scopes, scopes);
+    }
+}
+
+#[test]
 fn korean_has_every_text_but_the_shared_ones() {
     let list_keys = |file: &str| -> BTreeSet<String> {
         let sections: toml::Table = file.parse().unwrap();

@@ -16,7 +16,7 @@ use crate::node::{Outcome, ShopError};
 use crate::settings::SignInRule;
 use crate::visit::Visit;
 
-/// The other guests of the client wait meanwhile.
+/// The client's other guests wait while the node lists a guest's claims.
 const CLAIMS_TIME_MAX: Duration = Duration::from_secs(3);
 const SIGN_IN_REQUIRED: &str = "SIGN_IN_REQUIRED";
 const MANY_GUESTS: &str = "MANY_GUESTS";
@@ -51,7 +51,7 @@ pub(super) async fn admit_buyer(visit: &Visit, buyer: &str, performance: &v1::Pe
     Err(ShopError::refused(if visit.account.is_some() { DUPLICATE_ACCOUNT } else { MANY_GUESTS }))
 }
 
-/// A guest counts until the last hold that its token can make has ended. A duplicate account costs as little, and counts in the same way.
+/// A guest counts until the last hold that its token can make has ended. A duplicate account counts like a guest.
 async fn spend_budget(visit: &Visit, buyer: &str, performance: &v1::Performance, token_ms: i64) -> bool {
     let owner = match (visit.client, require_person(visit)) {
         (Some(client), Err(_)) => BudgetOwner::Client(client),
