@@ -30,12 +30,23 @@ async fn answer_request(
     body: Bytes,
 ) -> Response {
     let refuse =
-        |status, message| Reply::from(ApiError::refuse_request(status, None, message)).into_response();
+        |status, message: &str| Reply::from(ApiError::refuse_request(status, None, message)).into_response();
     let Some((endpoint, id)) = find_endpoint(head.method.as_str(), head.uri.path()) else {
         return refuse(StatusCode::NOT_FOUND, "The simulator has no such endpoint.");
     };
     if !has_key(&head.headers, &provider.secret_key) {
         return refuse(StatusCode::UNAUTHORIZED, "The API key is missing or wrong.");
+    }
+    let behaviour = provider.behaviour();
+    if behaviour.forbidden.iter().any(|name| name == endpoint.name()) {
+        return refuse(
+            StatusCode::FORBIDDEN,
+            &format!("The key 'rk_***' lacks the permission 'rak_{}'.", endpoint.name()),
+        );
+    }
+    if behaviour.is_inactive && endpoint == Endpoint::CreateIntent {
+        return Reply::from(ApiError::refuse("testmode_charges_only", "The account is not activated."))
+            .into_response();
     }
     let read_header =
         |name: &str| head.headers.get(name).and_then(|value| value.to_str().ok()).map(str::to_owned);
@@ -66,6 +77,7 @@ fn find_endpoint<'p>(method: &str, path: &'p str) -> Option<(Endpoint, &'p str)>
         ("POST", ["refunds"]) => (Endpoint::CreateRefund, ""),
         ("GET", ["refunds"]) => (Endpoint::ListRefunds, ""),
         ("GET", ["refunds", id]) => (Endpoint::ReadRefund, id),
+        ("GET", ["account"]) => (Endpoint::ReadAccount, ""),
         ("GET", ["disputes"]) => (Endpoint::ListDisputes, ""),
         ("GET", ["balance_transactions"]) => (Endpoint::ListTransactions, ""),
         ("GET", ["confirmation_tokens", id]) => (Endpoint::ReadToken, id),

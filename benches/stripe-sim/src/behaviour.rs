@@ -29,6 +29,12 @@ pub struct Behaviour {
     /// How long a 500 stays stored under its key. A short time lets a test see what a client does after the key has expired.
     pub errors_last_ms: u64,
     pub webhooks: WebhookBehaviour,
+    /// New refunds stay pending until `POST /sim/top-up`.
+    pub lacks_funds: bool,
+    /// The account takes no payments.
+    pub is_inactive: bool,
+    /// The endpoints that the key may not call, by their names in `/sim/counts`.
+    pub forbidden: Vec<String>,
 }
 
 impl Default for Behaviour {
@@ -46,6 +52,9 @@ impl Default for Behaviour {
             calls_per_second_max: 0,
             errors_last_ms: KEYS_LAST_MS,
             webhooks: WebhookBehaviour::default(),
+            lacks_funds: false,
+            is_inactive: false,
+            forbidden: Vec::new(),
         }
     }
 }

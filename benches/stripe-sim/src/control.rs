@@ -24,6 +24,7 @@ pub(crate) fn list_routes() -> Router<Arc<Provider>> {
             "/behaviour",
             get(async |State(provider): SharedProvider| Json(provider.behaviour())).patch(change_behaviour),
         )
+        .route("/top-up", post(top_up))
         .route("/refunds/{refund}/fail", post(fail_refund))
         .route("/intents/{intent}/dispute/{status}", post(set_dispute))
 }
@@ -38,6 +39,12 @@ async fn change_behaviour(
     changed
         .map(|()| Json(provider.behaviour()))
         .map_err(|error| (StatusCode::BAD_REQUEST, format!("{error}\n")))
+}
+
+async fn top_up(State(provider): SharedProvider) -> (StatusCode, &'static str) {
+    let is_changed = provider.behave(Behaviour { lacks_funds: false, ..provider.behaviour() }).is_ok();
+    provider.change(Account::top_up);
+    report_change(is_changed)
 }
 
 async fn fail_refund(

@@ -19,6 +19,9 @@ use stripe_sim::{Account, Behaviour, Options, SECRET_KEY, Simulator, WEBHOOK_SEC
 /// A buyer completes or abandons an action on the page `/sim/actions/{intent}`. `GET /sim/ledger` returns the ledger, and `GET /sim/counts`
 /// counts calls and faults. `GET` and `PATCH /sim/behaviour` read and change the behaviour below. `POST /sim/refunds/{refund}/fail` fails a
 /// refund, and `POST /sim/intents/{intent}/dispute/{status}` opens a dispute or ends it as `won` or `lost`.
+///
+/// The behaviour also has faults of the set-up: `is_inactive`, `forbidden` with a list such as `["create", "refund"]`, and `lacks_funds`,
+/// which holds refunds until `POST /sim/top-up`. `ctoken_sim.foreign.x` is a token of another account or mode.
 #[derive(Debug, Parser)]
 #[command(name = "stripe-sim", version)]
 struct Arguments {
@@ -81,6 +84,7 @@ async fn serve(arguments: Arguments) -> anyhow::Result<()> {
         calls_per_second_max: arguments.rate,
         errors_last_ms: to_milliseconds(arguments.errors_last),
         webhooks: arguments.webhooks.behaviour(),
+        ..Behaviour::default()
     };
     let Arguments { secret_key, webhook_secret, seed, .. } = arguments;
     let simulator =

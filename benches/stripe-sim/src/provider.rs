@@ -144,6 +144,10 @@ impl Provider {
     pub fn change<T>(self: &Arc<Self>, act: impl FnOnce(&mut Account) -> T) -> T {
         let mut account = self.account.lock();
         account.now_s = self.signer.read_unix_s();
+        (account.lacks_funds, account.is_inactive) = {
+            let behaviour = self.behaviour.read();
+            (behaviour.lacks_funds, behaviour.is_inactive)
+        };
         let result = act(&mut account);
         for body in account.events.drain(..) {
             if let Some(subscriber) = &*self.subscriber.lock() {

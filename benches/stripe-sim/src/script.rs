@@ -3,6 +3,10 @@
 //! | step | effect |
 //! |---|---|
 //! | `decline` | The card is declined. |
+//! | `incorrect_cvc`, `expired_card`, `insufficient_funds` | It is declined with that code. |
+//! | `foreign` | The token is of another account or mode. |
+//! | `method-klarna` | It is paid with that method, and not by card. |
+//! | `refund-held-500` | Each refund waits 500 ms for funds. |
 //! | `action` | It needs 3-D Secure. `redirect` is the same, but needs a `return_url`. |
 //! | `completes-500`, `fails-500` | It needs an action, which the buyer completes or fails after 500 ms. |
 //! | `completes-at-cancel` | It needs an action, which the buyer completes just before a cancellation arrives. |
@@ -56,6 +60,10 @@ impl<'t> Script<'t> {
 
     pub(crate) fn has(self, step: &str) -> bool {
         self.0.split('.').any(|known| known == step)
+    }
+
+    pub(crate) fn find_method(self) -> &'t str {
+        self.0.split('.').find_map(|step| step.strip_prefix("method-")).unwrap_or("card")
     }
 
     /// The time of a step such as `delay-500`.

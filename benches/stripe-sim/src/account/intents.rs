@@ -30,6 +30,7 @@ pub(super) struct Intent {
     pub(super) currency: String,
     pub(super) created_s: u64,
     pub(super) metadata: BTreeMap<String, String>,
+    pub(super) description: Option<String>,
     pub(super) methods: Vec<String>,
     pub(super) status: IntentStatus,
     pub(super) last_error: Option<ApiError>,
@@ -91,6 +92,7 @@ impl Account {
             currency,
             created_s: self.now_s,
             metadata: params.get_map("metadata"),
+            description: params.get("description").map(str::to_owned),
             methods: params.get_list("allowed_payment_method_types"),
             status: IntentStatus::RequiresPaymentMethod,
             last_error: None,
@@ -112,7 +114,7 @@ impl Account {
         let script = Script::of_token(token);
         let intent = self.intents.get_mut(id).ok_or_else(|| ApiError::miss_resource(id, true))?;
         intent.require_open()?;
-        if !is_token(token) {
+        if !is_token(token) || script.has("foreign") {
             return Err(ApiError::miss_resource(token, false));
         }
         if script.has("redirect") && return_url.is_none() {
@@ -145,14 +147,16 @@ impl Account {
         }
         let completes = script.find_time("completes").map(|time| (time, ActionEnd::Completed));
         let scripted = completes.or(script.find_time("fails").map(|time| (time, ActionEnd::Failed)));
+        let code =
+            ["incorrect_cvc", "expired_card", "insufficient_funds"].into_iter().find(|code| script.has(code));
         let planned = match card {
             _ if scripted.is_some()
                 || ["action", "redirect", "completes-at-cancel"].iter().any(|step| script.has(step)) =>
             {
                 scripted
             }
-            _ if script.has("decline") || matches!(card, CardFate::Declined) => {
-                let error = ApiError::decline_card("card_declined", Some("generic_decline"));
+            _ if script.has("decline") || code.is_some() || matches!(card, CardFate::Declined) => {
+                let error = ApiError::decline_card("card_declined", code.or(Some("generic_decline")));
                 self.fail_attempt(&id, error.clone());
                 return Err(error);
             }

@@ -24,6 +24,7 @@ pub(crate) enum Endpoint {
     CancelIntent,
     CreateRefund,
     CreateToken,
+    ReadAccount,
     ReadIntent,
     ReadRefund,
     ReadToken,
@@ -75,8 +76,10 @@ pub struct Account {
     transactions: Vec<BalanceTransaction>,
     /// The intent of each token that was used.
     used_tokens: BTreeMap<String, String>,
-    /// The provider sets the time before each change, and takes the events and the planned changes after it.
+    /// The provider sets the time and the faults before each change, and takes the events and the planned changes after it.
     pub(crate) now_s: u64,
+    pub(crate) lacks_funds: bool,
+    pub(crate) is_inactive: bool,
     pub(crate) events: Vec<String>,
     pub(crate) planned: Vec<PlannedChange>,
 }
@@ -90,6 +93,7 @@ impl Endpoint {
             Self::CancelIntent => "cancel",
             Self::CreateRefund => "refund",
             Self::CreateToken => "create_token",
+            Self::ReadAccount => "read_account",
             Self::ReadIntent => "read",
             Self::ReadRefund => "read_refund",
             Self::ReadToken => "read_token",
@@ -120,7 +124,7 @@ impl Endpoint {
             Self::CancelIntent => &["cancellation_reason"],
             Self::CreateRefund => &["payment_intent", "amount", "metadata", "reason"],
             Self::CreateToken => &["payment_method"],
-            Self::ReadIntent | Self::ReadRefund | Self::ReadToken => &[],
+            Self::ReadAccount | Self::ReadIntent | Self::ReadRefund | Self::ReadToken => &[],
             Self::ListRefunds | Self::ListDisputes => &["payment_intent", "limit", "starting_after"],
             Self::ListTransactions => &["created", "limit", "starting_after"],
         }
@@ -140,6 +144,9 @@ impl Account {
             Endpoint::CreateIntent => self.create_intent(params)?,
             Endpoint::ConfirmIntent => self.confirm_intent(request).map(|()| id.clone())?,
             Endpoint::CancelIntent => self.cancel_intent(id, params).map(|()| id.clone())?,
+            Endpoint::ReadAccount => {
+                return Ok(json!({ "object": "account", "charges_enabled": !self.is_inactive }));
+            }
             Endpoint::ReadIntent => id.clone(),
             Endpoint::CreateRefund => return self.create_refund(params),
             Endpoint::ReadRefund => {
@@ -180,9 +187,13 @@ impl Account {
     }
 
     fn send_event(&mut self, kind: &str, object: &Value) {
+        self.send_event_data(kind, &json!({ "object": object }));
+    }
+
+    fn send_event_data(&mut self, kind: &str, data: &Value) {
         let id = self.make_id("evt");
         let event = json!({
-            "id": id, "object": "event", "type": kind, "created": self.now_s, "livemode": self.is_live, "data": { "object": object },
+            "id": id, "object": "event", "type": kind, "created": self.now_s, "livemode": self.is_live, "data": data,
         });
         self.events.push(event.to_string());
     }

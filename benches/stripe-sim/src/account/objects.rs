@@ -7,6 +7,7 @@ use super::refunds::Refund;
 use super::{Account, BalanceTransaction};
 use crate::error::ApiError;
 use crate::params::Params;
+use crate::script::Script;
 
 const PAGE_DEFAULT: usize = 10;
 const PAGE_MAX: usize = 100;
@@ -30,7 +31,7 @@ impl Account {
             "currency": intent.currency, "created": intent.created_s, "livemode": self.is_live, "metadata": intent.metadata,
             "status": intent.status.name(), "client_secret": format!("{}_secret_simulated", intent.id), "next_action": next_action,
             "last_payment_error": intent.last_error.as_ref().map(ApiError::write_json), "latest_charge": latest_charge,
-            "cancellation_reason": intent.cancellation_reason, "payment_method_types": intent.methods,
+            "cancellation_reason": intent.cancellation_reason, "payment_method_types": intent.methods, "description": intent.description,
         })
     }
 
@@ -39,6 +40,7 @@ impl Account {
         let mut charge = json!({
             "id": id, "object": "charge", "amount": intent.amount, "amount_refunded": self.sum_refunded(intent), "currency": intent.currency,
             "status": "succeeded", "disputed": intent.dispute.is_some(), "metadata": intent.metadata, "payment_intent": intent.id,
+            "payment_method_details": { "type": Script::of_token(intent.find_token()).find_method() },
             "receipt_url": format!("https://receipts.stripe-sim.invalid/{id}"), "livemode": self.is_live,
         });
         if with_refunds {
@@ -53,7 +55,8 @@ impl Account {
         json!({
             "id": refund.id, "object": "refund", "amount": refund.amount, "currency": intent.currency, "created": refund.created_s,
             "metadata": refund.metadata, "payment_intent": intent.id, "charge": name_related("ch", intent),
-            "status": if refund.has_failed { "failed" } else { "succeeded" },
+            "status": if refund.has_failed { "failed" } else if refund.is_held { "pending" } else { "succeeded" },
+            "pending_reason": refund.is_held.then_some("insufficient_funds"),
             "failure_reason": refund.has_failed.then_some("expired_or_canceled_card"),
         })
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::Account;
 use super::intents::{Intent, IntentStatus};
@@ -17,6 +17,8 @@ pub(super) struct Refund {
     pub(super) created_s: u64,
     pub(super) metadata: BTreeMap<String, String>,
     pub(super) has_failed: bool,
+    /// Whether it waits for funds. It has no transaction until then.
+    pub(super) is_held: bool,
 }
 
 impl Account {
@@ -57,6 +59,8 @@ impl Account {
             return Err(ApiError::refuse(code, format!("{amount} of {of} cannot be refunded.")));
         }
         let fails_after = script.find_time("refund-fails").filter(|_| intent.refunds.is_empty());
+        let held_for = script.find_time("refund-held");
+        let is_held = self.lacks_funds || held_for.is_some();
         let id = self.make_id("re");
         let refund = Refund {
             id: id.clone(),
@@ -65,11 +69,18 @@ impl Account {
             created_s: self.now_s,
             metadata,
             has_failed: false,
+            is_held,
         };
         self.send_event("refund.created", &self.write_refund(&refund));
         self.refunds.insert(id.clone(), refund);
         self.intents.entry(of.to_owned()).and_modify(|intent| intent.refunds.push(id.clone()));
-        self.add_transaction("refund", -amount, of, Some(&id));
+        if !is_held {
+            self.add_transaction("refund", -amount, of, Some(&id));
+        }
+        if let Some(time) = held_for {
+            let id = id.clone();
+            self.plan_change(time, move |account| account.pay_held_refund(&id));
+        }
         if let Some(time) = fails_after {
             let id = id.clone();
             self.plan_change(time, move |account| account.fail_refund(&id));
@@ -77,12 +88,33 @@ impl Account {
         Ok(id)
     }
 
+    /// Pays all refunds that wait for funds.
+    pub fn top_up(&mut self) {
+        for id in self.refunds.keys().cloned().collect::<Vec<_>>() {
+            self.pay_held_refund(&id);
+        }
+    }
+
+    fn pay_held_refund(&mut self, id: &str) {
+        let Some(refund) = self.refunds.get_mut(id).filter(|refund| refund.is_held) else { return };
+        refund.is_held = false;
+        let (amount, intent) = (refund.amount, refund.intent.clone());
+        self.add_transaction("refund", -amount, &intent, Some(id));
+        let before = json!({ "status": "pending", "pending_reason": "insufficient_funds" });
+        self.send_event_data(
+            "refund.updated",
+            &json!({ "object": self.write_refund(&self.refunds[id]), "previous_attributes": before }),
+        );
+    }
+
     /// The buyer's bank returns a refund. Returns false if there is no such refund, or it has failed already.
     pub fn fail_refund(&mut self, id: &str) -> bool {
         let Some(refund) = self.refunds.get_mut(id).filter(|refund| !refund.has_failed) else { return false };
         refund.has_failed = true;
         let (amount, intent) = (refund.amount, refund.intent.clone());
-        self.add_transaction("refund_failure", amount, &intent, Some(id));
+        if !std::mem::take(&mut refund.is_held) {
+            self.add_transaction("refund_failure", amount, &intent, Some(id));
+        }
         self.send_event("refund.failed", &self.write_refund(&self.refunds[id]));
         true
     }
