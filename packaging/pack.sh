@@ -23,6 +23,7 @@ stage_shared_files() {
   for program in "$prefix"/bin/*; do "$program" --generate-manuals "$prefix/share"; done
   install -D -m 644 -t "$prefix/share/earlybird" node/earlybird.example.toml node/shop/shop.example.toml proto/openapi.json
   install -D -m 644 -t "$prefix/share/earlybird/shop" node/shop/templates/* node/shop/texts/*
+  install -D -m 644 -t "$prefix/share/earlybird/mail" node/mail/texts/*
   install -D -m 644 -t "$prefix/share/earlybird/proto/earlybird/v1" proto/earlybird/v1/*.proto
   install -D -m 644 -t "$prefix/share/earlybird/proto/google/rpc" proto/google/rpc/*.proto
   install -D -m 644 -t "$prefix/share/earlybird/venues" venues/{arena.json,club.json,carmen.toml,refunds-korea.json}

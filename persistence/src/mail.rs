@@ -121,6 +121,14 @@ pub trait MailStore: Debug + Send + Sync {
         now: UnixMillis,
     ) -> Result<(), StoreError>;
 
+    /// Lets the failed rows of a performance and an organiser wait again, with new tries. An empty text allows any. Returns their number.
+    async fn retry_failed_mail(
+        &self,
+        performance: &str,
+        organiser: &str,
+        now: UnixMillis,
+    ) -> Result<u64, StoreError>;
+
     async fn mail(&self, id: &str) -> Result<Option<MailRow>, StoreError>;
 
     /// Up to `limit` rows, the newest first, that come before a time of creation and an id.

@@ -43,6 +43,10 @@ tests:
       - {series: 'earlybird_deliveries_total{job="earlybird",namespace="shop",pod="earlybird-0",outcome="stuck"}', values: '0x80'}
       - {series: 'earlybird_mail_oldest_seconds{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '2x80'}
       - {series: 'earlybird_mail_warnings_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0x80'}
+      - {series: 'earlybird_mail_total{job="earlybird",namespace="shop",pod="earlybird-0",outcome="failed"}', values: '0x80'}
+      - {series: 'earlybird_webhook_signatures_refused_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0x80'}
+      - {series: 'earlybird_payment_differences{job="earlybird",namespace="shop",pod="earlybird-0",kind="REFUND_AWAITS_FUNDS"}', values: '0x80'}
+      - {series: 'earlybird_shop_missing_keys_total{namespace="shop"}', values: '0x80'}
       - {series: 'earlybird_ballot_steps_failed_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0x80'}
       - {series: 'earlybird_audit_violations_total{job="earlybird",namespace="shop",pod="earlybird-0",invariant="I1"}', values: '0x80'}
       - {series: 'earlybird_cluster_lease_failures_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0x80'}
@@ -95,6 +99,10 @@ tests:
       - {series: 'earlybird_deliveries_total{job="earlybird",namespace="shop",pod="earlybird-0",outcome="stuck"}', values: '0+1x80'}
       - {series: 'earlybird_mail_oldest_seconds{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0+30x80'}
       - {series: 'earlybird_mail_warnings_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0+1x80'}
+      - {series: 'earlybird_mail_total{job="earlybird",namespace="shop",pod="earlybird-0",outcome="failed"}', values: '0+1x80'}
+      - {series: 'earlybird_webhook_signatures_refused_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0+1x80'}
+      - {series: 'earlybird_payment_differences{job="earlybird",namespace="shop",pod="earlybird-0",kind="REFUND_AWAITS_FUNDS"}', values: '0+1x80'}
+      - {series: 'earlybird_shop_missing_keys_total{namespace="shop"}', values: '0+1x80'}
       - {series: 'earlybird_ballot_steps_failed_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0+1x80'}
       - {series: 'earlybird_audit_violations_total{job="earlybird",namespace="shop",pod="earlybird-0",invariant="I1"}', values: '0x20 1x60'}
       - {series: 'earlybird_cluster_lease_failures_total{job="earlybird",namespace="shop",pod="earlybird-0"}', values: '0+3x80'}
@@ -121,6 +129,10 @@ tests:
           - {labels: '{alertname="EarlybirdJournalConflict"}', value: 1}
           - {labels: '{alertname="EarlybirdMailBacklog"}', value: 1}
           - {labels: '{alertname="EarlybirdMailFaulty"}', value: 1}
+          - {labels: '{alertname="EarlybirdMailFailed"}', value: 1}
+          - {labels: '{alertname="EarlybirdRefundsAwaitFunds"}', value: 1}
+          - {labels: '{alertname="EarlybirdShopLacksKey"}', value: 1}
+          - {labels: '{alertname="EarlybirdWebhooksForbidden"}', value: 1}
           - {labels: '{alertname="EarlybirdNodeDown"}', value: 1}
           - {labels: '{alertname="EarlybirdNodeNotReady"}', value: 1}
           - {labels: '{alertname="EarlybirdOutboxFilling"}', value: 1}

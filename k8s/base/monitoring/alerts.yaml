@@ -200,7 +200,17 @@ spec:
           expr: increase(earlybird_payments_misconfigured_total{job="earlybird"}[5m]) > 0
           labels: {severity: critical}
           annotations:
-            summary: The payment provider does not accept a secret key, or a node lacks an organiser's.
+            summary: The payment provider does not accept a key, the account or its settings, or a node lacks an organiser's key.
+        - alert: EarlybirdShopLacksKey
+          expr: sum by (namespace) (increase(earlybird_shop_missing_keys_total[5m])) > 0
+          labels: {severity: critical}
+          annotations:
+            summary: Buyers cannot pay, because the shop lacks the public key of an account.
+        - alert: EarlybirdWebhooksForbidden
+          expr: sum by (namespace) (increase(earlybird_webhook_signatures_refused_total{job="earlybird"}[1h])) > 0
+          labels: {severity: warning}
+          annotations:
+            summary: Webhooks of the payment provider have a wrong signature.
         - alert: EarlybirdProviderMismatch
           expr: increase(earlybird_payments_mismatched_total{job="earlybird"}[1h]) > 0
           labels: {severity: critical}
@@ -213,10 +223,15 @@ spec:
           annotations:
             summary: 'A webhook has waited for {{ $value | humanizeDuration }} to be looked at.'
         - alert: EarlybirdBooksDiffer
-          expr: max by (namespace, kind) (earlybird_payment_differences{job="earlybird",kind!="NOT_COMPARED"}) > 0
+          expr: max by (namespace, kind) (earlybird_payment_differences{job="earlybird",kind!~"NOT_COMPARED|REFUND_AWAITS_FUNDS"}) > 0
           labels: {severity: critical}
           annotations:
             summary: 'Orders and the provider''s books differ, and somebody has to find out which is wrong: {{ $labels.kind }}.'
+        - alert: EarlybirdRefundsAwaitFunds
+          expr: max by (namespace) (earlybird_payment_differences{job="earlybird",kind="REFUND_AWAITS_FUNDS"}) > 0
+          labels: {severity: critical}
+          annotations:
+            summary: 'The payment provider holds {{ $value }} refunds until your balance covers them.'
         - alert: EarlybirdBooksNotCompared
           expr: max by (namespace) (earlybird_payment_differences{job="earlybird",kind="NOT_COMPARED"}) > 0
           for: 4h
@@ -248,6 +263,11 @@ spec:
           labels: {severity: critical}
           annotations:
             summary: 'Mail to buyers has waited for {{ $value | humanizeDuration }}.'
+        - alert: EarlybirdMailFailed
+          expr: sum by (namespace) (increase(earlybird_mail_total{job="earlybird",outcome="failed"}[1h])) > 0
+          labels: {severity: warning}
+          annotations:
+            summary: Mail to buyers has failed for good.
         - alert: EarlybirdMailFaulty
           expr: sum by (namespace) (increase(earlybird_mail_warnings_total{job="earlybird"}[1h])) > 0
           labels: {severity: warning}

@@ -4,8 +4,8 @@ use crate::state::orders::Order;
 use crate::state::seats::Claim;
 use crate::ticket_id::TicketId;
 use crate::{
-    BuyerId, Form, OrderId, OrderLine, OrderStateName, Presence, RefundState, Rejection, RequestId, Scan,
-    Scanner, ScannerId, SeatIndex, SeatList, State, Timestamp, last_exchange_time, seats_before_exchanges,
+    BuyerId, Form, OrderId, OrderLine, Presence, Rejection, RequestId, Scan, Scanner, ScannerId, SeatIndex,
+    SeatList, State, Timestamp, last_exchange_time, seats_before_exchanges,
 };
 
 /// A valid ticket.
@@ -45,13 +45,7 @@ impl State {
     #[must_use]
     pub fn ticket(&self, seat: SeatIndex) -> Option<TicketView<'_>> {
         let (id, order) = self.sale_of(seat).filter(|_| self.cancelled_at.is_none())?;
-        let is_refunding = |refund| {
-            let refund = self.orders.find_refund(refund);
-            refund.is_some_and(|refund| refund.state == RefundState::Pending && refund.seats.contains(&seat))
-        };
-        // An order has one pending refund at most, and that is its last.
-        if order.state == OrderStateName::Refunding && order.refunds.last().copied().is_some_and(is_refunding)
-        {
+        if self.is_refunding(order, seat) {
             return None;
         }
         let charge = order.seats.iter().zip(&order.charges).find(|(other, _)| **other == seat);

@@ -4,7 +4,7 @@ use foldhash::fast::FixedState;
 use hashbrown::HashSet;
 
 use crate::state::seats::Claim;
-use crate::{BOX_OFFICE_SEATS_MAX, BuyerId, CategoryIndex, Layout, SeatIndex, State};
+use crate::{BOX_OFFICE_SEATS_MAX, BuyerId, CategoryIndex, GroupWish, Layout, SeatIndex, State};
 
 /// The most groups that wait in one performance.
 pub const GROUPS_MAX: u32 = 200_000;
@@ -93,4 +93,9 @@ impl State {
         }
         runs
     }
+}
+
+pub(crate) fn write_wish(state: &State, category: CategoryIndex, count: u32) -> Box<GroupWish> {
+    let category_name = state.layout.categories[usize::from(category.0)].to_string();
+    Box::new(GroupWish { category: category.0.into(), category_name, count })
 }

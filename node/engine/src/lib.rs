@@ -36,6 +36,7 @@ mod layout;
 mod order_extras;
 mod order_lines;
 mod payment_route;
+mod pending_refunds;
 mod promote;
 mod refund_policy;
 mod refund_quote;

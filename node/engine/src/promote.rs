@@ -234,7 +234,7 @@ struct Promotion<'s> {
     /// The allotments of seats after the cause.
     tags: Tags,
     binds_companions: bool,
-    /// The limits that bar waiters from standing places. None if no waiter is barred: without such places, before format 10, and once
+    /// The limits that bar waiters from standing places, and groups from any seat. None if no waiter is barred: without either, before format 10, and once
     /// the sale is over, when all waiters keep their positions.
     bars: Option<LimitsOverTime>,
     /// The standing places that this entry could offer, and has not.
@@ -257,7 +257,7 @@ struct Promotion<'s> {
 impl<'s> Promotion<'s> {
     fn new(state: &'s State, now: Timestamp, chance: Chance, cause: Event, settings: &Settings) -> Self {
         let limits = &settings.limits;
-        let has_bars = !state.layout.standing_areas.is_empty()
+        let has_bars = (!state.layout.standing_areas.is_empty() || state.groups.waiters() > 0)
             && state.next_form() >= Form::V10
             && !settings.is_sale_over(now);
         Self {
@@ -388,6 +388,7 @@ impl<'s> Promotion<'s> {
                 }
             }
         }
+        self.dismiss_barred_groups();
         let ended = self.state.group_by_seller(&self.unsold).into_iter();
         self.events.extend(ended.map(|listing| Event::ListingEnded(Box::new(listing))));
         self.events
@@ -473,10 +474,13 @@ impl<'s> Promotion<'s> {
 
     /// Whether `hold_again_after` keeps a waiter from a standing place, by an earlier entry or by this one.
     fn is_barred(&self, slot: BuyerSlot, seat: SeatIndex) -> bool {
-        let State { layout, seats, buyers, holds, orders, track_records, .. } = self.state;
-        let Some(limits) = self.bars.as_ref().filter(|_| layout.standing_area_of(seat).is_some()) else {
-            return false;
-        };
+        self.state.layout.standing_area_of(seat).is_some() && self.must_leave_to_others(slot, seat)
+    }
+
+    /// The same for any seat.
+    fn must_leave_to_others(&self, slot: BuyerSlot, seat: SeatIndex) -> bool {
+        let State { seats, buyers, holds, orders, track_records, .. } = self.state;
+        let Some(limits) = &self.bars else { return false };
         let is_buyers_hold = |hold| holds.find(hold).is_some_and(|hold| !hold.is_box_office());
         let is_buyers_doing = || match &self.events[0] {
             Event::Released { hold } | Event::Expired { hold } => is_buyers_hold(*hold),

@@ -53,7 +53,7 @@ impl State {
         if let (OrderStateName::Paying, Some(deadline)) = (order.state, order.deposit_deadline) {
             return Err(Rejection::DepositAwaited { deadline });
         }
-        if order.state != OrderStateName::Paid {
+        if !self.takes_refund(order) {
             return Err(Rejection::OrderState(order.state));
         }
         let seats = self.choose_refunded_lines(by, order, seats)?;
@@ -85,10 +85,16 @@ impl State {
             return Err(Rejection::SeatNotInOrder(foreign));
         }
         let seats: Seats = if named.is_empty() {
-            order.seats.iter().copied().filter(is_open).collect()
+            order
+                .seats
+                .iter()
+                .copied()
+                .filter(|seat| is_open(seat) && !self.is_refunding(order, *seat))
+                .collect()
         } else {
             named.into()
         };
+        self.require_unbound(order, if seats.is_empty() { &order.seats } else { &seats })?;
         let is_bound = |seat: &SeatIndex| {
             order
                 .resale_of(*seat)

@@ -65,9 +65,9 @@ impl State {
         }
         let keeps = |place: SeatIndex| {
             let Claim::Sold(order) = self.seats.claim(place) else { return false };
-            let refund = self.pending_refund_of(order.into()).and_then(|refund| self.refund(refund));
+
             self.buyer_of_seat(place) == Some(buyer)
-                && refund.is_none_or(|refund| !refund.seats.contains(&place))
+                && self.orders.find(order.into()).is_some_and(|order| !self.is_refunding(order, place))
         };
         let pairs = bought.iter().filter_map(|&seat| Some((seat, self.layout.companion_of(seat)?)));
         let alone: Box<[_]> = pairs.filter(|&(_, place)| !bought.contains(&place) && !keeps(place)).collect();
@@ -117,7 +117,8 @@ fn find_unearned_discounts(state: &State, order: &Order, given_back: &[SeatIndex
     let lines: Vec<_> = OrderLines::new(state, order).iter().collect();
     let find_kept = |position: &u32| {
         let line = lines.get(*position as usize)?;
-        (line.is_sold && !given_back.contains(&line.seat)).then_some((line.seat, line.charge.price_minor))
+        (line.is_sold && !given_back.contains(&line.seat) && !state.is_refunding(order, line.seat))
+            .then_some((line.seat, line.charge.price_minor))
     };
     let spent_minor: i64 =
         minimum.counted.iter().filter_map(find_kept).map(|(_, price_minor)| price_minor).sum();

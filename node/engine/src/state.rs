@@ -62,6 +62,8 @@ pub struct State {
     pub(crate) form: Form,
     /// The form that new entries are written in.
     written_form: Form,
+    /// The start until the terms are changed. It is in the catalogue, and not in the journal.
+    first_start: Option<Timestamp>,
     pub(crate) sequence: Sequence,
     pub(crate) seats: SeatTable,
     pub(crate) holds: Holds,
@@ -169,6 +171,17 @@ impl State {
         self.form
     }
 
+    /// Sets the start that the performance was created with. Decisions need it, and `evolve` does not.
+    pub fn set_first_start(&mut self, start: Option<Timestamp>) {
+        self.first_start = start;
+    }
+
+    /// When the performance starts, if it has a time.
+    #[must_use]
+    pub fn start_time(&self) -> Option<Timestamp> {
+        self.terms().map_or(self.first_start, |terms| terms.start_time)
+    }
+
     /// The form of the next entry. An event that older forms do not know may only be decided from its form on.
     #[must_use]
     pub fn next_form(&self) -> Form {
@@ -269,6 +282,7 @@ impl State {
         Self {
             form: Form::OLDEST,
             written_form: Form::NEWEST,
+            first_start: None,
             sequence,
             seats,
             holds: Holds::new(seed, holds_accepted),

@@ -2,8 +2,8 @@
 
 use crate::state::orders::Order;
 use crate::{
-    BuyerId, Millis, OrderId, Rejection, SeatIndex, SeatList, Settings, State, Timestamp, Transfer,
-    TransferPolicy,
+    BuyerId, Form, Millis, OrderId, Rejection, SeatIndex, SeatList, Settings, State, Timestamp, Transfer,
+    TransferPolicy, TransferRefusal,
 };
 
 /// The longest time for which a transfer can be accepted.
@@ -39,11 +39,29 @@ impl State {
 
     /// The transfers of an order that can be accepted at `now`.
     pub fn open_transfers(&self, now: Timestamp, order: OrderId) -> impl Iterator<Item = &Transfer> {
-        let offered = self.orders.find(order).map_or(&[][..], Order::transfers);
-        offered.iter().filter(move |transfer| {
-            let is_valid = |&seat| self.ticket(SeatIndex(seat)).is_some_and(|ticket| ticket.order == order);
-            now.0 < transfer.deadline_ms && transfer.seats.iter().all(is_valid)
+        self.orders.find(order).into_iter().flat_map(move |record| {
+            record.transfers().iter().filter(move |transfer| self.check_link(now, record, transfer).is_ok())
         })
+    }
+
+    /// Why no buyer can accept a transfer now.
+    pub(crate) fn check_link(
+        &self,
+        now: Timestamp,
+        order: &Order,
+        transfer: &Transfer,
+    ) -> Result<(), Rejection> {
+        if self.cancelled_at.is_some() {
+            return Err(Rejection::PerformanceCancelled);
+        }
+        if transfer.deadline_ms <= now.0 {
+            return Err(Rejection::TransferNotAllowed(TransferRefusal::Expired));
+        }
+        require_open_policy(self, now)?;
+        let seats = transfer.seat_indexes();
+        self.require_unused_tickets(order, &seats)?;
+        let is_valid = |&seat| self.ticket(seat).is_some_and(|ticket| ticket.order == transfer.order_id());
+        if seats.iter().all(is_valid) { Ok(()) } else { Err(Rejection::TransferNotFound) }
     }
 
     /// Rejects seats that an open transfer offers, and with `or_given` also those that another buyer has received.
@@ -54,12 +72,29 @@ impl State {
         seats: &[SeatIndex],
         or_given: bool,
     ) -> Result<(), Rejection> {
+        // Format 10 keeps a dead link, which could open again.
+        let binds = |link: &Transfer| {
+            self.check_link(now, order, link).is_ok()
+                || (self.next_form() < Form::V11 && now.0 < link.deadline_ms)
+        };
         let is_offered = |seat: &SeatIndex| {
-            order.transfers().iter().any(|open| now.0 < open.deadline_ms && open.seats.contains(&seat.0))
+            order.transfers().iter().any(|link| link.seats.contains(&seat.0) && binds(link))
         };
         let is_away =
             |seat: &SeatIndex| is_offered(seat) || (or_given && self.recipient_of(id, *seat).is_some());
         let away: SeatList = seats.iter().copied().filter(is_away).collect();
         if away.is_empty() { Ok(()) } else { Err(Rejection::TicketsTransferred(away)) }
+    }
+}
+
+/// Returns the closing time.
+pub(crate) fn require_open_policy(state: &State, now: Timestamp) -> Result<Timestamp, Rejection> {
+    let policy =
+        state.settings().transfer_policy().ok_or(Rejection::TransferNotAllowed(TransferRefusal::Disabled))?;
+    match Timestamp(policy.closes_at_ms.unwrap_or(u64::MAX)) {
+        closed_at if closed_at <= now => {
+            Err(Rejection::TransferNotAllowed(TransferRefusal::Closed { closed_at }))
+        }
+        closes_at => Ok(closes_at),
     }
 }

@@ -232,7 +232,7 @@ impl State {
         self.buyers.find(buyer).map_or(0, |buyer| buyer.claims)
     }
 
-    /// Whether the buyer has something here for which they need their name: a hold, or a refund under way, and a ticket or
+    /// Whether the buyer has something here for which they need their name: a hold, a refund under way or a listing, and a ticket or
     /// a valid admission until the performance `has_begun`. A ticket of a cancelled one is money that is still to be given back.
     #[must_use]
     pub fn has_business(&self, now: Timestamp, buyer: &BuyerId, has_begun: bool) -> bool {
@@ -248,6 +248,7 @@ impl State {
             !record.holds.is_empty()
                 || (record.claims > 0 && !is_over)
                 || self.pending_refunds().any(is_refunded)
+                || self.orders_of(buyer).any(|order| !order.resales.is_empty())
         })
     }
 
@@ -334,7 +335,7 @@ impl State {
         refunds.iter().filter_map(|&id| self.refund(id))
     }
 
-    /// The refund of an order that the provider has not answered yet. There is one at most.
+    /// The oldest pending refund of an order. Only that one is with the provider.
     #[must_use]
     pub fn pending_refund_of(&self, order: OrderId) -> Option<RefundId> {
         let pending = self.refunds_of(order).find(|refund| *refund.state == RefundState::Pending);

@@ -1,11 +1,19 @@
-//! Fields of contacts, booking references and the settings of mail.
+//! Fields of contacts, booking references, the settings of mail, and the refusals of a mail server.
 
 #![no_main]
 
+// Its crate would bring the PDF writer into every target.
+#[path = "../../mail/src/refusal.rs"]
+mod refusal;
+
 use earlybird_core::config::{SmtpServer, parse_mailbox};
+use earlybird_core::mail::SmtpOutcome;
 use earlybird_text::search::{parse_booking_reference, write_booking_reference};
 
-const SEEDS: [&str; 7] = [
+use self::refusal::{SmtpStep, classify_refusal};
+
+const SEEDS: [&str; 8] = [
+    "550 5.1.1 unknown sender",
     "José 김민지",
     "kim@예시.한국",
     "+44 (0)20 7946 0018",
@@ -23,4 +31,8 @@ libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(SEEDS), |input: &[
     }
     assert!(parse_mailbox(&typed).is_none_or(|(name, address)| !(name + &address).contains(char::is_control)));
     assert!(!SmtpServer::parse(&typed).is_ok_and(|server| server.host.is_empty()));
+    for step in [SmtpStep::Sender, SmtpStep::Recipient, SmtpStep::Content] {
+        assert_ne!(classify_refusal(step, Some(450), &typed), SmtpOutcome::Refused);
+        assert_ne!(classify_refusal(step, Some(550), &typed), SmtpOutcome::Throttled);
+    }
 });

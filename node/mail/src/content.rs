@@ -145,6 +145,7 @@ impl<'l> LetterWriter<'l> {
                 | Kind::Tickets
                 | Kind::Exchange
                 | Kind::Listed
+                | Kind::RefundOwed
                 | Kind::TransferReceived
                 | Kind::OrderLink,
                 Some(link),
@@ -196,6 +197,7 @@ impl<'l> LetterWriter<'l> {
                 | Kind::TransferReceived
                 | Kind::TransferReturned
                 | Kind::ListingEnded
+                | Kind::RefundFailed
         );
         for seat in seats.iter().chain(tickets.iter().filter(|_| has_tickets).map(|ticket| &ticket.line.seat))
         {

@@ -4,6 +4,7 @@ mod calendar;
 mod content;
 mod formats;
 mod mime;
+mod refusal;
 mod smtp;
 
 use std::sync::OnceLock;
@@ -63,12 +64,17 @@ impl SmtpMailer {
         ))
     }
 
-    /// Checks that the server accepts the password and the sender. No message is sent.
+    /// Checks that the server accepts the password and each sender. No message is sent.
     ///
     /// # Errors
     /// The server's refusal, or why it cannot be reached.
     pub async fn try_server(&self) -> anyhow::Result<()> {
-        self.client.as_ref().context("mail.smtp_url is not set")?.try_sender(&self.config.from).await
+        let client = self.client.as_ref().context("mail.smtp_url is not set")?;
+        client.try_sender(&self.config.from).await?;
+        for (name, sender) in self.config.organisers.iter().filter(|(_, sender)| !sender.from.is_empty()) {
+            client.try_sender(&sender.from).await.with_context(|| format!("mail.organisers.{name}.from"))?;
+        }
+        Ok(())
     }
 
     pub fn has_fonts(&self) -> bool {

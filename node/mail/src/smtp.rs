@@ -1,4 +1,4 @@
-//! Sends a message, and tells a refusal of its recipient from a fault that concerns all messages.
+//! Sends a message over a connection that is kept for the next.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use lettre::Address;
 use lettre::transport::smtp::Error;
 use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
 use lettre::transport::smtp::client::{AsyncSmtpConnection, Certificate, TlsParameters};
-use lettre::transport::smtp::commands::{Data, Mail, Rcpt};
+use lettre::transport::smtp::commands::{Data, Mail, Rcpt, Rset};
 use lettre::transport::smtp::extension::{ClientId, Extension, MailParameter};
 use lettre::transport::smtp::response::Response;
 use parking_lot::Mutex;
@@ -20,6 +20,10 @@ use secrecy::ExposeSecret as _;
 use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout};
 
+use crate::refusal::{SmtpStep, classify_refusal};
+
+/// Only a recipient in another domain shows whether the server relays.
+const OUTSIDE_RECIPIENT: &str = "postmaster@example.org";
 /// An older connection is not used again, since a firewall may have dropped it silently.
 const IDLE_MAX: Duration = Duration::from_secs(10);
 const ANSWER_CHARS_MAX: usize = 300;
@@ -33,13 +37,6 @@ pub(crate) struct SmtpClient {
     timeout: Duration,
     /// The node limits the messages under way, and with them the connections.
     idle: Mutex<Vec<(AsyncSmtpConnection, Instant)>>,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum SmtpStep {
-    Sender,
-    Recipient,
-    Content,
 }
 
 impl SmtpClient {
@@ -87,15 +84,27 @@ impl SmtpClient {
         SmtpAnswer { outcome, text: remove_addresses(&text) }
     }
 
-    /// Signs in and names the sender, but sends no message.
+    /// Signs in and names the sender and a recipient, but sends no message.
     pub(crate) async fn try_sender(&self, from: &str) -> anyhow::Result<()> {
         let server = format!("{}:{}", self.server.host, self.server.port);
         let mut connection = self.connect().await.map_err(|error| anyhow!("cannot use {server}: {error}"))?;
         let sender = email_for_smtp(&parse_mailbox(from).context("mail.from is not an address")?.1);
         let parameters = if sender.is_ascii() { Vec::new() } else { vec![MailParameter::SmtpUtfEight] };
-        let answer = connection.command(Mail::new(Some(sender.parse()?), parameters)).await;
+        let answer = name_parties(
+            &mut connection,
+            Mail::new(Some(sender.parse()?), parameters),
+            OUTSIDE_RECIPIENT.parse()?,
+        )
+        .await;
         connection.abort().await;
-        answer.map(drop).map_err(|error| anyhow!("{server} refuses the sender: {}", describe_refusal(&error)))
+        match answer {
+            Err((step, error))
+                if matches!(read_outcome(step, &error), SmtpOutcome::Deferred | SmtpOutcome::Unreachable) =>
+            {
+                Err(anyhow!("{server} refuses the sender: {}", describe_refusal(&error)))
+            }
+            _ => Ok(()),
+        }
     }
 
     async fn deliver(&self, mail: &RenderedMail) -> anyhow::Result<(SmtpOutcome, String)> {
@@ -131,9 +140,18 @@ impl SmtpClient {
                         format!("{} {}", response.code(), response.first_line().unwrap_or_default()),
                     ));
                 }
-                // The server has closed the connection, or limits the messages of one.
-                Err((SmtpStep::Sender, _)) if was_idle => {}
-                Err((step, error)) => return Ok((classify_refusal(step, &error), describe_refusal(&error))),
+                Err((step, error)) => {
+                    let outcome = read_outcome(step, &error);
+                    // The server has closed the connection, or limits the messages of one.
+                    if was_idle && step == SmtpStep::Sender && outcome != SmtpOutcome::Throttled {
+                        continue;
+                    }
+                    // Providers limit logins too.
+                    if outcome != SmtpOutcome::Unreachable && connection.command(Rset).await.is_ok() {
+                        self.idle.lock().push((connection, Instant::now()));
+                    }
+                    return Ok((outcome, describe_refusal(&error)));
+                }
             }
         }
     }
@@ -166,27 +184,28 @@ impl SmtpClient {
     }
 }
 
+async fn name_parties(
+    connection: &mut AsyncSmtpConnection,
+    from: Mail,
+    to: Address,
+) -> Result<Response, (SmtpStep, Error)> {
+    connection.command(from).await.map_err(|error| (SmtpStep::Sender, error))?;
+    connection.command(Rcpt::new(to, Vec::new())).await.map_err(|error| (SmtpStep::Recipient, error))
+}
+
 async fn transfer(
     connection: &mut AsyncSmtpConnection,
     from: Mail,
     to: Address,
     bytes: &[u8],
 ) -> Result<Response, (SmtpStep, Error)> {
-    connection.command(from).await.map_err(|error| (SmtpStep::Sender, error))?;
-    connection.command(Rcpt::new(to, Vec::new())).await.map_err(|error| (SmtpStep::Recipient, error))?;
+    name_parties(connection, from, to).await?;
     connection.command(Data).await.map_err(|error| (SmtpStep::Content, error))?;
     connection.message(bytes).await.map_err(|error| (SmtpStep::Content, error))
 }
 
-/// A refusal of the sender or by policy, such as "5.7.1 Relay access denied", is retried: the operator can remove its cause.
-fn classify_refusal(step: SmtpStep, error: &Error) -> SmtpOutcome {
-    match error.status().map(u16::from) {
-        None | Some(421) => SmtpOutcome::Unreachable,
-        Some(400..500) if step == SmtpStep::Recipient => SmtpOutcome::RecipientDeferred,
-        Some(400..500 | 530) => SmtpOutcome::Deferred,
-        _ if step == SmtpStep::Sender || describe_refusal(error).contains(" 5.7.") => SmtpOutcome::Deferred,
-        _ => SmtpOutcome::Refused,
-    }
+fn read_outcome(step: SmtpStep, error: &Error) -> SmtpOutcome {
+    classify_refusal(step, error.status().map(u16::from), &remove_addresses(&describe_refusal(error)))
 }
 
 fn describe_refusal(error: &Error) -> String {

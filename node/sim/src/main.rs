@@ -20,6 +20,7 @@ mod entropy;
 mod faults;
 mod host;
 mod logs;
+mod mail_server;
 mod methods;
 mod model;
 mod network;

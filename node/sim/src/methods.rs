@@ -151,6 +151,7 @@ declare_methods! {
         Cluster.PinPerformance(PinPerformanceRequest) -> Routing,
         Cluster.UnpinPerformance(UnpinPerformanceRequest) -> Routing,
         Cluster.MovePerformance(MovePerformanceRequest) -> Routing,
+        Contacts.UpdateContact(UpdateContactRequest) -> Contact,
         Coupons.GetCampaign(GetCampaignRequest) -> Campaign,
         Coupons.ListCampaigns(ListCampaignsRequest) -> ListCampaignsResponse,
         Coupons.GetCoupon(GetCouponRequest) -> Coupon,

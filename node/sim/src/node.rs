@@ -22,6 +22,7 @@ use tower::ServiceExt as _;
 use url::Url;
 
 use crate::conditions::SharedConditions;
+use crate::mail_server::MailServer;
 use crate::network::{Network, SimulatedPeers};
 use crate::process::{Process, name_node};
 use crate::provider::{Provider, WEBHOOK_PATH};
@@ -39,6 +40,7 @@ pub(crate) struct Surroundings {
     pub database: MemoryDatabase,
     pub provider: Arc<Provider>,
     pub receiver: Receiver,
+    pub mail_server: Arc<MailServer>,
     /// The runtime of the clients, the provider and the receiver.
     pub outside: Handle,
 }
@@ -121,7 +123,7 @@ async fn start_node(
         gateway,
         receivers: Arc::new(OneReceiver(receiver)),
         beacon: None,
-        mailer: None,
+        mailer: Some(around.mail_server.clone()),
     };
     Node::start(config, env).await
 }

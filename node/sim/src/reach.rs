@@ -16,10 +16,10 @@ const UNCALLED_METHODS: [(&str, &str); 23] = [
     ("Staff/RemoveStaff", OUTSIDE_THE_SALE),
     ("Staff/BeginStaffSignIn", NEEDS_MAIL),
     ("Staff/CompleteStaffSignIn", NEEDS_MAIL),
-    ("Contacts/UpdateContact", OUTSIDE_THE_SALE),
     ("Contacts/RequestErasure", OUTSIDE_THE_SALE),
     ("Contacts/DismissErasureRequest", OUTSIDE_THE_SALE),
     ("Mail/ResendMail", NEEDS_MAIL),
+    ("Mail/ResendFailedMail", NEEDS_MAIL),
     ("Mail/SendAnnouncement", NEEDS_MAIL),
     ("Mail/SendTestMail", NEEDS_MAIL),
     ("SignIn/BeginSignIn", NEEDS_MAIL),
@@ -38,7 +38,7 @@ const UNCALLED_METHODS: [(&str, &str); 23] = [
 ];
 const OUTSIDE_THE_SALE: &str = "it writes one row that no decision about seats or money reads";
 const NEEDS_MAIL: &str =
-    "it changes neither seats nor money, and needs a mail server, which is not simulated";
+    "it changes neither seats nor money, and needs the texts of mail, which are not simulated";
 
 /// The mutating methods that have neither succeeded nor a reason.
 pub(crate) fn find_unreached_methods(answered: &BTreeSet<String>) -> Vec<&'static str> {

@@ -14,6 +14,7 @@ use crate::bank::run_bank;
 use crate::clients::Crowd;
 use crate::conditions::{OUTSIDE, SharedConditions};
 use crate::host::Host;
+use crate::mail_server::MailServer;
 use crate::network::Network;
 use crate::node::Surroundings;
 use crate::plan::draw_rounds;
@@ -120,6 +121,7 @@ fn build_surroundings(world: &World, outside: &Host) -> Arc<Surroundings> {
         network,
         database: MemoryDatabase::new(Arc::new(move || UnixMillis(timed.store_unix_ms().cast_unsigned()))),
         provider: Arc::new(Provider::start(world)),
+        mail_server: Arc::new(MailServer::new(world)),
         outside: outside.handle().clone(),
     })
 }
@@ -130,9 +132,6 @@ async fn play_and_check(around: Arc<Surroundings>) -> Vec<String> {
         Ok((sale, told)) => Crowd::new(&around, sale, told),
         Err(error) => return vec![format!("the sale cannot be set up: {error:#}")],
     };
-    if let Err(error) = crowd.open_market().await {
-        return vec![format!("the market cannot be set up: {error:#}")];
-    }
     if let Err(error) = crowd.open_ballot().await {
         return vec![format!("the ballot cannot be set up: {error:#}")];
     }

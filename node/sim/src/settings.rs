@@ -23,6 +23,9 @@ pub(crate) struct Profile {
     pub has_tiny_queues: bool,
     pub has_faults: bool,
     pub has_stripe: bool,
+    /// Whether the terms allow transfer and resale.
+    pub has_handovers: bool,
+    pub has_mail: bool,
 }
 
 impl Profile {
@@ -39,6 +42,8 @@ impl Profile {
             passivates: dice.roll(0.5),
             has_tiny_queues: dice.roll(0.2),
             has_faults: dice.roll(0.85),
+            has_handovers: dice.roll(0.55) && format == NEWEST_FORMAT,
+            has_mail: dice.roll(0.5) && format == NEWEST_FORMAT,
         }
     }
 }
@@ -94,6 +99,14 @@ pub(crate) fn draw_config(world: &World, node: usize, is_upgraded: bool) -> anyh
     if profile.has_stripe {
         overrides.retain(|(key, _)| *key != "payments.gateway" && !key.starts_with("payments.toss."));
         overrides.extend(crate::stripe::draw_settings(world));
+    }
+    if profile.has_mail {
+        overrides.extend([
+            ("mail.smtp_url", "smtp://mail.invalid".to_owned()),
+            ("mail.from", "tickets@example.com".to_owned()),
+            ("mail.timeout", "1s".to_owned()),
+            ("mail.connections", dice.text(&["1", "4"])),
+        ]);
     }
     let mut config = load(&Sources { file: None, environment: Vec::new(), overrides })?;
     if world.nodes() > 1 || dice.roll(0.5) {

@@ -60,6 +60,8 @@ situations! {
     OrdersForgotten: "declined orders leave the memory after a day",
 
     GroupOffered: "a group is offered its seats",
+    SeatResold: "a listed seat is sold",
+    FeeLost: "a kept fee is booked as lost",
     PayoutQueued: "a payout waits for another refund of its order",
     ListingRecalled: "a held seat is withdrawn from resale",
     TransferVoided: "a received ticket is refunded or cancelled",

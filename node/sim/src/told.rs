@@ -8,7 +8,6 @@ use earlybird_proto::{Reason, v1};
 use prost::Message;
 
 use crate::methods::Request;
-use crate::model::market::MarketTerms;
 use crate::world::Moment;
 
 #[derive(Clone, Default)]
@@ -19,8 +18,6 @@ pub(crate) struct Told {
     pub feeds: Vec<FeedReading>,
     /// The payment keys of refunds that staff made in the provider's console.
     pub refunded_by_hand: Vec<String>,
-    /// The name and the terms of the performance with transfer and resale, if the run has one.
-    pub market: Option<(String, MarketTerms)>,
     pub ballot: Option<v1::Ballot>,
 }
 

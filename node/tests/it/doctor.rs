@@ -20,7 +20,7 @@ async fn diagnose(settings: &str) -> (i32, String) {
     (output.status.code().expect("an exit code"), text)
 }
 
-async fn check(settings: &str, code: i32, lines: &[&str]) {
+pub(crate) async fn check(settings: &str, code: i32, lines: &[&str]) {
     let (found, text) = diagnose(settings).await;
     assert_eq!(found, code, "{text}");
     assert!(!text.contains("hidden"), "{text}");
@@ -96,4 +96,16 @@ async fn postgres_is_inspected_and_not_migrated() {
     let newer = "CREATE TABLE earlybird_schema (version bigint); INSERT INTO earlybird_schema VALUES (99)";
     server.execute(&url, newer).await.unwrap();
     check(&settings, 1, &["PROBLEM database", "start a newer release"]).await;
+}
+
+#[tokio::test]
+async fn missing_permission_of_a_stripe_key_is_named() {
+    let behaviour = stripe_sim::Behaviour { forbidden: vec!["refund".into()], ..Default::default() };
+    let stripe = crate::support::start_stripe(behaviour).await;
+    let settings = format!(
+        "[payments]\ngateway = 'stripe'\nstripe = {{ base_url = '{}', secret_key = '{}' }}",
+        stripe.url(),
+        stripe_sim::SECRET_KEY
+    );
+    check(&settings, 1, &["may not write charges and refunds", "rak_refund"]).await;
 }

@@ -62,6 +62,21 @@ pub fn parse_amount(text: &str, currency: &str) -> Result<i64, AmountError> {
         .map_err(|_| AmountError::TooLarge(text.to_owned()))
 }
 
+/// The sentence that tells a venue how much its balance at the provider lacks, from the waiting refunds with their currencies.
+pub fn describe_top_up<'c>(refunds: impl Iterator<Item = (i64, &'c str)>) -> Option<String> {
+    let mut sums = std::collections::BTreeMap::<&str, i64>::new();
+    for (amount_minor, currency) in refunds {
+        let sum = sums.entry(currency).or_default();
+        *sum = sum.saturating_add(amount_minor);
+    }
+    let sums: Vec<_> = sums
+        .into_iter()
+        .map(|(currency, sum)| format!("{} {currency}", format_amount(sum, currency)))
+        .collect();
+    (!sums.is_empty())
+        .then(|| format!("Refunds wait for funds. Top up your balance at the provider: {}", sums.join(", ")))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -59,6 +59,12 @@ pub trait DifferenceStore: Debug + Send + Sync {
     /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
     async fn difference(&self, payment_key: &str) -> Result<Option<DifferenceRow>, StoreError>;
 
+    /// The payment keys of the open differences with this reference that have no order. It reads the whole table.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`].
+    async fn orderless_payments(&self, order_reference: &str) -> Result<Vec<String>, StoreError>;
+
     /// Up to `limit` differences, oldest first, those behind the cursor; closed ones only if they are wanted.
     ///
     /// # Errors

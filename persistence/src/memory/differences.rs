@@ -34,6 +34,16 @@ impl DifferenceStore for MemoryStore {
         self.read("difference", |tables, _| Ok(tables.differences.get(payment_key).cloned())).await
     }
 
+    async fn orderless_payments(&self, order_reference: &str) -> Result<Vec<String>, StoreError> {
+        let is_meant = |row: &&DifferenceRow| {
+            *row.order_reference == *order_reference && row.order.is_none() && row.closure.is_none()
+        };
+        self.read("orderless_payments", |tables, _| {
+            Ok(tables.differences.values().filter(is_meant).map(|row| row.payment_key.to_string()).collect())
+        })
+        .await
+    }
+
     async fn list_differences(
         &self,
         with_closed: bool,

@@ -134,6 +134,29 @@ impl MailStore for MemoryStore {
         .await
     }
 
+    async fn retry_failed_mail(
+        &self,
+        performance: &str,
+        organiser: &str,
+        now: UnixMillis,
+    ) -> Result<u64, StoreError> {
+        let is_meant = |row: &&mut MailRow| {
+            row.progress.state == MailState::Failed
+                && ["", &row.performance].contains(&performance)
+                && ["", &row.organiser].contains(&organiser)
+        };
+        self.change("retry_failed_mail", |tables| {
+            let mut count = 0;
+            for MailRow { progress, .. } in tables.mail.rows.values_mut().filter(is_meant) {
+                (progress.state, progress.tries, progress.ready_at, progress.due_at) =
+                    (MailState::Waiting, 0, now, now);
+                count += 1;
+            }
+            count
+        })
+        .await
+    }
+
     async fn mail(&self, id: &str) -> Result<Option<MailRow>, StoreError> {
         self.read("mail", |tables, _| Ok(tables.mail.rows.get(id).cloned())).await
     }

@@ -61,6 +61,12 @@ with_own_statements!(
             run!(self.workers, query.fetch_optional)?.map(difference_of).transpose()
         }
 
+        async fn orderless_payments(&self, order_reference: &str) -> Result<Vec<String>, StoreError> {
+            let query = sqlx::query_scalar(include_str!("../../sql/shared/orderless_payments.sql"))
+                .bind(order_reference);
+            run!(self.workers, query.fetch_all)
+        }
+
         async fn list_differences(
             &self,
             with_closed: bool,

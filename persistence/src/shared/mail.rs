@@ -142,6 +142,19 @@ with_own_statements!(
             run!(self.workers, query.execute).map(drop)
         }
 
+        async fn retry_failed_mail(
+            &self,
+            performance: &str,
+            organiser: &str,
+            now: UnixMillis,
+        ) -> Result<u64, StoreError> {
+            let query = sqlx::query(include_str!("../../sql/shared/retry_failed_mail.sql"))
+                .bind(performance)
+                .bind(organiser)
+                .bind(saturating(now.0));
+            Ok(run!(self.workers, query.execute)?.rows_affected())
+        }
+
         async fn mail(&self, id: &str) -> Result<Option<MailRow>, StoreError> {
             let query = sqlx::query_as(include_str!("../../sql/shared/mail.sql")).bind(id);
             run!(self.readers, query.fetch_optional)?.map(read_mail).transpose()

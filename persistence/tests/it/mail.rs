@@ -78,6 +78,15 @@ pub(crate) async fn lease_hides_rows_and_only_its_holder_settles_them(fixture: &
     assert_eq!(store.prune_mail(UnixMillis(1_000), 9).await.unwrap(), 1);
     store.wake_mail(5, "a", "TICKETS", UnixMillis(11)).await.unwrap();
     assert_eq!(store.lease_mail(5, UnixMillis(11), UnixMillis(40), 9).await.unwrap().len(), 2);
+
+    store
+        .settle_mail(UnixMillis(40), &[("c".into(), MailProgress { state: MailState::Failed, ..sent })])
+        .await
+        .unwrap();
+    for (performance, organiser, count) in [("other", "", 0), ("", "blue", 0), ("a", "", 1), ("", "", 0)] {
+        assert_eq!(store.retry_failed_mail(performance, organiser, UnixMillis(12)).await.unwrap(), count);
+    }
+    assert_eq!(lease(12, 50).await, ["c"]);
 }
 
 pub(crate) async fn racing_senders_lease_each_row_once(fixture: &Fixture) {

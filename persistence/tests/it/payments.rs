@@ -189,6 +189,8 @@ pub(crate) async fn a_difference_is_open_until_somebody_closes_it(fixture: &Fixt
     for row in [&difference("a", 500, 20), &without_order, &difference("c", 1, 10)] {
         store.put_difference(row).await.unwrap();
     }
+    assert_eq!(store.orderless_payments("carmen-1-3").await.unwrap(), ["b"]);
+    assert!(store.orderless_payments("carmen-1-4").await.unwrap().is_empty());
     // It is found again and again.
     store.put_difference(&difference("a", 500, 99)).await.unwrap();
     let listed = store.list_differences(false, None, 10).await.unwrap();

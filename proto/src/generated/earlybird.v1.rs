@@ -1979,7 +1979,7 @@ pub struct Order {
     /// What was kept of refunded seats, in minor units.
     #[prost(int64, tag = "15")]
     pub fees_minor: i64,
-    /// Its refunds, in the order in which they began.
+    /// Its refunds, in the order in which they began. Pending ones come last.
     #[prost(message, repeated, tag = "16")]
     pub refunds: ::prost::alloc::vec::Vec<Refund>,
     /// By when a virtual account must be, or had to be, paid; not set for other ways of paying. It is the start of the performance if that
@@ -2049,6 +2049,13 @@ pub struct Order {
     /// The seats that are listed or resold, and not refunded yet. They are not in `seats_left`.
     #[prost(message, repeated, tag = "38")]
     pub resales: ::prost::alloc::vec::Vec<ResaleSeat>,
+    /// The money that the buyer is owed and has not got, in minor units: pending refunds, payouts of resold seats, and failed refunds of a
+    /// cancellation or of a late payment. `refunded_minor` has only what was paid.
+    #[prost(int64, tag = "39")]
+    pub owed_minor: i64,
+    /// The kind of `decline_reason`. Choose the words for the buyer by it.
+    #[prost(enumeration = "order::DeclineCause", tag = "40")]
+    pub decline_cause: i32,
 }
 /// Nested message and enum types in `Order`.
 pub mod order {
@@ -2074,7 +2081,7 @@ pub mod order {
         Paid = 2,
         /// The provider declined.
         Declined = 3,
-        /// A refund is under way.
+        /// At least one refund is pending. The tickets of the other seats stay usable.
         Refunding = 4,
         /// Some seats were refunded.
         PartiallyRefunded = 5,
@@ -2111,6 +2118,77 @@ pub mod order {
                 "PARTIALLY_REFUNDED" => Some(Self::PartiallyRefunded),
                 "REFUNDED" => Some(Self::Refunded),
                 "AWAITING_DEPOSIT" => Some(Self::AwaitingDeposit),
+                _ => None,
+            }
+        }
+    }
+    /// The kinds of `decline_reason`, for all providers.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum DeclineCause {
+        /// The order was never declined.
+        Unspecified = 0,
+        /// The bank names no cause that the buyer could correct, or the order has ended in another way.
+        Other = 1,
+        /// The card's security code is wrong.
+        WrongSecurityCode = 2,
+        /// The card has expired, or its expiry date is wrong.
+        CardExpired = 3,
+        /// The card's number, password or postal code is wrong.
+        WrongCardDetails = 4,
+        /// The buyer's funds or limit do not cover the amount.
+        InsufficientFunds = 5,
+        /// The buyer's action, such as 3-D Secure, has failed or was not completed.
+        NotConfirmed = 6,
+        /// The provider or the bank could not decide. The same card may work later.
+        ProviderUnavailable = 7,
+        /// The seller's keys, account or request are at fault, so another card will not help.
+        SetUp = 8,
+        /// The provider has an earlier payment for this hold, whose order a restore has lost.
+        AlreadyPaid = 9,
+    }
+    impl DeclineCause {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "DECLINE_CAUSE_UNSPECIFIED",
+                Self::Other => "OTHER",
+                Self::WrongSecurityCode => "WRONG_SECURITY_CODE",
+                Self::CardExpired => "CARD_EXPIRED",
+                Self::WrongCardDetails => "WRONG_CARD_DETAILS",
+                Self::InsufficientFunds => "INSUFFICIENT_FUNDS",
+                Self::NotConfirmed => "NOT_CONFIRMED",
+                Self::ProviderUnavailable => "PROVIDER_UNAVAILABLE",
+                Self::SetUp => "SET_UP",
+                Self::AlreadyPaid => "ALREADY_PAID",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "DECLINE_CAUSE_UNSPECIFIED" => Some(Self::Unspecified),
+                "OTHER" => Some(Self::Other),
+                "WRONG_SECURITY_CODE" => Some(Self::WrongSecurityCode),
+                "CARD_EXPIRED" => Some(Self::CardExpired),
+                "WRONG_CARD_DETAILS" => Some(Self::WrongCardDetails),
+                "INSUFFICIENT_FUNDS" => Some(Self::InsufficientFunds),
+                "NOT_CONFIRMED" => Some(Self::NotConfirmed),
+                "PROVIDER_UNAVAILABLE" => Some(Self::ProviderUnavailable),
+                "SET_UP" => Some(Self::SetUp),
+                "ALREADY_PAID" => Some(Self::AlreadyPaid),
                 _ => None,
             }
         }
@@ -2192,7 +2270,7 @@ pub struct Refund {
     /// What goes back, in minor units.
     #[prost(int64, tag = "2")]
     pub amount_minor: i64,
-    /// What is kept of what was paid for the seats, in minor units.
+    /// What is kept of what was paid for the seats, in minor units. It is negative in a refund without seats that books kept fees as lost.
     #[prost(int64, tag = "3")]
     pub fee_minor: i64,
     /// Why.
@@ -2306,7 +2384,7 @@ pub mod refund {
     pub enum State {
         /// Not given.
         Unspecified = 0,
-        /// The provider has not answered yet.
+        /// The money is owed: the provider has not answered or waits for the seller's funds, or the box office has not paid yet.
         Pending = 1,
         /// Paid back.
         Completed = 2,
@@ -5503,6 +5581,12 @@ pub struct PriceQuote {
     /// The part of `payable_minor` whose rate is 0: the `taxFreeAmount` of Toss's payment window.
     #[prost(int64, tag = "8")]
     pub tax_free_minor: i64,
+    /// The provider that `PayHold` charges through: `toss` or `stripe`. Empty if payments are off.
+    #[prost(string, tag = "9")]
+    pub payment_provider: ::prost::alloc::string::String,
+    /// The organiser whose own account takes the payment; empty for the house. The buyer's browser needs the public key of that account.
+    #[prost(string, tag = "10")]
+    pub payment_organiser: ::prost::alloc::string::String,
 }
 /// Generated client implementations.
 pub mod coupons_client {
@@ -5784,6 +5868,25 @@ pub struct Report {
     /// The same sales and refunds, with one line for each performance and tax rate.
     #[prost(message, repeated, tag = "5")]
     pub taxes: ::prost::alloc::vec::Vec<ReportTax>,
+    /// The money that buyers are owed now, of the orders that have changed since `from_time`. The lines count it as kept until it is paid.
+    #[prost(message, repeated, tag = "6")]
+    pub owed: ::prost::alloc::vec::Vec<OwedSum>,
+}
+/// The sum of `Order.owed_minor` for one performance and sales channel.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct OwedSum {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The channel of the orders. The box office pays its own back.
+    #[prost(enumeration = "SalesChannel", tag = "2")]
+    pub channel: i32,
+    /// ISO 4217 code.
+    #[prost(string, tag = "3")]
+    pub currency_code: ::prost::alloc::string::String,
+    /// In minor units.
+    #[prost(int64, tag = "4")]
+    pub owed_minor: i64,
 }
 /// The sales and refunds of one performance at one tax rate.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6108,6 +6211,8 @@ pub mod payment_difference {
         /// The buyer disputes the payment, and `provider_code` has the status of the dispute. The order cannot be refunded. The difference goes
         /// if you win. If you lose, `RefundOrder.paid_by_provider` books the loss and frees the seats.
         Disputed = 13,
+        /// The provider holds a refund until the seller's balance covers it. The amount is `theirs_minor` less `ours_minor`.
+        RefundAwaitsFunds = 14,
     }
     impl Kind {
         /// String value of the enum field names used in the ProtoBuf definition.
@@ -6130,6 +6235,7 @@ pub mod payment_difference {
                 Self::NotCompared => "NOT_COMPARED",
                 Self::BankRefundFailed => "BANK_REFUND_FAILED",
                 Self::Disputed => "DISPUTED",
+                Self::RefundAwaitsFunds => "REFUND_AWAITS_FUNDS",
             }
         }
         /// Creates an enum from field names used in the ProtoBuf definition.
@@ -6149,6 +6255,7 @@ pub mod payment_difference {
                 "NOT_COMPARED" => Some(Self::NotCompared),
                 "BANK_REFUND_FAILED" => Some(Self::BankRefundFailed),
                 "DISPUTED" => Some(Self::Disputed),
+                "REFUND_AWAITS_FUNDS" => Some(Self::RefundAwaitsFunds),
                 _ => None,
             }
         }
@@ -10092,6 +10199,9 @@ pub struct CashUpLine {
     /// The sums.
     #[prost(message, optional, tag = "6")]
     pub sums: ::core::option::Option<SalesSums>,
+    /// Whether the line has refunds of online orders that `cashier` has booked with `paid_outside`. The provider still has that money.
+    #[prost(bool, tag = "7")]
+    pub paid_outside: bool,
 }
 /// Generated client implementations.
 pub mod box_office_client {
@@ -12573,6 +12683,10 @@ pub mod mail_message {
         AddressChanged = 26,
         /// The present link to an order.
         OrderLink = 27,
+        /// Tickets have ended by a refund or a resale, and their money is not paid yet.
+        RefundOwed = 28,
+        /// A refund that had waited has failed, so its tickets are valid again.
+        RefundFailed = 29,
     }
     impl Kind {
         /// String value of the enum field names used in the ProtoBuf definition.
@@ -12609,6 +12723,8 @@ pub mod mail_message {
                 Self::BallotVoid => "BALLOT_VOID",
                 Self::AddressChanged => "ADDRESS_CHANGED",
                 Self::OrderLink => "ORDER_LINK",
+                Self::RefundOwed => "REFUND_OWED",
+                Self::RefundFailed => "REFUND_FAILED",
             }
         }
         /// Creates an enum from field names used in the ProtoBuf definition.
@@ -12642,6 +12758,8 @@ pub mod mail_message {
                 "BALLOT_VOID" => Some(Self::BallotVoid),
                 "ADDRESS_CHANGED" => Some(Self::AddressChanged),
                 "ORDER_LINK" => Some(Self::OrderLink),
+                "REFUND_OWED" => Some(Self::RefundOwed),
+                "REFUND_FAILED" => Some(Self::RefundFailed),
                 _ => None,
             }
         }
@@ -12805,6 +12923,20 @@ pub struct SendTestMailResponse {
     #[prost(string, tag = "2")]
     pub answer: ::prost::alloc::string::String,
 }
+/// The request of `ResendFailedMail`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ResendFailedMailRequest {
+    /// `performances/{performance}`; empty for all messages that the caller may see.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+}
+/// The reply of `ResendFailedMail`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ResendFailedMailResponse {
+    /// The number of messages that this call has put back into the queue.
+    #[prost(uint64, tag = "1")]
+    pub messages: u64,
+}
 /// Generated client implementations.
 pub mod mail_client {
     #![allow(
@@ -12932,6 +13064,18 @@ pub mod mail_client {
         ) -> std::result::Result<tonic::Response<super::MailMessage>, tonic::Status> {
             let request = crate::unary_client::encode_request(request.into_request());
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Mail/ResendMail", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Lets all failed messages wait again, for the present addresses. A message that is no longer true is then dropped.
+        pub async fn resend_failed_mail(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ResendFailedMailRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ResendFailedMailResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Mail/ResendFailedMail", request);
             crate::unary_client::decode_reply(reply.await)
         }
         /// Queues a text for all ticket holders of a performance.

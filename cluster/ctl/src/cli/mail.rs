@@ -37,6 +37,12 @@ pub(crate) enum MailCommand {
         #[arg(value_parser = names::mail)]
         message: String,
     },
+    /// Sends all failed messages again, to the present addresses
+    ResendFailed {
+        /// Performance, such as swan-lake [default: all]
+        #[arg(value_parser = names::performance)]
+        performance: Option<String>,
+    },
     /// Sends a text to all ticket holders of a performance
     Announce {
         /// Performance, such as swan-lake

@@ -2,7 +2,8 @@
 
 use earlybird_proto::v1::mail_message::State;
 use earlybird_proto::v1::{
-    ListMailRequest, PreviewMailRequest, ResendMailRequest, SendAnnouncementRequest, SendTestMailRequest,
+    ListMailRequest, PreviewMailRequest, ResendFailedMailRequest, ResendMailRequest, SendAnnouncementRequest,
+    SendTestMailRequest,
 };
 use uuid::Uuid;
 
@@ -14,7 +15,7 @@ use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names::short;
 use crate::output::Listing;
-use crate::rows::{MailAnswer, MailRow, ShownMail};
+use crate::rows::{MailAnswer, MailRow, ResentMail, ShownMail};
 
 pub(super) async fn mail(on: &Node, manner: Manner, command: MailCommand) -> Result<(), Failure> {
     let request_id = Uuid::new_v4().to_string();
@@ -46,6 +47,11 @@ pub(super) async fn mail(on: &Node, manner: Manner, command: MailCommand) -> Res
         MailCommand::Resend { message } => {
             let request = ResendMailRequest { name: message, request_id };
             vec![call_until_known(async || on.mail().resend_mail(on.quick(request.clone())).await).await?]
+        }
+        MailCommand::ResendFailed { performance } => {
+            let request = ResendFailedMailRequest { performance: performance.unwrap_or_default() };
+            let messages = on.mail().resend_failed_mail(on.patient(request)).await?.into_inner().messages;
+            return manner.output.print(&ResentMail { messages });
         }
         MailCommand::Announce { performance, subject, text } => {
             confirm(

@@ -45,35 +45,49 @@ pub(super) async fn refund(on: &Node, manner: Manner, terms: RefundTerms) -> Res
         SalesChannel::Online | SalesChannel::Complimentary => "Refund it?",
     };
     confirm(manner, &format!("{}\n{question}", summary.text()))?;
-    let order = match find_owed(&order, &request) {
-        Some(_) => order,
-        None => on.orders().refund_order(on.patient(request)).await?.into_inner(),
+    let (number, order) = match find_owed(&order, &request) {
+        Some(owed) => (owed.number, order),
+        None => {
+            let order = on.orders().refund_order(on.patient(request)).await?.into_inner();
+            (
+                order
+                    .refunds
+                    .iter()
+                    .filter(|refund| refund.fee_minor >= 0)
+                    .map(|refund| refund.number)
+                    .max()
+                    .unwrap_or(0),
+                order,
+            )
+        }
     };
-    manner.output.print(&RefundSummary::made(&settle_at_counter(on, order).await?, &seats))
+    manner.output.print(&RefundSummary::made(&settle_at_counter(on, order, number).await?, number, &seats))
 }
 
-/// The refund that waits for the counter to hand the money back. A cancellation or an interrupted command leaves one.
-fn find_pending_at_counter(order: &Order) -> Option<&Refund> {
+/// The refunds that wait for the counter to hand the money back. A resale, a cancellation or an interrupted command leaves one.
+fn list_pending_at_counter(order: &Order) -> impl Iterator<Item = &Refund> {
     order
         .refunds
-        .last()
+        .iter()
         .filter(|refund| refund.state() == State::Pending && order.channel() != SalesChannel::Online)
 }
 
-/// The pending refund of a counter sale, unless the request asks for other seats or another fee.
+/// The oldest pending refund of a counter sale, unless the request asks for other seats or another fee.
 fn find_owed<'a>(order: &'a Order, request: &RefundOrderRequest) -> Option<&'a Refund> {
-    find_pending_at_counter(order).filter(|refund| {
+    list_pending_at_counter(order).find(|refund| {
         let has_seats = request.seats.len() == refund.seats.len()
             && request.seats.iter().all(|seat| refund.seats.contains(seat));
         (request.seats.is_empty() || has_seats) && request.fee_minor.is_none_or(|fee| fee == refund.fee_minor)
     })
 }
 
-async fn settle_at_counter(on: &Node, order: Order) -> Result<Order, Failure> {
-    let Some(refund) = find_pending_at_counter(&order) else { return Ok(order) };
+async fn settle_at_counter(on: &Node, order: Order, number: u64) -> Result<Order, Failure> {
+    if list_pending_at_counter(&order).all(|refund| refund.number != number) {
+        return Ok(order);
+    }
     let request = SettleRefundRequest {
         name: order.name.clone(),
-        refund: refund.number,
+        refund: number,
         outcome: MoneyOutcome::Moved.into(),
         reason: String::new(),
     };
@@ -84,7 +98,8 @@ async fn settle_at_counter(on: &Node, order: Order) -> Result<Order, Failure> {
 }
 
 fn write_request(terms: &RefundTerms, order: &Order, seats: &[Seat]) -> Result<RefundOrderRequest, Failure> {
-    let left = pick_seats(seats, &order.seats_left);
+    let resold = order.resales.iter().filter(|line| line.resold).map(|line| line.seat);
+    let left = pick_seats(seats, &order.seats_left.iter().copied().chain(resold).collect::<Vec<_>>());
     let mut chosen =
         terms.seats.iter().map(|label| find_seat(label, &left, "refund")).collect::<Result<Vec<_>, _>>()?;
     chosen.sort_unstable();

@@ -80,6 +80,7 @@ async fn read_report(
 fn add_report(sum: &mut v1::Report, part: v1::Report) {
     sum.lines.extend(part.lines);
     sum.taxes.extend(part.taxes);
+    sum.owed.extend(part.owed);
     sum.damaged_orders.extend(part.damaged_orders);
     if let Some(part) = part.journals {
         let sum = sum.journals.get_or_insert_default();

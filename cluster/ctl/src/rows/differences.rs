@@ -1,7 +1,7 @@
 //! Payments about which the orders and the provider's books differ.
 
 use earlybird_proto::v1::PaymentDifference;
-use earlybird_text::money::format_amount;
+use earlybird_text::money::{describe_top_up, format_amount};
 use serde::Serialize;
 
 use crate::output::{Row, Shown, table};
@@ -83,7 +83,14 @@ impl Row for DifferenceRow {
 
 impl Shown for Differences {
     fn text(&self) -> String {
+        let unfunded =
+            self.0.iter().filter(|row| row.kind == "REFUND_AWAITS_FUNDS" && row.close_time.is_empty());
+        let top_up = describe_top_up(
+            unfunded
+                .filter_map(|row| Some((row.theirs_minor - row.ours_minor, row.currency_code.as_deref()?))),
+        );
         table(&self.0, "the orders and the provider's books agree")
+            + &top_up.map(|top_up| format!("\n{top_up}")).unwrap_or_default()
     }
 }
 

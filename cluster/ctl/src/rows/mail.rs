@@ -89,3 +89,14 @@ impl Shown for MailAnswer {
         format!("{}: {}", if self.accepted { "accepted" } else { "not accepted" }, self.answer)
     }
 }
+
+#[derive(Serialize)]
+pub(crate) struct ResentMail {
+    pub(crate) messages: u64,
+}
+
+impl Shown for ResentMail {
+    fn text(&self) -> String {
+        format!("failed messages that wait again: {}", self.messages)
+    }
+}

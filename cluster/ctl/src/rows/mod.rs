@@ -27,6 +27,7 @@ mod postponed;
 mod receipts;
 mod refunds;
 mod report;
+mod report_owed;
 mod report_taxes;
 mod sale;
 mod scans;
@@ -54,7 +55,7 @@ pub(crate) use history::History;
 pub(crate) use jobs::{JobRow, describe_progress};
 pub(crate) use keys::KeyRow;
 pub(crate) use labelled_orders::LabelledOrder;
-pub(crate) use mail::{MailAnswer, MailRow, ShownMail};
+pub(crate) use mail::{MailAnswer, MailRow, ResentMail, ShownMail};
 pub(crate) use member_records::MemberRow;
 pub(crate) use members::MemberImport;
 #[cfg(test)]

@@ -43,9 +43,11 @@ impl RefundSummary {
         }
     }
 
-    /// The latest refund of the order.
-    pub(crate) fn made(order: &Order, seats: &[Seat]) -> Self {
-        let refund = order.refunds.last().cloned().unwrap_or_default();
+    /// A refund of the order, with the fees that the node has booked as lost right after it.
+    pub(crate) fn made(order: &Order, number: u64, seats: &[Seat]) -> Self {
+        let mut refunds = order.refunds.iter().skip_while(|refund| refund.number != number);
+        let refund = refunds.next().cloned().unwrap_or_default();
+        let lost = refunds.next().filter(|next| next.fee_minor < 0);
         let state = refund.state();
         let is_handed_back = |channel| {
             order.channel() == channel && refund.amount_minor > 0 && refund.reason() != Reason::PaidOutside
@@ -53,13 +55,26 @@ impl RefundSummary {
         let outcome = match state {
             State::Completed if is_handed_back(SalesChannel::BoxOfficeCash) => "The refund is recorded: hand this amount back in cash.".to_owned(),
             State::Completed if is_handed_back(SalesChannel::BoxOfficeCard) => "The refund is recorded: pay this amount back at the card terminal.".to_owned(),
+            State::Completed if let Some(lost) = lost => format!(
+                "The refund is complete. Kept fees of {} {} are booked as lost too.",
+                format_amount(lost.amount_minor, &order.currency_code),
+                order.currency_code
+            ),
             State::Completed => "The refund is complete.".to_owned(),
             State::Failed => format!("The provider refused the refund: {}", refund.failure),
             State::AwaitingAccount => "The refund waits for an account: give --bank, --account and --holder.".to_owned(),
             _ if order.settle_deadline.is_some() => {
                 "The refund is pending: your shop took this payment, so it must pay back and call SettleRefund.".to_owned()
             }
-            _ => "The refund is pending: the node retries until the provider answers.".to_owned(),
+            _ => "The refund is pending: the node retries until the provider answers, or has the funds.".to_owned(),
+        };
+        let outcome = match order.owed_minor {
+            owed_minor @ 1.. if state == State::Completed => format!(
+                "{outcome} The buyer is still owed {} {}.",
+                format_amount(owed_minor, &order.currency_code),
+                order.currency_code
+            ),
+            _ => outcome,
         };
         let amounts = QuoteRefundResponse {
             seats: refund.seats,

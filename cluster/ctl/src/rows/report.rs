@@ -6,6 +6,7 @@ use earlybird_proto::v1;
 use earlybird_tables::{escape_controls, quote_csv_text};
 use serde::Serialize;
 
+use super::report_owed::OwedLine;
 use super::report_taxes::{TaxLine, has_no_recorded_tax, write_tax_csv};
 use super::units::Units;
 use crate::names::{short, short_channel};
@@ -34,6 +35,8 @@ pub(crate) struct Report {
     /// The same sales, with a line for each performance and tax rate.
     #[serde(skip_serializing_if = "has_no_recorded_tax")]
     taxes: Vec<TaxLine>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    owed: Vec<OwedLine>,
     /// None if it was not compared with the journals.
     #[serde(skip_serializing_if = "Option::is_none")]
     journals: Option<Journals>,
@@ -140,6 +143,7 @@ impl From<v1::Report> for Report {
             channels,
             totals,
             taxes: report.taxes.into_iter().map(Into::into).collect(),
+            owed: report.owed.into_iter().map(Into::into).collect(),
             journals,
             provider,
             damaged_orders: report.damaged_orders,
@@ -342,6 +346,7 @@ impl Shown for Report {
             table(&rows, "nothing was sold or given back")
         }];
         text.extend((!has_no_recorded_tax(&self.taxes)).then(|| format!("\n{}", table(&self.taxes, ""))));
+        text.extend((!self.owed.is_empty()).then(|| format!("\n{}", table(&self.owed, ""))));
         text.extend(self.verdict());
         text.join("\n")
     }

@@ -10,6 +10,9 @@ use super::report_taxes::{TaxLine, has_no_recorded_tax};
 use crate::names::{short, short_channel};
 use crate::output::{Row, Shown, table};
 
+/// Stands for the channel of online orders' refunds that went past the provider.
+const PAID_OUTSIDE: &str = "PAID_OUTSIDE";
+
 #[derive(Clone, Default, Serialize)]
 struct SheetSums {
     currency_code: String,
@@ -76,7 +79,7 @@ impl CashUpSheet {
     pub(crate) fn new(lines: Vec<v1::CashUpLine>) -> Self {
         let mut totals = BTreeMap::<_, CashUpRow>::new();
         let read = |line: v1::CashUpLine| {
-            let channel = line.channel().as_str_name();
+            let channel = if line.paid_outside { PAID_OUTSIDE } else { line.channel().as_str_name() };
             for channel in [channel, ""] {
                 let total = totals.entry((line.currency_code.clone(), channel.is_empty(), channel));
                 total
@@ -106,7 +109,8 @@ impl Row for CashUpRow {
     ];
 
     fn cells(&self) -> Vec<String> {
-        let channel = v1::SalesChannel::from_str_name(self.channel).map_or("all", short_channel);
+        let other = if self.channel == PAID_OUTSIDE { "paid outside" } else { "all" };
+        let channel = v1::SalesChannel::from_str_name(self.channel).map_or(other, short_channel);
         let day = if self.day.is_empty() { "total" } else { &self.day };
         let SheetSums { refunded_minor, kept_minor, .. } = self.sums;
         self.sums.write_cells(

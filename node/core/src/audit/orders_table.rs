@@ -230,6 +230,10 @@ fn has_route(record: &OrderRecord<'_>, details: &OrderDetails) -> bool {
 
 /// Whether the row of a refund returns the tax of its lines, less the tax in the fee that is kept.
 fn returns_right_tax(order: &OrderRecord<'_>, refund: &RefundRecord<'_>, row: &RefundDetails) -> bool {
+    if refund.fee_minor < 0 {
+        let gross_minor: i128 = row.taxes.iter().map(|tax| i128::from(tax.gross_minor)).sum();
+        return order.taxes.is_empty() || gross_minor == i128::from(refund.amount_minor);
+    }
     let is_returned =
         |line: u32| order.seats.get(line as usize).is_some_and(|seat| refund.seats.contains(seat));
     let has_failed = refund.outcome == RefundProgress::Failed;

@@ -181,8 +181,9 @@ impl Ballots {
         };
         let previous = std::iter::once(after.2).chain(wins.iter().map(|win| win.place.2));
         let machine = &**self.parts.clock.machine();
+        let pay_within = find_time_to_pay(ballot, &shard);
         let seatings = wins.iter().zip(previous).map(|(win, previous)| {
-            submit_step((machine, &shard), ballot, describe_seating(ballot, win, previous))
+            submit_step((machine, &shard), ballot, describe_seating(ballot, win, previous, pay_within))
         });
         let mut outcomes = join_all(seatings).await;
         // A full inbox refuses the end of a batch. The next step begins there, so that each step gets further.
@@ -196,7 +197,7 @@ impl Ballots {
         if is_cancelled {
             self.parts.mail.tell_void_wins(&wins).await?;
         } else {
-            self.parts.mail.tell_winners(&describe_news(ballot), &wins, ballot.pay_within()).await?;
+            self.parts.mail.tell_winners(&describe_news(ballot), &wins, pay_within).await?;
         }
         let lock =
             read_durably(&shard, ballot, |state| state.ballot_lock(&ballot.body.settings.allotment).cloned())
@@ -223,7 +224,14 @@ impl Ballots {
     }
 }
 
-fn describe_seating(ballot: &StoredBallot, win: &WinRow, previous: u32) -> BallotStep {
+/// A win that would last until the start gets half of the time left, so that unpaid seats can still be sold.
+fn find_time_to_pay(ballot: &StoredBallot, shard: &Shard) -> Millis {
+    let left = shard.start_time().map(|start| start.since(shard.now()));
+    left.filter(|left| *left <= ballot.pay_within())
+        .map_or(ballot.pay_within(), |left| Millis((left.0 / 2).max(1)))
+}
+
+fn describe_seating(ballot: &StoredBallot, win: &WinRow, previous: u32, pay_within: Millis) -> BallotStep {
     BallotStep::Seat(BallotWinner {
         // Erasure leaves the applications of an unfinished ballot alone.
         buyer: win.buyer.as_ref().map_or("", |buyer| buyer.as_str()).into(),
@@ -232,6 +240,6 @@ fn describe_seating(ballot: &StoredBallot, win: &WinRow, previous: u32) -> Ballo
         round: win.place.1,
         position: win.place.2,
         previous,
-        pay_within: ballot.pay_within(),
+        pay_within,
     })
 }

@@ -106,6 +106,9 @@ pub(super) fn write_change(performance: &str, entry: &Entry, place: u32, event: 
         (name, _) => name,
     };
     let holds_waited = Millis(entry.extension.as_ref().map_or(0, |extension| extension.holds_waited_ms));
+    // A deadline that is set at the end of a pause includes the pause.
+    let is_after_pause = place > 0 && matches!(entry.events[0], Event::SaleResumed);
+    let holds_waited = if is_after_pause { Millis(0) } else { holds_waited };
     let id = format!("{performance}/changes/{}-{place}", entry.sequence);
     let mut change = describe_event(performance, event, holds_waited)?;
     if let (Event::Held { .. }, Some(extension)) = (event, &entry.extension) {

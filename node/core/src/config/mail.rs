@@ -35,6 +35,7 @@ pub struct MailConfig {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub fonts_dir: Option<PathBuf>,
     pub connections: usize,
+    pub messages_per_minute_max: usize,
     #[serde(with = "duration")]
     pub timeout: Duration,
     pub sign_ins_per_minute_max: usize,
@@ -88,6 +89,7 @@ impl Default for MailConfig {
             templates_dir: None,
             fonts_dir: None,
             connections: 4,
+            messages_per_minute_max: 0,
             timeout: Duration::from_secs(30),
             sign_ins_per_minute_max: 6_000,
             organisers: BTreeMap::new(),
@@ -118,6 +120,9 @@ impl MailConfig {
 
     pub(super) fn check(&self, checks: &mut Checks) {
         checks.require_number("mail.connections", self.connections, 1, 64);
+        if self.messages_per_minute_max != 0 {
+            checks.require_number("mail.messages_per_minute_max", self.messages_per_minute_max, 6, 1_000_000);
+        }
         checks.require_number("mail.sign_ins_per_minute_max", self.sign_ins_per_minute_max, 1, 1_000_000);
         checks.require_duration_s("mail.timeout", self.timeout, 1, 600);
         if let Err(what) = parse_language(&self.language) {

@@ -152,7 +152,7 @@ impl PaymentsConfig {
     }
 
     /// The provider of an organiser's own account for new payments; none if they go to the house's.
-    pub(crate) fn find_organiser_gateway(&self, organiser: &str) -> Option<Gateway> {
+    pub fn find_organiser_gateway(&self, organiser: &str) -> Option<Gateway> {
         let with_key =
             || Gateway::PROVIDERS.into_iter().find(|gateway| self.has_organiser_key(*gateway, organiser));
         self.organiser_gateways.get(organiser).copied().or_else(with_key)

@@ -43,6 +43,7 @@ pub struct StripeConfig {
     pub webhook_secret_file: Option<PathBuf>,
     #[serde(skip_serializing_if = "Option::is_none", with = "secret")]
     pub webhook_secret: Option<SecretString>,
+    pub installation: String,
     pub payment_methods: Vec<String>,
     #[serde(with = "duration")]
     pub action_timeout: Duration,
@@ -65,6 +66,7 @@ impl Default for StripeConfig {
             secret_key: None,
             webhook_secret_file: None,
             webhook_secret: None,
+            installation: String::new(),
             payment_methods: vec!["card".to_owned()],
             action_timeout: Duration::from_secs(600),
             payments_per_second_max: 25,
@@ -150,6 +152,12 @@ impl StripeConfig {
                 let setting = format!("payments.stripe.organiser_webhook_secret_files.{organiser}");
                 checks.add_fault(setting, "names an organiser without a key in organiser_key_files");
             }
+        }
+        if self.installation.len() > 40 || !self.installation.bytes().all(|byte| byte.is_ascii_graphic()) {
+            checks.add_fault(
+                "payments.stripe.installation",
+                "must have at most 40 ASCII characters, without spaces",
+            );
         }
         let methods = "payments.stripe.payment_methods";
         if self.payment_methods.is_empty() {

@@ -92,9 +92,10 @@ impl Mail {
     /// A message that is sent again, as after a correction, makes no second copy.
     pub(super) async fn copy_for_account(&self, row: &MailRow, letter: &Letter) -> Result<(), MailError> {
         let (occasion, hold) = match (letter.kind, letter.account_copy) {
-            (Kind::Confirmation | Kind::Deposit | Kind::DepositExpired | Kind::Refund, Some(hold)) => {
-                (&row.details, hold)
-            }
+            (
+                Kind::Confirmation | Kind::Deposit | Kind::DepositExpired | Kind::Refund | Kind::RefundOwed,
+                Some(hold),
+            ) => (&row.details, hold),
             (Kind::Listed, Some(hold)) => (&row.id, hold),
             _ => return Ok(()),
         };

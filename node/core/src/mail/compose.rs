@@ -10,6 +10,7 @@ use earlybird_proto::v1::mail_message::Kind;
 use super::Mail;
 use super::error::MailError;
 use super::letter::{Letter, LetterPerformance, LetterRefund, LetterSeat, MASK};
+use super::postponement::describe_new_start;
 use super::row::{MailDetails, is_for_all_holders, kind_of};
 use crate::catalog::StoredVenue;
 use crate::contacts::ContactReader;
@@ -116,6 +117,7 @@ impl Mail {
                 kind,
                 Kind::Cancelled
                     | Kind::Refund
+                    | Kind::RefundOwed
                     | Kind::Announcement
                     | Kind::TransferVoid
                     | Kind::BallotVoid
@@ -143,8 +145,9 @@ impl Mail {
                 return Err(MailError::Outdated("the start has changed again"));
             }
             MailDetails::NewStart { old, .. } => {
-                letter.old_start = old.map(|at| at.0);
-                describe_postponement(&source, &row.buyer, &mut letter);
+                source.shard.read_state(|state| {
+                    describe_new_start(state, &row.buyer.as_str().into(), old, &mut letter)
+                });
             }
             MailDetails::Announcement { subject, text } => (letter.subject, letter.text) = (subject, text),
             MailDetails::TransferLink { token, .. } => describe_link(&source, token, &mut letter)?,
@@ -212,21 +215,6 @@ impl Mail {
             found => Ok(found.map(|row| row.reason.into()).unwrap_or_default()),
         }
     }
-}
-
-/// Adds the reason, and the end of the full refunds if the buyer has paid. A customer with only a long hold has nothing to refund.
-fn describe_postponement(source: &LetterSource, buyer: &str, letter: &mut Letter) {
-    source.shard.read_state(|state| {
-        let Some(postponement) =
-            state.settings().former_starts().last().and_then(|former| former.postponement.as_ref())
-        else {
-            return;
-        };
-        letter.text.clone_from(&postponement.reason);
-        let has_orders =
-            buyer.is_empty() || state.orders_of(&earlybird_engine::BuyerId(buyer.into())).next().is_some();
-        letter.deadline = has_orders.then_some(postponement.full_refunds_until_ms);
-    });
 }
 
 fn describe_offer(source: &LetterSource, hold: HoldId, letter: &mut Letter) -> Result<(), MailError> {

@@ -3,15 +3,17 @@
 use std::collections::BTreeSet;
 
 use earlybird_engine::{OrderId, OrderStateName, OrderView, State, Timestamp};
-use earlybird_persistence::{MailRow, PerformanceId};
+use earlybird_persistence::{MailFilter, MailRow, PerformanceId, StoreError, UnixMillis};
 use earlybird_proto::v1::mail_message::Kind;
 use earlybird_text::contacts::email_key;
 
 use super::Mail;
 use super::error::MailError;
+use super::postponement::has_listing;
 use super::row::{Addressee, MailDetails, Urgency, kind_of, new_row, queue_of};
 use crate::contacts::{ContactReader, HolderContact, TicketHolder};
 use crate::runtime::time::from_store;
+use crate::sale::shard::Shard;
 
 const ORDERS_PER_LOCK: usize = 500;
 
@@ -29,6 +31,9 @@ impl Mail {
         while let Some(first) = next.filter(|first| *first <= last) {
             next = shard.read_state(|state| add_holders(state, (id, first), at, &mut holders));
             tokio::task::yield_now().await;
+        }
+        if kind_of(row) == Kind::Announcement {
+            self.add_former_recipients(&shard, &mut holders).await?;
         }
         // Only the copy for a payer names the refund, so payers come first.
         holders.sort_by_key(|holder| holder.received_order.is_some());
@@ -56,6 +61,30 @@ impl Mail {
             self.queue(copies).await?;
         }
         Ok(())
+    }
+
+    /// A cancellation takes the recipients of transfers out of the state. The messages that told them of it still name them.
+    async fn add_former_recipients(
+        &self,
+        shard: &Shard,
+        holders: &mut Vec<TicketHolder>,
+    ) -> Result<(), StoreError> {
+        let Some(cancelled_at) = shard.read_state(State::cancelled_at) else { return Ok(()) };
+        let (id, mut before) = (&shard.performance().id, (UnixMillis(u64::MAX), String::new()));
+        let filter = MailFilter { performance: id.to_string(), ..MailFilter::default() };
+        loop {
+            let mut rows =
+                self.parts.store.list_mail(&filter, (before.0, &before.1), ORDERS_PER_LOCK).await?;
+            rows.retain(|row| from_store(row.created_at) >= cancelled_at);
+            let Some(last) = rows.last() else { return Ok(()) };
+            before = (last.created_at, last.id.clone());
+            let told = rows.iter().filter(|row| kind_of(row) == Kind::TransferVoid);
+            shard.read_state(|state| {
+                holders.extend(told.filter_map(|row| {
+                    Some(TicketHolder::of_order(id, &state.order(OrderId(row.order))?, &row.buyer))
+                }))
+            });
+        }
     }
 
     fn write_copy(&self, row: &MailRow, found: &HolderContact, is_account: bool) -> MailRow {
@@ -101,8 +130,7 @@ fn is_concerned(state: &State, order: &OrderView<'_>, at: Timestamp) -> bool {
                 && order.deposit_deadline.is_some()
                 && order.changed_at >= cancelled_at)
     };
-    let is_open = !order.lines.sold_seats().is_empty()
-        || !order.resales.is_empty()
-        || order.state == OrderStateName::Paying;
+    let is_open =
+        !order.lines.sold_seats().is_empty() || has_listing(order) || order.state == OrderStateName::Paying;
     order.began_at <= at && (is_open || state.cancelled_at().is_some_and(was_open_at))
 }

@@ -18,7 +18,7 @@ use super::row::{MailDetails, Urgency, new_row, queue_of};
 use crate::changes::{BY_TRANSFER, ChangeBatch, ChangeFilter, ChangesError, parse_change_id};
 use crate::runtime::time::to_store;
 
-const TYPES: [Type; 14] = [
+const TYPES: [Type; 17] = [
     Type::AwaitingDeposit,
     Type::Cancelled,
     Type::Declined,
@@ -27,7 +27,10 @@ const TYPES: [Type; 14] = [
     Type::ListingEnded,
     Type::Offered,
     Type::Paid,
+    Type::RefundFailed,
     Type::Refunded,
+    Type::Refunding,
+    Type::Resold,
     Type::TicketReissued,
     Type::TransferReturned,
     Type::Transferred,
@@ -143,20 +146,24 @@ impl Mail {
                     return Ok(());
                 };
                 let holder = std::mem::replace(&mut buyer, row.buyer.to_string());
-                if change.r#type() == Type::TransferReturned {
-                    (Kind::TransferReturned, MailDetails::None)
+                let ((kind, details), for_payer) = if change.r#type() == Type::TransferReturned {
+                    ((Kind::TransferVoid, seats()), (Kind::TransferReturned, MailDetails::None))
                 } else {
-                    let cause = format!("{}/holder", change.id);
-                    let received = new_row(
-                        &cause,
-                        Kind::TransferReceived,
-                        performance.as_str(),
-                        &MailDetails::None,
-                        changed_at,
-                    );
-                    batch.rows.push(MailRow { buyer: holder, order, ..received });
-                    (Kind::TransferAccepted, seats())
-                }
+                    ((Kind::TransferReceived, MailDetails::None), (Kind::TransferAccepted, seats()))
+                };
+                let for_holder = new_row(
+                    &format!("{}/holder", change.id),
+                    kind,
+                    performance.as_str(),
+                    &details,
+                    changed_at,
+                );
+                batch.rows.push(MailRow { buyer: holder, order, ..for_holder });
+                for_payer
+            }
+            Type::Resold | Type::Refunding | Type::RefundFailed => {
+                batch.rows.extend(self.write_refund_row((&performance, order), change, changed_at).await?);
+                return Ok(());
             }
             Type::Refunded => (Kind::Refund, MailDetails::Refund(change.refund)),
             Type::Offered => (Kind::Offer, MailDetails::Hold(number_in(&change.hold))),

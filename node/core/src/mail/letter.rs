@@ -31,7 +31,10 @@ pub struct Letter {
     pub deadline: Option<u64>,
     pub account: Option<LetterAccount>,
     pub refund: Option<LetterRefund>,
+    /// The start that the reader has booked for.
     pub old_start: Option<u64>,
+    /// Set in a message about a new start if the reader has seats on sale.
+    pub listing: Option<LetterListing>,
     /// The subject of an announcement.
     pub subject: String,
     /// The text of an announcement, the reason for a cancellation or a postponement, the name of a transfer's sender, or the
@@ -129,6 +132,16 @@ pub struct LetterRefund {
     pub reason: &'static str,
     /// The box office has handed the money back.
     pub is_cash: bool,
+    /// The order was paid at the box office, which pays it back too.
+    pub is_at_counter: bool,
+}
+
+#[derive(Clone, Default, Serialize)]
+pub struct LetterListing {
+    /// False if the reader also has tickets or a reservation.
+    pub is_all: bool,
+    /// Until when seats that the reader withdraws are refunded in full.
+    pub full_refunds_until: Option<u64>,
 }
 
 impl Letter {

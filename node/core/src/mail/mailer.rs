@@ -21,6 +21,8 @@ pub enum SmtpOutcome {
     RecipientDeferred,
     /// The message is refused for now, or for a cause that the operator can remove.
     Deferred,
+    /// The server takes fewer messages in this time.
+    Throttled,
     /// No message can be sent at present. The server may have accepted this one.
     Unreachable,
 }

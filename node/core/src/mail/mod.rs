@@ -20,26 +20,30 @@ mod invitation;
 mod letter;
 mod mailer;
 mod order_letter;
+mod pace;
+mod postponement;
+mod refund;
 mod requests;
 mod row;
 mod sender;
+mod server_health;
 mod sign_in;
 mod sign_in_limits;
 mod transfer;
 mod upkeep;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use earlybird_persistence::{MailBatch, MailRow, MailingStore, StoreError};
-use parking_lot::Mutex;
 use ring::hmac;
 use tokio::sync::Semaphore;
 
 pub use correction::BY_CORRECTION;
 pub use error::MailError;
 pub use letter::{
-    BallotNews, Letter, LetterAccount, LetterLine, LetterLink, LetterOrder, LetterPerformance, LetterRefund,
-    LetterSeat, LetterTicket,
+    BallotNews, Letter, LetterAccount, LetterLine, LetterLink, LetterListing, LetterOrder, LetterPerformance,
+    LetterRefund, LetterSeat, LetterTicket,
 };
 pub use mailer::{Mailer, RenderedMail, SmtpAnswer, SmtpOutcome};
 pub use row::is_for_order_address;
@@ -50,6 +54,7 @@ use crate::catalog::Catalog;
 use crate::changes::Changes;
 use crate::config::MailConfig;
 use crate::contacts::Contacts;
+use crate::payments::RateQueue;
 use crate::runtime::clock::Clock;
 use crate::sale::directory::Directory;
 use crate::sale::ownership::JournalForm;
@@ -72,16 +77,21 @@ pub struct Mail {
     parts: MailParts,
     /// One permit for each batch that is being sent. A drain closes it.
     connections: Arc<Semaphore>,
-    server_health: Mutex<sender::ServerHealth>,
+    server_health: server_health::ServerHealth,
     sign_in_key: hmac::Key,
     code_budgets: sign_in_limits::CodeBudgets,
 }
 
 impl Mail {
     pub(crate) fn new(parts: MailParts) -> Arc<Self> {
+        let interval = Duration::from_secs(60).checked_div(parts.config.messages_per_minute_max as u32);
         Arc::new(Self {
             connections: Arc::new(Semaphore::new(parts.config.connections)),
-            server_health: Mutex::default(),
+            server_health: server_health::ServerHealth::new(
+                interval.map(|interval| {
+                    RateQueue::with_interval("mail".to_owned(), interval, parts.store.clone())
+                }),
+            ),
             sign_in_key: parts.ticket_keys.derive_key("sign-in codes"),
             code_budgets: sign_in_limits::CodeBudgets::new(parts.config.sign_ins_per_minute_max),
             parts,

@@ -3,8 +3,7 @@
 use std::sync::Arc;
 
 use earlybird_engine::{
-    Millis, OrderId, OrderLine, OrderStateName, OrderView, RefundId, ResaleStage, SalesChannel, SeatIndex,
-    State, Timestamp,
+    Millis, OrderId, OrderLine, OrderStateName, OrderView, RefundId, ResaleStage, SeatIndex, State, Timestamp,
 };
 use earlybird_persistence as store;
 use earlybird_proto::names;
@@ -14,12 +13,13 @@ use earlybird_proto::v1::mail_message::Kind;
 use super::Mail;
 use super::compose::LetterSource;
 use super::error::MailError;
-use super::letter::{Letter, LetterAccount, LetterLine, LetterOrder, LetterRefund, LetterTicket};
+use super::letter::{Letter, LetterAccount, LetterLine, LetterOrder, LetterTicket};
+use super::refund::{describe_debt, describe_refund, require_no_quick_refund};
 use super::row::MailDetails;
 use crate::changes::sum_taxes;
 use crate::contacts::ContactReader;
 use crate::payments::read_deposit_deadline;
-use crate::sale::shard::{Shard, refund_reason_name, tax_details};
+use crate::sale::shard::{Shard, tax_details};
 use crate::tickets::{PerformanceHash, TicketClaims};
 
 /// A pending refund voids tickets, and makes them valid again if it fails.
@@ -72,6 +72,27 @@ impl Mail {
                 shard.read_state(|state| describe_refund(source, state, RefundId(*refund), letter))?
             }
             (Kind::OrderLink, _) => {}
+            (Kind::RefundOwed, MailDetails::Seats(seats)) => {
+                shard.read_state(|state| describe_debt(source, state, (order, seats), letter))?
+            }
+            (Kind::RefundFailed, MailDetails::Seats(seats))
+                if shard.read_state(|state| {
+                    seats
+                        .iter()
+                        .all(|&seat| state.ticket(SeatIndex(seat)).is_none_or(|ticket| ticket.order != order))
+                }) =>
+            {
+                return Err(MailError::Outdated("the tickets are not valid"));
+            }
+            // A listed or transferred seat may come back before the reveal.
+            (Kind::Tickets, _)
+                if state != OrderStateName::Refunded
+                    && let Some(reveal_time) = shard.future_reveal_time() =>
+            {
+                return Err(MailError::Early("the tickets are not revealed yet", reveal_time));
+            }
+            // The payer still needs the receipt.
+            (Kind::Confirmation, _) if !has_seats && state != OrderStateName::Refunded => {}
             (Kind::Deposit, _) => {
                 let is_awaited = state == OrderStateName::Paying
                     && !shard.read_state(|state| state.is_deposit_cancelled(order));
@@ -111,12 +132,10 @@ impl Mail {
                     "the order has been refunded, or its tickets are with other buyers",
                 ));
             }
-            (kind, _) => match shard.future_reveal_time() {
-                Some(reveal_time) if kind == Kind::Tickets => {
-                    return Err(MailError::Early("the tickets are not revealed yet", reveal_time));
-                }
+            _ => match shard.future_reveal_time() {
                 Some(reveal_time) => letter.reveal_time = Some(reveal_time.0),
                 None => {
+                    shard.read_state(|state| require_no_quick_refund(state, order, shard.now()))?;
                     letter.tickets = self.sign_tickets(source, order, &row.buyer).await?;
                     if letter.tickets.is_empty() {
                         return Err(MailError::Early(
@@ -223,24 +242,4 @@ fn describe_receipt(source: &LetterSource, order: &OrderView<'_>) -> LetterOrder
             .map(|tax| (tax.basis_points, tax.tax_minor))
             .collect(),
     }
-}
-
-fn describe_refund(
-    source: &LetterSource,
-    state: &State,
-    refund: RefundId,
-    letter: &mut Letter,
-) -> Result<(), MailError> {
-    let refund = state.refund(refund).ok_or(MailError::Outdated("the refund is not in the journal"))?;
-    letter.seats = refund.seats.iter().map(|&seat| source.describe_seat(seat)).collect();
-    let reason = refund_reason_name(refund.reason);
-    let origin = state.order(refund.order).and_then(|order| order.origin);
-    let is_cash = origin.is_some_and(|origin| origin.channel() == SalesChannel::BoxOfficeCash);
-    letter.refund = Some(LetterRefund {
-        amount_minor: refund.amount_minor,
-        fee_minor: refund.fee_minor,
-        reason,
-        is_cash,
-    });
-    Ok(())
 }

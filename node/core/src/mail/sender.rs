@@ -12,15 +12,15 @@ use tokio::time::{Instant, sleep, timeout};
 use super::Mail;
 use super::error::MailError;
 use super::mailer::{Mailer, SmtpAnswer, SmtpOutcome};
-use super::row::{MailDetails, is_for_all_holders, new_row, split_queue};
+use super::row::{MailDetails, Urgency, id_of, is_for_all_holders, new_row, split_queue};
 use crate::contacts::ContactReader;
 use crate::runtime::backoff::Backoff;
 use crate::runtime::clock::millis;
-use crate::runtime::time::to_store;
+use crate::runtime::time::{from_store, to_store};
 use crate::sale::directory::ActivateError;
 
 /// The values of the label `outcome` of `earlybird_mail_total`.
-pub const MAIL_OUTCOMES: [&str; 5] = ["sent", "deferred", "unreachable", "failed", "dropped"];
+pub const MAIL_OUTCOMES: [&str; 6] = ["sent", "deferred", "throttled", "unreachable", "failed", "dropped"];
 
 const POLL_EVERY: Duration = Duration::from_millis(250);
 /// A batch ends at either limit. So an offer waits little behind a backlog, and a crash repeats few messages.
@@ -31,17 +31,9 @@ const LEASE_MARGIN: Duration = Duration::from_secs(8);
 const MESSAGE_BACKOFF: Backoff = Backoff::new(Duration::from_secs(5), Duration::from_secs(30 * 60));
 /// With their pauses, these take three days.
 const TRIES_MAX: u64 = 152;
-const SERVER_BACKOFF: Backoff = Backoff::new(Duration::from_millis(500), Duration::from_secs(15));
 /// The pause of a message whose performance or store is not available.
 const UNAVAILABLE_PAUSE: Duration = Duration::from_secs(1);
 const DRAIN_MAX: Duration = Duration::from_secs(3);
-
-/// The state of an outage of the SMTP server.
-#[derive(Default)]
-pub(super) struct ServerHealth {
-    failures: u32,
-    paused_until: Option<Instant>,
-}
 
 impl Mail {
     pub(super) async fn keep_sending(self: &Arc<Self>, mailer: &Arc<dyn Mailer>) {
@@ -77,16 +69,12 @@ impl Mail {
         drop(timeout(DRAIN_MAX, is_idle).await);
     }
 
-    fn is_paused(&self) -> bool {
-        self.connections.is_closed()
-            || self.server_health.lock().paused_until.is_some_and(|until| Instant::now() < until)
+    fn is_paused(&self, queue: u64) -> bool {
+        self.connections.is_closed() || self.server_health.is_paused(queue)
     }
 
     /// Leases rows of the most urgent queue. Returns them with the end of the lease.
     async fn lease_batch(&self) -> Result<Option<(UnixMillis, Vec<MailRow>)>, StoreError> {
-        if self.is_paused() {
-            return Ok(None);
-        }
         let now = to_store(self.parts.clock.now());
         let is_own =
             |queue| split_queue(queue).1.is_some_and(|bucket| self.parts.directory.serves_bucket(bucket));
@@ -96,7 +84,7 @@ impl Mail {
             .mail_queues()
             .await?
             .into_iter()
-            .filter(|&(queue, due_at)| due_at <= now && is_own(queue));
+            .filter(|&(queue, due_at)| due_at <= now && is_own(queue) && !self.is_paused(queue));
         let Some((queue, _)) = due.min_by_key(|&(queue, due_at)| (split_queue(queue).0, due_at)) else {
             return Ok(None);
         };
@@ -109,7 +97,7 @@ impl Mail {
     async fn send_batch(&self, mailer: &dyn Mailer, until: UnixMillis, rows: Vec<MailRow>) {
         let (began, mut settled) = (Instant::now(), Vec::with_capacity(rows.len()));
         for row in rows {
-            let progress = if began.elapsed() < BATCH_TIME_MAX && !self.is_paused() {
+            let progress = if began.elapsed() < BATCH_TIME_MAX && !self.is_paused(row.queue) {
                 self.judge_try(&row, self.try_to_send(mailer, &row).await)
             } else {
                 MailProgress { due_at: row.progress.ready_at, ..row.progress }
@@ -133,29 +121,34 @@ impl Mail {
         let letter = self.compose(row, ContactReader::House).await?;
         self.copy_for_account(row, &letter).await?;
         if let Some(reveal_time) = letter.reveal_time {
-            // The row is due at once and postpones itself, so it cannot miss an update of the performance.
-            let cause = format!("{}/{}/{}/tickets/{reveal_time}", row.performance, row.order, row.buyer);
-            let tickets =
-                new_row(&cause, Kind::Tickets, &row.performance, &MailDetails::None, self.parts.clock.now());
-            self.queue(vec![MailRow { buyer: row.buyer.clone(), order: row.order, ..tickets }]).await?;
+            self.queue_tickets(row, reveal_time).await?;
         }
         let rendered = self.render(letter, |mailer, letter| mailer.render(letter)).await?;
+        let turn = self.server_health.wait_for_turn(split_queue(row.queue).0 == Urgency::Bulk as u64);
+        timeout(BATCH_TIME_MAX, turn)
+            .await
+            .map_err(|_| MailError::Early("it waits for its turn", from_store(row.progress.ready_at)))?;
         let answer = mailer.send(&rendered).await;
-        self.record_health(&answer);
+        self.server_health.record_answer(row.queue, &answer);
         Ok(Some(answer))
     }
 
-    fn record_health(&self, answer: &SmtpAnswer) {
-        let mut health = self.server_health.lock();
-        if answer.outcome != SmtpOutcome::Unreachable {
-            *health = ServerHealth::default();
-            return;
+    /// Queues the message that brings the tickets at the reveal, unless one waits for it already.
+    async fn queue_tickets(&self, row: &MailRow, reveal_time: u64) -> Result<(), StoreError> {
+        let mut cause = format!("{}/{}/{}/tickets/{reveal_time}", row.performance, row.order, row.buyer);
+        while self
+            .parts
+            .store
+            .mail(&id_of(&cause))
+            .await?
+            .is_some_and(|earlier| earlier.progress.state != MailState::Waiting)
+        {
+            cause.push_str("/again");
         }
-        if health.failures == 0 {
-            tracing::warn!(answer = answer.text, "the mail server takes no mail; messages wait");
-        }
-        health.failures = health.failures.saturating_add(1);
-        health.paused_until = Some(Instant::now() + SERVER_BACKOFF.pause_after(health.failures));
+        // The row is due at once and postpones itself, so it cannot miss an update of the performance.
+        let tickets =
+            new_row(&cause, Kind::Tickets, &row.performance, &MailDetails::None, self.parts.clock.now());
+        self.queue(vec![MailRow { buyer: row.buyer.clone(), order: row.order, ..tickets }]).await
     }
 
     fn judge_try(&self, row: &MailRow, tried: Result<Option<SmtpAnswer>, MailError>) -> MailProgress {
@@ -204,6 +197,10 @@ impl Mail {
             // An outage of any length uses up no tries.
             SmtpOutcome::Unreachable => (
                 "unreachable",
+                MailProgress { tries: before.tries, due_at: self.time_after(Duration::ZERO), ..tried },
+            ),
+            SmtpOutcome::Throttled => (
+                "throttled",
                 MailProgress { tries: before.tries, due_at: self.time_after(Duration::ZERO), ..tried },
             ),
             SmtpOutcome::Deferred if tries < TRIES_MAX => ("deferred", tried),

@@ -1,15 +1,15 @@
 //! Mail about transfers: the link, and copies for the holders of an order's tickets.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
-use earlybird_engine::{OrderId, SeatIndex};
+use earlybird_engine::OrderId;
 use earlybird_persistence::{BuyerId, MailBatch, MailRow, PerformanceId, StoreError};
 use earlybird_proto::names::{organiser_of, parse_transfer_token};
 use earlybird_proto::v1::mail_message::Kind;
 
 use super::Mail;
 use super::error::MailError;
-use super::row::{MailDetails, id_of, kind_of, new_row};
+use super::row::{MailDetails, kind_of, new_row};
 
 impl Mail {
     /// Whether a link can be mailed for this performance.
@@ -54,25 +54,33 @@ impl Mail {
             .map(drop)
     }
 
-    /// Copies the message of an exchange or a reissue for the recipients of its seats.
+    /// Copies a message about seats for their recipients. A recipient hears of a refund only that the tickets have ended.
     pub(super) async fn copy_for_recipients(&self, row: &MailRow) -> Result<(), MailError> {
-        let (Kind::Exchange | Kind::Reissue, MailDetails::Seats(seats)) =
-            (kind_of(row), MailDetails::read(row)?)
-        else {
-            return Ok(());
+        let (kind, seats) = match (kind_of(row), MailDetails::read(row)?) {
+            (kind @ (Kind::Exchange | Kind::Reissue | Kind::RefundFailed), MailDetails::Seats(seats)) => {
+                (kind, seats)
+            }
+            (Kind::RefundOwed, MailDetails::Seats(seats)) => (Kind::TransferVoid, seats),
+            _ => return Ok(()),
         };
-        let holders: BTreeSet<String> = self.find_shard(row).await?.read_state(|state| {
+        let mut holders = BTreeMap::<String, Vec<u32>>::new();
+        self.find_shard(row).await?.read_state(|state| {
             let is_payers = state.order(OrderId(row.order)).is_some_and(|order| *order.buyer.0 == *row.buyer);
-            let holders = seats
-                .iter()
-                .filter(|_| is_payers)
-                .filter_map(|&seat| state.recipient_of(OrderId(row.order), SeatIndex(seat)));
-            holders.map(|holder| holder.0.to_string()).collect()
+            for (seat, holder) in state.recipients_of(OrderId(row.order)).filter(|_| is_payers) {
+                if seats.contains(&seat.0) && (kind != Kind::TransferVoid || state.ticket(seat).is_none()) {
+                    holders.entry(holder.0.to_string()).or_default().push(seat.0);
+                }
+            }
         });
-        let copy = |buyer: String| {
-            let details = MailDetails::Seats(seats.clone());
-            let copy = new_row("", kind_of(row), &row.performance, &details, self.parts.clock.now());
-            MailRow { id: id_of(&format!("{}/{buyer}", row.id)), buyer, order: row.order, ..copy }
+        let copy = |(buyer, seats): (String, Vec<u32>)| {
+            let copy = new_row(
+                &format!("{}/{buyer}", row.id),
+                kind,
+                &row.performance,
+                &MailDetails::Seats(seats),
+                self.parts.clock.now(),
+            );
+            MailRow { buyer, order: row.order, ..copy }
         };
         if !holders.is_empty() {
             self.queue(holders.into_iter().map(copy).collect()).await?;

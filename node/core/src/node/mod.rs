@@ -124,12 +124,14 @@ impl Node {
 
         // 2. Create the parts that sell, each with those that it calls.
         let coupons = Coupons::new(store.clone(), Arc::clone(&clock), &config.coupons);
+        let contacts = Arc::new(Contacts::new(store.clone(), ticket_keys.derive_key("links to orders")));
         let payments = Payments::new(
             gateway,
             config.payments.clone(),
             store.clone(),
             Arc::clone(&clock),
             Arc::clone(&coupons),
+            Arc::clone(&contacts),
         );
         let catalog = Arc::new(Catalog::new(store.clone(), Arc::clone(&machine)));
         let lane = || Arc::new(Lane::new(config.lane.clone()));
@@ -175,7 +177,6 @@ impl Node {
         tasks.spawn(measure_stalls(store.clone(), Arc::clone(&clock)));
         let deliveries = Deliveries::new(store.clone(), &clock, &changes, receivers, config.webhooks.clone());
         tasks.spawn(Arc::clone(&deliveries).run(Arc::clone(&directory)));
-        let contacts = Arc::new(Contacts::new(store.clone(), ticket_keys.derive_key("links to orders")));
         let retention = Arc::new(ContactRetention {
             store: store.clone(),
             clock: Arc::clone(&clock),

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use earlybird_engine::{ACTION_NOT_COMPLETED, OrderId, OrderStateName, Rejection, Timestamp};
 
+use super::intent::find_action_deadline;
 use super::provider::accounts::has_intents;
 use super::tasks::{Task, TaskStage};
 use super::{NextAction, Payments};
@@ -26,8 +27,7 @@ impl Payments {
     /// The action that the payment of an order waits for, with its deadline.
     pub fn find_action(&self, shard: &Shard, order: OrderId) -> Option<(NextAction, Timestamp)> {
         let action = self.tasks.read_action(&Task::Payment(shard.performance().id.clone(), order))?;
-        let deadline = shard
-            .read_state(|state| Some(state.order(order)?.route.provider()?.intent.as_ref()?.deadline()))?;
+        let deadline = shard.read_state(|state| find_action_deadline(state, order))?;
         Some((action, deadline))
     }
 

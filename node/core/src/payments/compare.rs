@@ -12,6 +12,7 @@
 //! | paid, refunded | more refunded than here, or less | `REFUND_UNKNOWN_TO_US`, `REFUND_UNKNOWN_TO_PROVIDER` |
 //! | any | a refund failed after it was accepted | `BANK_REFUND_FAILED` |
 //! | any | a dispute is open, or is lost and not booked | `DISPUTED` |
+//! | any | a refund waits for the seller's balance | `REFUND_AWAITS_FUNDS` |
 //!
 //! Everything else agrees. The node repairs the first four by itself.
 
@@ -94,6 +95,8 @@ pub enum DifferenceKind {
     BankRefundFailed,
     /// The buyer disputes the payment, or has won the dispute and the order does not show that.
     Disputed,
+    /// The provider holds a refund until the seller's balance covers it.
+    RefundAwaitsFunds,
 }
 
 impl Difference {
@@ -127,7 +130,7 @@ impl Difference {
 }
 
 impl DifferenceKind {
-    pub const ALL: [Self; 13] = [
+    pub const ALL: [Self; 14] = [
         Self::Unsettled,
         Self::CapturedLate,
         Self::CapturedOtherwise,
@@ -141,6 +144,7 @@ impl DifferenceKind {
         Self::NotCompared,
         Self::BankRefundFailed,
         Self::Disputed,
+        Self::RefundAwaitsFunds,
     ];
 
     /// The name in reports and metrics.
@@ -160,6 +164,7 @@ impl DifferenceKind {
             Self::NotCompared => "NOT_COMPARED",
             Self::BankRefundFailed => "BANK_REFUND_FAILED",
             Self::Disputed => "DISPUTED",
+            Self::RefundAwaitsFunds => "REFUND_AWAITS_FUNDS",
         }
     }
 
@@ -202,6 +207,14 @@ impl OrderFacts {
             return Comparison::Differ(disputed);
         }
         match comparison {
+            Comparison::Agree if let Some(record) = record.filter(|record| record.sum_unfunded() > 0) => {
+                Comparison::Differ(Difference {
+                    kind: DifferenceKind::RefundAwaitsFunds,
+                    ours_minor: record.balance_minor,
+                    theirs_minor: record.balance_minor.saturating_add(record.sum_unfunded()),
+                    provider_code: Box::default(),
+                })
+            }
             // A payment has one difference. A failed transfer explains missing refunds, but hides no other kind.
             Comparison::Differ(other) if other.kind != DifferenceKind::RefundUnknownToProvider => {
                 Comparison::Differ(other)
@@ -215,7 +228,9 @@ impl OrderFacts {
     /// A dispute explains every difference that the node cannot repair. A lost one is over once the books agree.
     fn find_dispute(&self, record: &PaymentRecord, books: &Comparison) -> Option<Difference> {
         let dispute = record.dispute.as_ref().filter(|dispute| match books {
-            Comparison::Agree => dispute.open_minor > 0,
+            Comparison::Agree => {
+                dispute.open_minor > 0 || record.sum_unfunded() > 0 && dispute.status == "lost"
+            }
             Comparison::Differ(other) => !other.kind.is_repairable(),
         })?;
         Some(Difference {

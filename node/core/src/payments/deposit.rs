@@ -51,12 +51,7 @@ enum AwaitOutcome {
 
 /// By when the deposit of an order must be paid: the deadline that it was given, or the start if that was brought forward since.
 pub fn read_deposit_deadline(shard: &Shard, order: OrderId) -> Option<Timestamp> {
-    let starts_at = shard.start_time();
-    shard.read_state(|state| {
-        let order = state.order(order)?;
-        let starts_at = starts_at.filter(|starts_at| *starts_at > order.began_at);
-        Some(order.deposit_deadline?.min(starts_at.unwrap_or(NO_DEADLINE)))
-    })
+    shard.read_state(|state| Some(state.order(order)?.deposit_deadline?.min(state.payment_cutoff(order)?)))
 }
 
 impl Payments {

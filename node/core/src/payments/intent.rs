@@ -13,10 +13,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_engine::{ACTION_NOT_COMPLETED, Action, Millis, OrderId, OrderStateName, PaymentIntent, State};
+use earlybird_engine::{
+    ACTION_NOT_COMPLETED, Action, Millis, OrderId, OrderStateName, PaymentIntent, State, Timestamp,
+};
 use earlybird_persistence::PerformanceId;
 
 use super::bill::Bill;
+use super::declines::{ALREADY_PAID, KEY_REFUSED, PROVIDER_UNAVAILABLE};
 use super::journal::JournalOutcome;
 use super::provider::intents::{IntentGateway, IntentState};
 use super::provider_answer::{ChargeAnswer, ProviderAnswer, interpret_record};
@@ -31,8 +34,9 @@ const ASK_EVERY: Duration = Duration::from_secs(60);
 const CONFIRM_ERRORS_MAX: u32 = 3;
 /// How long the task waits for the commit of the intent before it looks for the shard again.
 const COMMIT_PATIENCE: Duration = Duration::from_secs(5);
-/// The decline reason of a payment that the provider has neither made nor refused.
-const PROVIDER_UNAVAILABLE: &str = "PROVIDER_UNAVAILABLE";
+
+/// The store is not asked for lost payments of a younger hold that this run of the node has made, which spares an on-sale the reads.
+const FRESH_HOLD_MAX: Millis = Millis(20 * 60_000);
 
 /// The progress of one run.
 #[derive(Default)]
@@ -101,7 +105,11 @@ impl Payments {
         guard: &TaskGuard,
     ) -> Option<IntentStep> {
         guard.show_action(None);
-        let left = time_left(self.clock.now(), intent.deadline());
+        let deadline = self
+            .read_state(guard.task().performance(), |state| find_action_deadline(state, bill.order))
+            .await
+            .ok()??;
+        let left = time_left(self.clock.now(), deadline);
         let stop_reason = self.find_stop_reason(bill.order, guard).await?;
         let reason = match state {
             IntentState::Succeeded(record) => {
@@ -172,6 +180,10 @@ impl Payments {
         bill: &Bill,
         guard: &TaskGuard,
     ) -> Option<Result<bool, String>> {
+        if self.has_lost_payment(performance, bill).await? {
+            return Some(Err(ALREADY_PAID.to_owned()));
+        }
+        let description = self.describe_order(performance, bill.order).await?;
         let (mut attempt, mut backoff) = (1, self.provider_backoff());
         let (id, timeout) = loop {
             if let Some(reason) = self.find_stop_reason(bill.order, guard).await? {
@@ -179,13 +191,19 @@ impl Payments {
             }
             let create = async {
                 let gateway = self.accounts.require_intent_gateway(&bill.charge.route)?;
-                Ok((gateway.create_intent(&bill.charge, attempt).await?, gateway.action_timeout()))
+                Ok((
+                    gateway.create_intent(&bill.charge, &description, attempt).await?,
+                    gateway.action_timeout(),
+                ))
             };
             match self.watch_provider(create).await {
                 Ok(created) => break created,
                 Err(GatewayError::Declined(reason)) => return Some(Err(reason)),
                 Err(GatewayError::Unknown { is_answered, .. }) => attempt += u32::from(is_answered),
-                Err(GatewayError::Misconfigured(_)) => {}
+                // Another node may have the key that this one lacks.
+                Err(GatewayError::Misconfigured(_))
+                    if self.accounts.lacks_account(&bill.charge.route) || self.is_off() => {}
+                Err(GatewayError::Misconfigured(_)) => return Some(Err(KEY_REFUSED.to_owned())),
             }
             let now = self.clock.now();
             let has_time = |state: &State| {
@@ -201,6 +219,33 @@ impl Payments {
         let intent = Box::new(PaymentIntent { order: bill.order.0, id, deadline_ms });
         Some(Ok(
             self.write_to_journal(performance, Action::RecordIntent(intent)).await == JournalOutcome::Written
+        ))
+    }
+
+    /// Whether reconciliation has found money for the hold whose order a restore or a failover has lost.
+    async fn has_lost_payment(&self, performance: &PerformanceId, bill: &Bill) -> Option<bool> {
+        let is_old = |state: &State| {
+            let created_at = state.hold(state.order(bill.order)?.hold)?.created_at;
+            Some(created_at <= self.started_at || self.clock.now().since(created_at) > FRESH_HOLD_MAX)
+        };
+        if !self.read_state(performance, is_old).await.ok()?? {
+            return Some(false);
+        }
+        let payment = &bill.charge.payment;
+        let lost = self.retry_store(|| self.store.orderless_payments(&payment.order_reference)).await;
+        Some(lost.iter().any(|key| *key != payment.payment_key))
+    }
+
+    /// The title and the booking reference, for the provider's dashboard and receipt.
+    async fn describe_order(&self, performance: &PerformanceId, order: OrderId) -> Option<String> {
+        let read_title = |shard: &Arc<Shard>| {
+            let changed = shard.read_state(|state| Some(state.terms()?.display_name.clone()));
+            changed.or_else(|| Some(shard.performance().spec.display_name.clone()))
+        };
+        let title = self.read_shard(performance, read_title).await.ok()??;
+        Some(format!(
+            "{title} ({})",
+            self.retry_store(|| self.contacts.booking_reference(performance, order.0)).await
         ))
     }
 
@@ -239,6 +284,10 @@ impl Payments {
         };
         Some(self.read_state(guard.task().performance(), look).await.ok()??.or_else(|| guard.ended_because()))
     }
+}
+
+pub(super) fn find_action_deadline(state: &State, order: OrderId) -> Option<Timestamp> {
+    Some(state.order(order)?.route.provider()?.intent.as_ref()?.deadline().min(state.payment_cutoff(order)?))
 }
 
 enum IntentStep {

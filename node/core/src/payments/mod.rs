@@ -35,6 +35,7 @@ mod buyer_action;
 mod changed_account;
 mod charge;
 mod compare;
+mod declines;
 mod deposit;
 mod differences;
 mod find_order;
@@ -44,6 +45,7 @@ mod journal;
 mod late_capture;
 mod outcome;
 mod outside;
+mod owed;
 mod paid_outside;
 mod pay_with_coupon;
 mod provider;
@@ -67,13 +69,15 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
-use earlybird_engine::{OrderId, ProviderRoute, RefundId, Rejection};
+use earlybird_engine::{OrderId, ProviderRoute, RefundId, Rejection, Timestamp};
 use earlybird_persistence::{BillingStore, PerformanceId};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
 pub use compare::{Difference, DifferenceKind};
+pub use declines::classify_decline;
 pub use deposit::read_deposit_deadline;
+pub use owed::sum_owed;
 pub use provider::accounts::ProviderAccounts;
 pub use provider::gateway::{
     BankRefund, CancelRecord, CancelState, Cancellation, Charge, Confirmation, Deposit, Direction, Dispute,
@@ -85,6 +89,7 @@ pub use provider::intents::NextAction;
 pub use provider::open::check_gateway_keys;
 pub use provider::open::open_gateway;
 pub use provider::probe::{KeyProbe, probe_keys};
+pub(crate) use provider::rate_queue::RateQueue;
 pub use provider::stripe::STRIPE_VERSION;
 #[cfg(any(test, fuzzing))]
 pub use provider::stripe::fuzz;
@@ -93,8 +98,10 @@ pub use provider::toss::merchant_accounts::MerchantAccounts;
 pub use reference::{order_reference, order_reference_prefix};
 
 use crate::config::{Gateway, PaymentsConfig};
+use crate::contacts::Contacts;
 use crate::coupons::Coupons;
 use crate::runtime::clock::Clock;
+use crate::runtime::log_limit::LogLimit;
 use crate::runtime::per_organiser::PerOrganiser;
 use crate::runtime::traces;
 use crate::sale::directory::Directory;
@@ -147,12 +154,17 @@ pub struct Payments {
     store: Arc<dyn BillingStore>,
     clock: Arc<Clock>,
     coupons: Arc<Coupons>,
+    contacts: Arc<Contacts>,
+    started_at: Timestamp,
     tasks: Arc<RunningTasks>,
     /// The runtime that started the node. Tasks run there, also if a call of the API starts them.
     runtime: tokio::runtime::Handle,
     /// Orders whose refunds wait for somebody to name a bank account.
     awaiting_accounts: Mutex<HashSet<(PerformanceId, OrderId)>>,
     health: ProviderHealth,
+    /// Refunds that wait for funds ask the provider one at a time.
+    funds_questions: tokio::sync::Mutex<()>,
+    funds_warnings: LogLimit,
     /// Whether some difference with the provider's books may be open, as of a minute ago.
     has_differences: AtomicBool,
     /// Weak, since the directory's hooks own the payments. Set once the node is wired.
@@ -167,6 +179,7 @@ impl Payments {
         store: Arc<dyn BillingStore>,
         clock: Arc<Clock>,
         coupons: Arc<Coupons>,
+        contacts: Arc<Contacts>,
     ) -> Arc<Self> {
         Arc::new(Self {
             accounts,
@@ -175,9 +188,13 @@ impl Payments {
             tasks: Arc::new(RunningTasks::new(DueBacklog::new(config.concurrency_max))),
             runtime: tokio::runtime::Handle::current(),
             config,
+            started_at: clock.now(),
             store,
             clock,
             coupons,
+            contacts,
+            funds_questions: tokio::sync::Mutex::default(),
+            funds_warnings: LogLimit::default(),
             awaiting_accounts: Mutex::default(),
             health: ProviderHealth::default(),
             has_differences: AtomicBool::new(true),
@@ -215,6 +232,13 @@ impl Payments {
     #[must_use]
     pub fn choose_route(&self, performance: &str) -> Option<ProviderRoute> {
         self.accounts.choose_route(performance)
+    }
+
+    /// The provider of new payments in a performance, and the organiser if the account is its own. Both are empty if payments are off.
+    #[must_use]
+    pub fn name_account<'p>(&self, performance: &'p str) -> (&'static str, &'p str) {
+        let (gateway, organiser) = self.accounts.choose_account(performance);
+        if self.is_off() { ("", "") } else { (gateway.name(), organiser) }
     }
 
     /// Settles a refund and returns its outcome. The refund must be durable. A caller may give up waiting: the settlement

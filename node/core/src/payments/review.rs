@@ -4,11 +4,13 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use earlybird_engine::{OrderId, OrderStateName, OrderView, RefundReason, RefundState, ResaleStage, State};
+use earlybird_engine::{
+    Action, OrderId, OrderStateName, OrderView, RefundReason, RefundState, ResaleStage, State,
+};
 use earlybird_persistence::PerformanceId;
 
 use super::compare::{Comparison, Difference, DifferenceKind, OrderFacts};
-use super::journal::OutOfReach;
+use super::journal::{JournalOutcome, OutOfReach};
 use super::reference::payment_name_of;
 use super::{BankRefund, GatewayError, Payments, paid_outside, repeated_key};
 
@@ -53,6 +55,8 @@ pub(super) struct ComparedOrder {
     is_bank_refund_completed: bool,
     /// Whether it has paid back more than the order has booked.
     pub(super) has_unbooked_refund: bool,
+    /// By how much, unless a dispute is open or a refund is not paid yet.
+    unbooked_minor: i64,
     /// Whether the order was read from its row.
     pub(super) is_forgotten: bool,
 }
@@ -98,6 +102,7 @@ impl Payments {
             is_found: false,
             is_bank_refund_completed: false,
             has_unbooked_refund: false,
+            unbooked_minor: 0,
             is_forgotten,
         };
         let Some(routed) = repeated_key::find_routed(&orders) else { return Ok(without_payment) };
@@ -113,8 +118,13 @@ impl Payments {
             comparison => comparison,
         };
         let has_unbooked_refund = record.as_ref().is_some_and(|record| facts.has_unbooked_refund(record));
+        let settled = record
+            .as_ref()
+            .filter(|record| has_unbooked_refund && !record.has_open_dispute() && record.sum_unfunded() == 0);
         Ok(ComparedOrder {
             order,
+            unbooked_minor: settled
+                .map_or(0, |record| facts.balance_minor().saturating_sub(record.balance_minor)),
             facts: Some(facts),
             comparison,
             is_found: record.is_some(),
@@ -123,6 +133,27 @@ impl Payments {
             has_unbooked_refund,
             is_forgotten,
         })
+    }
+
+    /// Books kept fees as lost if the provider has paid them back. That needs no person, unless the money could be for a seat that the
+    /// order still has. Returns whether it has booked any.
+    pub(super) async fn book_lost_fees(&self, performance: &PerformanceId, compared: &ComparedOrder) -> bool {
+        let (order, unbooked_minor) = (compared.order, compared.unbooked_minor);
+        let Some(facts) =
+            compared.facts.as_ref().filter(|facts| unbooked_minor > 0 && facts.fees_minor >= unbooked_minor)
+        else {
+            return false;
+        };
+        let is_fee = |state: &State| {
+            let last = state.refunds_of(order).last()?;
+            let is_of_booking = last.reason == RefundReason::PaidByProvider
+                && *last.state == RefundState::Completed
+                && last.fee_minor == unbooked_minor;
+            Some(facts.state == OrderStateName::Refunded || is_of_booking)
+        };
+        let lose = Action::LoseFees { order, kept_minor: facts.fees_minor, lost_minor: unbooked_minor };
+        self.read_state(performance, is_fee).await == Ok(Some(true))
+            && self.write_to_journal(performance, lose).await == JournalOutcome::Written
     }
 
     /// Keeps what a review has found out of an order. A difference that the node can repair is left to its next review.

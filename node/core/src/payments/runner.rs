@@ -157,6 +157,17 @@ impl Payments {
             drop(timeout(REPAIR_MAX, self.wait_for_refund_of(performance, compared.order)).await);
             compared = self.compare_with_provider(performance, order).await?;
         }
+        if repairs && self.book_lost_fees(performance, &compared).await {
+            compared = self.compare_with_provider(performance, order).await?;
+        }
+        // The provider may have paid a refund that has waited for funds.
+        if compared.comparison == Comparison::Agree
+            && let Ok(Some(refund)) =
+                self.read_state(performance, |state| state.pending_refund_of(compared.order)).await
+        {
+            self.tasks.wake_task(&Task::Refund(performance.clone(), refund));
+        }
+
         // 2. Set it right, if that is wanted and there is only one way, and compare once more.
         let repaired = match &compared.comparison {
             Comparison::Differ(found) if repairs && found.kind.is_repairable() => Some(found.clone()),

@@ -1,7 +1,9 @@
 //! Settles one payment or one refund: reads it from the journal, has the provider carry it out, and writes the outcome to the
 //! journal.
 
-use earlybird_engine::{Action, OrderId, OrderStateName, RefundId, RefundState, State, sum_tax_free_minor};
+use earlybird_engine::{
+    Action, OrderId, OrderStateName, RefundId, RefundReason, RefundState, State, sum_tax_free_minor,
+};
 use earlybird_persistence::{HoldId, HoldToken, PerformanceId};
 
 use super::bill::{Bill, read_bill};
@@ -120,11 +122,10 @@ impl Payments {
         asks_first: bool,
         guard: &TaskGuard,
     ) -> Option<RefundEnd> {
+        self.wait_for_earlier_refunds(refund, guard).await?;
+
         // 1. Read from the journalled state what goes back, and from the store the account that it goes to, if one was named.
-        let look = |state: &State| {
-            guard.remember_start(state);
-            read_repayment(performance, state, refund)
-        };
+        let look = |state: &State| read_pending_refund(performance, state, refund);
         let Ok(Some(mut repayment)) = self.read_state(performance, look).await else { return None };
         let order = repayment.order;
         if !repayment.is_asked_for {
@@ -181,7 +182,12 @@ impl Payments {
         // 5. Ask for a review if something was known to differ. It may do so still: somebody gave back more by hand. The review
         //    also frees all seats of a deposit that is gone.
         let payment = &repayment.cancellation.payment;
-        let needs_review = is_reverted || is_in_doubt || (is_done && self.may_have_difference(payment).await);
+        let is_booking = is_done && repayment.reason == RefundReason::PaidByProvider;
+        let needs_review = is_reverted
+            || is_booking
+            || repayment.was_held
+            || is_in_doubt
+            || (is_done && self.may_have_difference(payment).await);
         Some(RefundEnd::Settled { order, needs_review })
     }
 
@@ -217,12 +223,6 @@ impl Payments {
     }
 }
 
-fn read_repayment(performance: &PerformanceId, state: &State, refund: RefundId) -> Option<Repayment> {
-    let order = state.order(state.refund(refund)?.order)?;
-    order.route.provider()?;
-    read_pending_refund(performance, state, refund)
-}
-
 /// What a pending refund is to give back, whoever has the money.
 pub(super) fn read_pending_refund(
     performance: &PerformanceId,
@@ -235,7 +235,7 @@ pub(super) fn read_pending_refund(
         order.refunded_minor.saturating_sub(paid_outside::sum_in_state(state, view.order));
     let balance_before_minor = order.amount_minor.saturating_sub(by_provider_minor);
     let balance_after_minor = balance_before_minor.saturating_sub(view.amount_minor);
-    let is_asked_for = state.refund_without_asker(view.order) != Some(refund);
+    let is_asked_for = view.reason.is_asked_for();
     // A refund without seats returns a late capture as a whole.
     let taxes = if view.seats.is_empty() { order.taxes.to_vec() } else { order.taxes_of_refund(&view) };
     let exact_tax_free_minor = (!taxes.is_empty()).then(|| sum_tax_free_minor(&taxes));
@@ -263,5 +263,6 @@ pub(super) fn read_pending_refund(
         exact_tax_free_minor,
         reason: view.reason,
         balance_after_minor,
+        was_held: false,
     })
 }

@@ -3,6 +3,7 @@
 pub mod backoff;
 pub mod clock;
 pub(crate) mod last_changes;
+pub(crate) mod log_limit;
 pub mod machine;
 pub(crate) mod panics;
 pub mod per_organiser;

@@ -109,7 +109,8 @@ fn check_orders(state: &State, findings: &mut Findings) {
     }
     let count = |name: OrderStateName| state.orders.iter().filter(|(_, order)| order.state == name).count();
     let (refunding, paying) = (count(OrderStateName::Refunding), count(OrderStateName::Paying));
-    findings.require(refunding == pending.len(), "I3", || {
+    let awaiting = state.orders.iter().filter(|(id, _)| state.pending_refund_of(*id).is_some()).count();
+    findings.require(refunding == awaiting, "I3", || {
         format!("{refunding} orders are refunding, {} refunds are pending", pending.len())
     });
     let paid_holds = state.holds.iter().filter(|(_, hold)| hold.paying.is_some()).count();

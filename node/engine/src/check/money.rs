@@ -77,8 +77,11 @@ fn check_refunds(state: &State, id: OrderId, order: &Order, findings: &mut Findi
     findings.require(adds_up, "I3", || {
         format!("order {id} is {}: {back} back and {kept} kept of {charged}", order.state)
     });
-    let sound =
-        refunds().all(|refund| refund.order == id && refund.amount_minor >= 0 && refund.fee_minor >= 0);
+    let is_lost_fee = |refund: &Refund| refund.seats.is_empty() && refund.fee_minor == -refund.amount_minor;
+    let sound = kept >= 0
+        && refunds().all(|refund| {
+            refund.order == id && refund.amount_minor >= 0 && (refund.fee_minor >= 0 || is_lost_fee(refund))
+        });
     findings.require(sound, "I3", || {
         format!("order {id} has a refund of less than nothing, or of another order")
     });

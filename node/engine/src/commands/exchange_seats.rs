@@ -10,8 +10,8 @@ use crate::promote::give_back_in_exchange;
 use crate::rejection::require_holder;
 use crate::state::orders::Order;
 use crate::{
-    AllotmentRefusal, BuyerId, Chance, Event, ExchangeRefusal, Form, Grade, OrderId, OrderLines,
-    OrderStateName, Rejection, SeatIndex, SeatList, Seats, State, Timestamp,
+    AllotmentRefusal, BuyerId, Chance, Event, ExchangeRefusal, Form, Grade, OrderId, OrderLines, Rejection,
+    SeatIndex, SeatList, Seats, State, Timestamp,
 };
 
 /// A request for an exchange.
@@ -88,9 +88,7 @@ pub(super) fn find_order_with<'s>(
     if state.cancelled_at.is_some() {
         return Err(Rejection::PerformanceCancelled);
     }
-    if order.state != OrderStateName::Paid {
-        return Err(Rejection::OrderState(order.state));
-    }
+    state.require_unbound(order, seats)?;
     let listed: SeatList = seats.iter().copied().filter(|&seat| order.resale_of(seat).is_some()).collect();
     if !listed.is_empty() {
         return Err(Rejection::SeatsListed(listed));

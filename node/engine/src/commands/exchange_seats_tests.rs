@@ -102,10 +102,10 @@ fn one_taken_seat_refuses_the_whole_exchange() {
 }
 
 #[test]
-fn refund_under_way_refuses_an_exchange_and_its_seat_cannot_return() {
+fn seat_with_a_refund_is_not_exchanged_and_cannot_return() {
     let mut stage = stage(0);
     stage.must(refund_seat(0));
-    assert_eq!(stage.act(swap(None, &[(1, 2)])), Err(Rejection::OrderState(OrderStateName::Refunding)));
+    assert_eq!(stage.act(swap(None, &[(0, 2)])), Err(Rejection::OrderState(OrderStateName::Refunding)));
     stage.must(Action::CompleteRefund { refund: RefundId(1) });
     assert_eq!(stage.act(swap(None, &[(1, 0)])), refused(ExchangeRefusal::SeatRefunded(SeatIndex(0))));
     stage.must(swap(None, &[(1, 2)]));

@@ -20,6 +20,7 @@ pub(super) fn decide(
     }
     let life = if hold.is_offer { limits.offer_ttl_ms } else { limits.hold_ttl_ms };
     let deadline = state.hold_time(now).plus(life).min(hold.created_at.plus(limits.hold_total_ms_max));
+    let deadline = deadline.min(state.latest_deadline(now, hold));
     if deadline <= hold.deadline {
         return Err(Rejection::LimitReached { limit: LimitKind::HoldTotal, max: limits.hold_total_ms_max.0 });
     }

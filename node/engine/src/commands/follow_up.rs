@@ -3,10 +3,14 @@
 use super::begin_refund::refund;
 use super::transfer::return_tickets;
 use crate::event::Events;
+use crate::promote::give_back;
+use crate::state::holds::Hold;
 use crate::state::orders::Order;
+use crate::state::seats::Claim;
+use crate::ticket_id::TicketId;
 use crate::{
-    Chance, Event, OrderId, OrderStateName, RefundQuote, RefundReason, Rejection, ResaleStage, SeatIndex,
-    Seats, State, Timestamp,
+    Chance, Event, Form, OrderId, RefundQuote, RefundReason, Rejection, ResaleStage, SeatIndex, Seats, State,
+    Timestamp,
 };
 
 /// The most seats that one entry returns to their sellers.
@@ -21,6 +25,9 @@ impl State {
         if self.find_queued_payout().is_some() || self.find_void_transfer().is_some() {
             return Some(Timestamp(0));
         }
+        if self.find_entered_listing().is_some() || self.find_overdue_hold(now).is_some() {
+            return Some(Timestamp(0));
+        }
         let closes_at = self.settings().resale_closes_at();
         let is_ahead = !handovers.listed.is_empty() && self.cancelled_at.is_none() && now < closes_at;
         (is_ahead || self.list_unsold(now).next().is_some()).then_some(closes_at)
@@ -28,9 +35,7 @@ impl State {
 
     fn find_queued_payout(&self) -> Option<(OrderId, &Order)> {
         let orders = self.handovers.as_ref()?.with_queued_payouts.iter();
-        orders
-            .filter_map(|&id| Some((id, self.orders.find(id)?)))
-            .find(|(_, order)| order.state == OrderStateName::Paid)
+        orders.filter_map(|&id| Some((id, self.orders.find(id)?))).find(|(_, order)| self.takes_refund(order))
     }
 
     /// An order with a void ticket that another buyer holds.
@@ -40,6 +45,33 @@ impl State {
             Some(_) => handovers.holders.keys().next().map(|(order, _)| *order),
             None => handovers.with_void_transfers.first().copied(),
         }
+    }
+
+    /// A listed seat whose seller has entered. Only an offline scanner admits the void code, and its upload is a conflict.
+    fn find_entered_listing(&self) -> Option<(OrderId, SeatIndex)> {
+        let listed = &self
+            .handovers
+            .as_ref()
+            .filter(|_| self.door.conflicts > 0 && self.cancelled_at.is_none())?
+            .listed;
+        listed.iter().find_map(|(&seat, &id)| {
+            let line = self.orders.find(id)?.resale_of(seat).filter(|line| !line.is_recalled)?;
+            self.door
+                .lines
+                .has_entered(TicketId { seat, issued_at: Timestamp(line.issued_ms) })
+                .then_some((id, seat))
+        })
+    }
+
+    /// A hold of a listed seat that a pause keeps alive after the close of resale.
+    fn find_overdue_hold(&self, now: Timestamp) -> Option<&Hold> {
+        let is_due = self.pause.as_ref().is_some_and(|pause| pause.holds_wait)
+            && self.settings().resale_closes_at() <= now
+            && self.next_form() >= Form::V11;
+        self.listed_seats().take_while(|_| is_due).find_map(|seat| match self.seats.claim(seat) {
+            Claim::Held(slot) if !self.is_with_nobody(seat) => Some(self.holds.get(slot)),
+            _ => None,
+        })
     }
 
     /// The listed seats that return to their sellers now.
@@ -72,6 +104,12 @@ pub(super) fn decide(state: &State, now: Timestamp, chance: Chance) -> Result<Ev
         let (_, holder) = void().next().ok_or(Rejection::NotDue)?;
         let seats: Seats = void().filter(|(_, other)| *other == holder).map(|(seat, _)| seat).collect();
         return Ok(return_tickets(state, now, chance, holder, (id, &seats), true));
+    }
+    if let Some((id, seat)) = state.find_entered_listing() {
+        return super::resale::withdraw(state, None, id, &[seat]);
+    }
+    if let Some(hold) = state.find_overdue_hold(now) {
+        return Ok(give_back(state, now, chance, Event::Expired { hold: hold.id }, &hold.seats, hold.buyer));
     }
     let unsold: Vec<_> = state.list_unsold(now).take(RETURNED_PER_ENTRY_MAX).collect();
     let ended: Events = state

@@ -5,9 +5,10 @@ use smallvec::smallvec;
 use super::hold::require_buyer_quota;
 use super::over_time::Past;
 use crate::event::Events;
+use crate::groups::write_wish;
 use crate::{
-    BuyerId, CategoryIndex, Event, Form, GROUPS_MAX, GroupWish, LimitKind, Rejection, SalePhase, SeatIndex,
-    State, Timestamp,
+    BuyerId, CategoryIndex, Event, Form, GROUPS_MAX, LimitKind, Rejection, SalePhase, SeatIndex, State,
+    Timestamp,
 };
 
 pub(super) fn join(
@@ -67,11 +68,6 @@ pub(super) fn leave(state: &State, name: &BuyerId, category: CategoryIndex) -> R
     let wait =
         state.buyers.find(name).and_then(|buyer| buyer.group_in(category)).ok_or(Rejection::NotWaiting)?;
     Ok(smallvec![Event::GroupLeft { buyer: name.clone(), wish: write_wish(state, category, wait.count) }])
-}
-
-fn write_wish(state: &State, category: CategoryIndex, count: u32) -> Box<GroupWish> {
-    let category_name = state.layout.categories[usize::from(category.0)].to_string();
-    Box::new(GroupWish { category: category.0.into(), category_name, count })
 }
 
 #[cfg(test)]

@@ -165,3 +165,14 @@ fn group_leaves_the_waitlist_of_a_seat_that_it_is_offered() {
         (vec!["ben [0, 1]".into()], false)
     );
 }
+
+#[test]
+fn former_holder_does_not_get_the_seats_again_as_a_group() {
+    let mut limits = Limits::default();
+    limits.over_time.hold_again_after_ms = Millis(600_000);
+    let mut stage = Stage::with(layout(&[&[2]]), settings(limits));
+    let hold = stage.hold("ann", &[0, 1]);
+    stage.must(join_group("ann", 2));
+    stage.must(join_group("ben", 2));
+    assert_eq!(list_offers(&stage.must(Action::ReleaseHold { buyer: "ann".into(), hold })), ["ben [0, 1]"]);
+}

@@ -15,6 +15,7 @@ mod change_terms;
 mod check_in;
 mod complete_refund;
 mod confirm_payment;
+mod cutoff;
 mod decline_payment;
 mod delete_performance;
 mod exchange_seats;
@@ -32,6 +33,7 @@ mod issue_complimentary;
 mod join_waitlist;
 mod leave_waitlist;
 mod long_hold;
+mod lose_fees;
 mod over_time;
 mod pause_sale;
 mod record_intent;
@@ -122,6 +124,9 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
     if state.handovers.is_some() || state.groups.waiters() > 0 {
         resale::pay_sellers(state, events);
         leave_waitlist::leave_for_handovers(state, events);
+    }
+    if cutoff::may_apply(state, &command.action) {
+        cutoff::bound_deadlines(state, now, &command.action, events);
     }
     let extension = write_extension(state, now, true_time, &command.action, events, withholds_offers);
     let store_away_since = match &command.action {
@@ -343,6 +348,9 @@ fn decide_events(
             begin_refund::decide(state, now, chance, *order, &wish)
         }
         Action::CompleteRefund { refund } => complete_refund::decide(state, now, chance, *refund),
+        Action::LoseFees { order, kept_minor, lost_minor } => {
+            lose_fees::decide(state, *order, *kept_minor, *lost_minor)
+        }
         Action::FailRefund { refund, reason } => fail_refund::decide(state, *refund, reason),
         Action::JoinWaitlist { buyer, grade, seat } => {
             let phase = state.require_open_phase(true_time, grade.as_ref())?;
@@ -555,6 +563,13 @@ pub enum Action {
         /// The provider's reason.
         reason: Box<str>,
     },
+    /// The provider has paid back fees that the order has as kept. Needs format 11.
+    LoseFees {
+        order: OrderId,
+        /// All fees of the order, as the caller has read them. They keep a repetition from booking twice.
+        kept_minor: i64,
+        lost_minor: i64,
+    },
     /// Queue for a seat.
     JoinWaitlist {
         /// Who asks.
@@ -680,7 +695,7 @@ impl Action {
             Action::ConfirmPayment { .. }
             | Action::DeclinePayment { .. }
             | Action::CompleteRefund { .. }
-            | Action::FailRefund { .. }
+            | Action::FailRefund { .. } | Action::LoseFees { .. }
             | Action::RecordIntent(_)
             | Action::AwaitDeposit { .. }
             | Action::CaptureLate { .. }

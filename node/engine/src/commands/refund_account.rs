@@ -7,8 +7,8 @@ use smallvec::smallvec;
 use crate::event::Events;
 use crate::rejection::require_holder;
 use crate::state::orders::Order;
-use crate::{Event, LimitKind, OrderId, OrderStateName, RefundBy, RefundId, RefundQuote, RefundReason};
-use crate::{RefundState, Rejection, SeatIndex, State};
+use crate::{Event, LimitKind, OrderId, RefundBy, RefundId, RefundQuote, RefundReason};
+use crate::{Rejection, SeatIndex, State};
 
 /// The refund that is asked for.
 pub(super) struct RefundWish<'a> {
@@ -61,16 +61,17 @@ impl State {
     /// The refund of an order that is under way and that nobody asked for, so that nobody has named an account for it.
     #[must_use]
     pub fn refund_without_asker(&self, id: OrderId) -> Option<RefundId> {
-        let order = self.orders.find(id).filter(|order| order.state == OrderStateName::Refunding)?;
-        let last = *order.refunds.last()?;
-        let is_ours = |reason| {
-            matches!(
-                reason,
-                RefundReason::PerformanceCancelled | RefundReason::LateCapture | RefundReason::Resale
-            )
-        };
-        let refund = self.orders.find_refund(last)?;
-        (refund.state == RefundState::Pending && is_ours(refund.reason)).then_some(last)
+        self.pending_refund_of(id).filter(|&first| {
+            self.orders.find_refund(first).is_some_and(|refund| !refund.reason.is_asked_for())
+        })
+    }
+}
+
+impl RefundReason {
+    /// False for the refunds that the node begins by itself.
+    #[must_use]
+    pub fn is_asked_for(self) -> bool {
+        !matches!(self, Self::PerformanceCancelled | Self::LateCapture | Self::Resale)
     }
 }
 

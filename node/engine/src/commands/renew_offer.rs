@@ -11,7 +11,8 @@ pub(super) fn decide(state: &State, now: Timestamp, id: HoldId) -> Result<Events
     if let Some(order) = hold.paying {
         return Err(Rejection::PaymentInProgress(order.into()));
     }
-    let deadline = state.hold_time(now).plus(state.settings().offer_life(now));
+    let deadline =
+        state.hold_time(now).plus(state.settings().offer_life(now)).min(state.latest_deadline(now, hold));
     // An entry of form 2 cannot say that the store was away, without which no lapsed hold goes on.
     if !hold.is_offer || deadline <= hold.deadline || state.next_form() < Form::V3 {
         return Err(Rejection::NotDue);

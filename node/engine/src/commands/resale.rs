@@ -7,8 +7,8 @@ use crate::promote::give_back_listed;
 use crate::rejection::require_holder;
 use crate::state::orders::Order;
 use crate::{
-    BuyerId, Chance, Event, Form, Listing, OrderId, OrderStateName, RefundId, RefundReason, Rejection,
-    ResaleRefusal, ResaleStage, SalesChannel, SeatIndex, SeatList, Seats, State, Timestamp,
+    BuyerId, Chance, Event, Form, Listing, OrderId, RefundId, RefundReason, Rejection, ResaleRefusal,
+    ResaleStage, SalesChannel, SeatIndex, SeatList, Seats, State, Timestamp,
 };
 
 impl State {
@@ -148,7 +148,7 @@ pub(super) fn pay_sellers(state: &State, events: &mut Events) {
             seats.iter().filter_map(|&seat| Some(order.resale_of(seat)?.payout_minor)).collect();
         let amount_minor: i64 = listing.payouts_minor.iter().sum();
         events.push(Event::Resold(Box::new(listing)));
-        if order.state == OrderStateName::Paid && amount_minor > 0 {
+        if state.takes_refund(order) && amount_minor > 0 {
             let fee_minor = order.paid_for(&seats).expect("a listed line has a charge") - amount_minor;
             let (reason, note) = (RefundReason::Resale, Box::default());
             events.push(Event::RefundBegun {

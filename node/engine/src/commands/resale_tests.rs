@@ -138,7 +138,7 @@ fn seller_withdraws_a_seat_from_its_resale_delay_and_gets_a_new_code() {
 }
 
 #[test]
-fn at_the_closing_time_a_free_seat_returns_at_once_and_a_held_one_when_its_hold_ends() {
+fn at_the_closing_time_free_and_held_seats_return() {
     let mut stage = listed();
     let hold = stage.hold("bob", &[1]);
     stage.wait("cat", 1);
@@ -146,10 +146,7 @@ fn at_the_closing_time_a_free_seat_returns_at_once_and_a_held_one_when_its_hold_
     assert_eq!(stage.state.next_follow_up(stage.now), Some(CLOSES));
     stage.now = CLOSES;
     assert_eq!(stage.follow_up(), ["listing_ended"]);
-    assert_eq!(
-        kinds(&stage.must(Action::ReleaseHold { buyer: "bob".into(), hold })),
-        ["released", "listing_ended"]
-    );
+    assert_eq!(kinds(&stage.must(Action::ExpireHold { hold })), ["expired", "listing_ended"]);
     assert_eq!([0, 1].map(|seat| holder(&stage, seat)), [Some("ann"); 2]);
 }
 
@@ -265,4 +262,17 @@ fn partner_of_a_seller_is_drawn_no_more_often_than_chance() {
     // The standard deviation is 19.
     let wins = wins.count() as u64;
     assert!(wins.abs_diff(ROUNDS / GROUPS) < 60, "{wins}");
+}
+
+#[test]
+fn kept_fee_is_lost_once() {
+    let mut stage = listed();
+    stage.buy("bob", &[0, 1]);
+    complete(&mut stage, 1);
+    let lose = |lost_minor| Action::LoseFees { order: SELLER, kept_minor: 20, lost_minor };
+    assert!(stage.act(lose(21)).is_err());
+    stage.must(lose(15));
+    assert!(stage.act(lose(5)).is_err());
+    assert_eq!((money(&stage, 1), holder(&stage, 0)), ((OrderStateName::Refunded, 195, 5), Some("bob")));
+    stage.assert_snapshot_restores();
 }

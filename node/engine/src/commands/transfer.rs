@@ -9,6 +9,7 @@ use crate::event::Events;
 use crate::promote::lower_claims;
 use crate::rejection::require_holder;
 use crate::state::orders::Order;
+use crate::transfers::require_open_policy;
 use crate::{
     BuyerId, Chance, Event, Form, OrderId, Rejection, SeatIndex, SeatList, Seats, State, TRANSFER_TTL,
     Timestamp, Transfer, TransferRefusal,
@@ -98,15 +99,7 @@ impl State {
         secret: &str,
     ) -> Result<&Transfer, Rejection> {
         let (order, transfer) = find_transfer(self, id, secret)?;
-        if self.cancelled_at.is_some() {
-            return Err(Rejection::PerformanceCancelled);
-        }
-        if transfer.deadline_ms <= now.0 {
-            return Err(Rejection::TransferNotAllowed(TransferRefusal::Expired));
-        }
-        require_open_policy(self, now)?;
-        self.require_unused_tickets(order, &transfer.seat_indexes())?;
-        self.open_transfers(now, id).find(|open| open.secret == secret).ok_or(Rejection::TransferNotFound)
+        self.check_link(now, order, transfer).map(|()| transfer)
     }
 }
 
@@ -195,18 +188,6 @@ fn find_transfer<'s>(
     let order = state.orders.find(id).ok_or(Rejection::TransferNotFound)?;
     let transfer = order.transfers().iter().find(|transfer| transfer.secret == secret);
     Ok((order, transfer.ok_or(Rejection::TransferNotFound)?))
-}
-
-/// Returns the closing time.
-fn require_open_policy(state: &State, now: Timestamp) -> Result<Timestamp, Rejection> {
-    let policy =
-        state.settings().transfer_policy().ok_or(Rejection::TransferNotAllowed(TransferRefusal::Disabled))?;
-    match Timestamp(policy.closes_at_ms.unwrap_or(u64::MAX)) {
-        closed_at if closed_at <= now => {
-            Err(Rejection::TransferNotAllowed(TransferRefusal::Closed { closed_at }))
-        }
-        closes_at => Ok(closes_at),
-    }
 }
 
 /// Rejects tickets that have entered, and those that would part a holder's wheelchair place from its companion seat.

@@ -154,3 +154,21 @@ fn wheelchair_place_and_companion_seat_move_together() {
     });
     assert!(matches!(stage.act(offer("ann", &[0])), Err(Rejection::CompanionAlone(_))));
 }
+
+#[test]
+fn link_with_a_refunded_seat_binds_no_other_seat() {
+    for action in [offer("ann", &[0]), exchange(Some("ann")), refund_all(RefundBy::Buyer("ann".into()), 1)] {
+        let mut stage = stage();
+        stage.must(offer("ann", &[0, 1]));
+        stage.must(Action::BeginRefund {
+            by: RefundBy::Admin { fee_minor: 0 },
+            order: ORDER,
+            seats: seats(&[1]),
+            note: "".into(),
+            to_account: false,
+        });
+        stage.must(Action::CompleteRefund { refund: RefundId(1) });
+        assert!(stage.act(accept("bob")).is_err());
+        stage.must(action);
+    }
+}

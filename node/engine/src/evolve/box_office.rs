@@ -32,6 +32,7 @@ impl Application<'_> {
         assert_eq!(old_seats.len(), new_seats.len(), "I17: each old seat has a new one");
         let old_tickets: Vec<_> = old_seats.iter().map(|&seat| self.read_outgoing_ticket(seat)).collect();
         self.end_tickets(old_seats);
+        self.end_links(id, old_seats);
         self.claim_all(new_seats, Claim::Free, Claim::Sold(id.into()));
         self.claim_all(old_seats, Claim::Sold(id.into()), Claim::Free);
         let (at, request) = (self.at, *self.request);

@@ -163,6 +163,7 @@ impl Application<'_> {
                 }
             });
         }
+        self.end_links(order_id, &refund.seats);
         self.state.orders.push_refund(id, refund);
         let order = self.change_order(order_id);
         order.state = OrderStateName::Refunding;
@@ -201,6 +202,7 @@ impl Application<'_> {
             OrderStateName::Paid
         };
         let buyer = order.buyer;
+        self.keep_refunding(order_id);
         self.claim_all(&seats, Claim::Sold(order_id.into()), Claim::Free);
         self.give_up_claims(buyer, lines);
         if self.state.handovers.is_some() {
@@ -225,7 +227,15 @@ impl Application<'_> {
         let outcome = RefundState::Failed(reason.into());
         let late = self.state.orders.settle_refund(id, self.at, outcome).reason == RefundReason::LateCapture;
         self.change_order(order).state = if late { OrderStateName::Declined } else { OrderStateName::Paid };
+        self.keep_refunding(order);
         Answer::Done
+    }
+
+    /// An order is being refunded until its last refund is settled.
+    fn keep_refunding(&mut self, order: OrderId) {
+        if self.state.pending_refund_of(order).is_some() {
+            self.change_order(order).state = OrderStateName::Refunding;
+        }
     }
 
     /// The orders go, and with them buyers who have nothing else.

@@ -15,6 +15,7 @@ impl Application<'_> {
         };
         let lines: Vec<_> = seats.iter().zip(&listing.payouts_minor).map(describe).collect();
         self.end_tickets(&seats);
+        self.end_links(id, &seats);
         self.claim_all(&seats, Claim::Sold(id.into()), Claim::Free);
         let order = self.change_order(id);
         order.seats_left.retain(|seat| !seats.contains(seat));

@@ -1,10 +1,20 @@
 //! Transfers into state.
 
 use super::Application;
-use crate::{Answer, BuyerId, OrderId, SeatIndex, Transfer};
+use crate::{Answer, BuyerId, Form, OrderId, SeatIndex, Transfer};
 
 impl Application<'_> {
+    /// Ends the links with a seat that is disposed of in another way. Otherwise a failed refund or an undone entry would open them again.
+    pub(super) fn end_links(&mut self, order: OrderId, seats: &[SeatIndex]) {
+        if self.state.form >= Form::V11
+            && let Some(extras) = &mut self.state.orders.get_mut(order).extras
+        {
+            extras.transfers.retain(|link| seats.iter().all(|seat| !link.seats.contains(&seat.0)));
+        }
+    }
+
     pub(super) fn offer_transfer(&mut self, transfer: &Transfer) -> Answer {
+        self.end_links(transfer.order_id(), &transfer.seat_indexes());
         let extras = self.state.orders.get_mut(transfer.order_id()).extras.get_or_insert_default();
         extras.transfers.retain(|open| self.at.0 < open.deadline_ms);
         extras.transfers.push(transfer.clone());

@@ -4,7 +4,8 @@
 //! joined before that group are served first, which may split the run. Otherwise the group gets the run's first seats. With a draw, each
 //! fitting group and each waiter of a seat in the category has one chance.
 //!
-//! Between entries, no group that may have its seats waits while they are free together (I7).
+//! Between entries, no group that may have its seats waits while they are free together (I7). From format 11 on, a group is passed
+//! over for seats that its buyer gave back within `hold_again_after`. If they then stay free, it leaves the queue.
 
 use std::iter::Peekable;
 
@@ -12,8 +13,9 @@ use foldhash::fast::FixedState;
 use hashbrown::{HashMap, HashSet};
 
 use super::{DRAWS_IN_VAIN_MAX, Promotion};
+use crate::groups::write_wish;
 use crate::state::slots::BuyerSlot;
-use crate::{BOX_OFFICE_SEATS_MAX, CategoryIndex, Draw, Event, GroupOffer, SeatIndex, Seats};
+use crate::{BOX_OFFICE_SEATS_MAX, CategoryIndex, Draw, Event, Form, GroupOffer, SeatIndex, Seats};
 
 type Waiters<'s> = Peekable<Box<dyn Iterator<Item = BuyerSlot> + 's>>;
 
@@ -28,6 +30,10 @@ pub(super) struct GroupRound<'s> {
     served: HashMap<BuyerSlot, Vec<(CategoryIndex, u32)>, FixedState>,
     /// Each queue from its first group on that may still be served, so that all offers of an entry share one walk.
     cursors: HashMap<(CategoryIndex, u32), Waiters<'s>, FixedState>,
+    /// The groups that a cursor has passed because they were barred from a run. They come first for the next one.
+    passed_over: Vec<(BuyerSlot, CategoryIndex, u32)>,
+    /// The runs that no group has taken, once a group was passed over.
+    left_runs: Vec<Vec<SeatIndex>>,
 }
 
 impl GroupRound<'_> {
@@ -61,6 +67,7 @@ impl Promotion<'_> {
         runs.sort_by_key(|run| std::cmp::Reverse((run.len(), run[0])));
         while let Some(run) = runs.pop() {
             if !self.serve_one(&run, is_drawn.then_some(&is_freed)) {
+                self.groups.left_runs.extend(Some(run).filter(|_| !self.groups.passed_over.is_empty()));
                 continue;
             }
             let is_taken = |seat: &SeatIndex| self.groups.taken.contains(seat);
@@ -86,10 +93,12 @@ impl Promotion<'_> {
     fn serve_one(&mut self, run: &[SeatIndex], is_freed: Option<&impl Fn(SeatIndex) -> bool>) -> bool {
         let category = self.state.layout.category_of(run[0]);
         let count_max = self.seats_per_hold_max.min(run.len() as u32);
-        let Some((number, first, count)) = self.find_first_group(category, count_max) else { return false };
+        let Some((number, first, count)) = self.find_first_group(run, category, count_max) else {
+            return false;
+        };
         if let Some(is_freed) = is_freed {
             let seat = run.iter().copied().find(|&seat| is_freed(seat));
-            match self.draw_winner(category, count_max, seat).unwrap_or(Winner::Group(first, count)) {
+            match self.draw_winner(run, category, count_max, seat).unwrap_or(Winner::Group(first, count)) {
                 Winner::Group(slot, count) => self.offer_to_group(slot, &run[..count as usize], true),
                 Winner::Single(slot, seat, draw) => self.offer(seat, slot, Some(draw)),
             }
@@ -111,13 +120,27 @@ impl Promotion<'_> {
     }
 
     /// The earliest group that may have its seats and wants at most `count_max`: its number, its buyer and its count.
-    fn find_first_group(&mut self, category: CategoryIndex, count_max: u32) -> Option<(u64, BuyerSlot, u32)> {
+    fn find_first_group(
+        &mut self,
+        run: &[SeatIndex],
+        category: CategoryIndex,
+        count_max: u32,
+    ) -> Option<(u64, BuyerSlot, u32)> {
         let state = self.state;
         let firsts = state.groups.queues_up_to(category, count_max).filter_map(|(count, queue)| {
             let from_start = || (Box::new(queue.iter()) as Box<dyn Iterator<Item = _>>).peekable();
             let mut waiters = self.groups.cursors.remove(&(category, count)).unwrap_or_else(from_start);
-            while waiters.next_if(|&slot| !self.may_serve(slot, category, count)).is_some() {}
-            let first = waiters.peek().copied();
+            while let Some(slot) = waiters.next_if(|&slot| !self.may_take(slot, run, count)) {
+                if self.may_serve(slot, category, count) {
+                    self.groups.passed_over.push((slot, category, count));
+                }
+            }
+            let passed =
+                self.groups.passed_over.iter().filter(|group| (group.1, group.2) == (category, count));
+            let first = passed
+                .map(|group| group.0)
+                .find(|&slot| self.may_take(slot, run, count))
+                .or(waiters.peek().copied());
             self.groups.cursors.insert((category, count), waiters);
             Some((state.buyers.get(first?).group_in(category)?.number, first?, count))
         });
@@ -127,6 +150,7 @@ impl Promotion<'_> {
     /// Draws among the fitting groups and, for `seat`, among the waiters of single seats. A buyer who is both has one chance, as a group.
     fn draw_winner(
         &mut self,
+        run: &[SeatIndex],
         category: CategoryIndex,
         count_max: u32,
         seat: Option<SeatIndex>,
@@ -140,7 +164,7 @@ impl Promotion<'_> {
             let Some(mut ticket) = lot.checked_sub(singles) else {
                 let (slot, seat) = (*lots.all.get(lot)?, seat?);
                 let group = state.buyers.get(slot).group_in(category).filter(|wait| wait.count <= count_max);
-                let is_group = group.is_some_and(|wait| promotion.may_serve(slot, category, wait.count));
+                let is_group = group.is_some_and(|wait| promotion.may_take(slot, run, wait.count));
                 let waited_for = promotion
                     .place_given_up(slot, seat)
                     .filter(|place| !is_group && promotion.may_have(slot, seat, *place))?;
@@ -148,8 +172,7 @@ impl Promotion<'_> {
             };
             for (count, queue) in queues() {
                 if ticket < queue.count_tickets() {
-                    let slot =
-                        queue.buyer_at(ticket).filter(|&slot| promotion.may_serve(slot, category, count))?;
+                    let slot = queue.buyer_at(ticket).filter(|&slot| promotion.may_take(slot, run, count))?;
                     return Some(Winner::Group(slot, count));
                 }
                 ticket -= queue.count_tickets();
@@ -164,6 +187,34 @@ impl Promotion<'_> {
         }
         let winners: Vec<_> = (0..total).filter_map(|lot| find(self, lot)).collect();
         winners.get(self.chance.next_below(winners.len() as u64) as usize).copied()
+    }
+
+    /// Whether a group may have the first seats of a run.
+    fn may_take(&self, slot: BuyerSlot, run: &[SeatIndex], count: u32) -> bool {
+        let is_barred =
+            |&seat: &SeatIndex| self.state.next_form() >= Form::V11 && self.must_leave_to_others(slot, seat);
+        self.may_serve(slot, self.state.layout.category_of(run[0]), count)
+            && !run[..count as usize].iter().any(is_barred)
+    }
+
+    /// Ends the wait of each group that was passed over for seats which stay free.
+    pub(super) fn dismiss_barred_groups(&mut self) {
+        let state = self.state;
+        for (slot, category, count) in std::mem::take(&mut self.groups.passed_over) {
+            let fits = |run: &Vec<SeatIndex>| {
+                let free = run.split(|seat| self.groups.taken.contains(seat)).map(<[_]>::len);
+                let together = if state.layout.standing_area_of(run[0]).is_some() {
+                    free.sum()
+                } else {
+                    free.max().unwrap_or(0)
+                };
+                state.layout.category_of(run[0]) == category && together >= count as usize
+            };
+            if self.may_serve(slot, category, count) && self.groups.left_runs.iter().any(fits) {
+                let buyer = state.buyers.get(slot).name.clone();
+                self.events.push(Event::GroupLeft { buyer, wish: write_wish(state, category, count) });
+            }
+        }
     }
 
     fn may_serve(&self, slot: BuyerSlot, category: CategoryIndex, count: u32) -> bool {

@@ -127,6 +127,7 @@ impl Market {
             }],
             limits: Limits {
                 seats_per_hold_max: 3,
+                over_time: LimitsOverTime::NONE,
                 seats_per_buyer_max: terms.seats_per_buyer_max,
                 hold_ttl_ms: ttl,
                 offer_ttl_ms: ttl,

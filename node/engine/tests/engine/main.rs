@@ -14,7 +14,6 @@ mod model_act;
 mod model_admissions;
 mod model_best;
 mod model_box_office;
-#[allow(dead_code, reason = "the simulation uses the rest")]
 mod model_market;
 mod model_money;
 mod model_over_time;

@@ -61,7 +61,9 @@ impl Model {
                     (*amount_minor, coupon.as_deref()),
                 )?;
                 let order = self.orders.last_mut().expect("it has begun");
-                order.settle_by = Some(lapses_at.max(now.plus(*settle_within)));
+                let start = self.begins_at.filter(|start| now < *start && self.form >= Form::V11);
+                order.settle_by =
+                    Some(lapses_at.max(now.plus(*settle_within).min(start.unwrap_or(Timestamp(u64::MAX)))));
                 Ok(answer)
             }
             Action::SellHold(_) | Action::IssueComplimentary(_) | Action::ExchangeSeats(_)
@@ -97,6 +99,7 @@ impl Model {
             Action::HoldWithAccess { .. } | Action::ReleaseAllotment { .. } | Action::Ballot(_) => {
                 unreachable!("allotments.rs has their model")
             }
+            Action::LoseFees { .. } => unreachable!("the histories have no disputes"),
             Action::ReissueTicket { .. }
             | Action::CheckIn(_)
             | Action::UndoCheckIn { .. }
@@ -140,6 +143,7 @@ impl Model {
             Action::ChangeTerms { terms } => {
                 self.revision += 1;
                 self.begins_at = terms.start_time;
+                self.shorten_settlements(now);
                 let room_on_sale = self.room_at(now).map(str::to_owned);
                 self.settings = Arc::new(terms.settings.clone());
                 self.postpone_turns(now, room_on_sale.as_deref());
@@ -165,7 +169,7 @@ impl Model {
                     Ok(Answer::Done)
                 }
             },
-            Action::ResumeSale => self.resume(now),
+            Action::ResumeSale => self.resume(now).inspect(|_| self.shorten_settlements(now)),
             Action::JoinWaitlist { buyer, grade, seat } => self.join(now, buyer, grade.as_ref(), *seat),
             Action::LeaveWaitlist { buyer, seat } => {
                 let seat = &self.layout.waitlist_of(*seat);

@@ -89,7 +89,7 @@ impl Model {
         if self.cancelled_at.is_some() {
             return Err(Rejection::PerformanceCancelled);
         }
-        if order.state != OrderStateName::Paid {
+        if !self.is_unbound(swap.order, &old) {
             return Err(Rejection::OrderState(order.state));
         }
         let foreign: SeatList = old.iter().copied().filter(|seat| !order.seats_left.contains(seat)).collect();

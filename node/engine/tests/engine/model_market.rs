@@ -1,5 +1,5 @@
 //! A model of groups, transfer and resale in one row of seats, written from their documentation. It follows a journal, and fails at the
-//! first event that breaks a rule. The simulation uses this file too.
+//! first event that breaks a rule.
 
 use std::collections::BTreeMap;
 
@@ -41,7 +41,6 @@ struct MarketLine {
 }
 
 pub(crate) struct MarketOrder {
-    pub payment_key: String,
     pub captured_minor: i64,
     pub refunded_minor: i64,
     pub is_paying: bool,
@@ -115,12 +114,9 @@ impl MarketModel {
         self.lines.iter().find_map(describe)
     }
 
-    /// Whether a cancellation owes an order a refund that the provider has not refused.
-    pub(crate) fn owes_refund(&self) -> bool {
-        let is_open = |line: &MarketLine| {
-            line.stage != LineStage::Refunded && !self.orders[&line.order].has_refused_refund
-        };
-        self.is_cancelled && self.lines.iter().any(is_open)
+    fn end_links(&mut self, order: u64, seats: &[u32]) {
+        self.transfers
+            .retain(|open| open.order != order || open.seats.iter().all(|seat| !seats.contains(seat)));
     }
 
     fn is_sold(&self, seat: u32) -> bool {
@@ -268,15 +264,14 @@ impl MarketModel {
         let MarketTerms { price_minor, booking_fee_minor, payout_minor, .. } = self.terms;
         let paid_minor = price_minor + booking_fee_minor;
         match event {
-            Event::PaymentBegun { order, hold, amount_minor, payment_key, .. } => {
+            Event::PaymentBegun { order, hold, amount_minor, .. } => {
                 let (buyer, seats) = self.holds.get(&hold.0).cloned().ok_or("I4: the hold is over")?;
                 require(
                     *amount_minor == paid_minor * seats.len() as i64,
                     "I3: the price is not the organiser's",
                 )?;
-                let (payment_key, hold) = (payment_key.to_string(), hold.0);
+                let hold = hold.0;
                 let begun = MarketOrder {
-                    payment_key,
                     captured_minor: 0,
                     refunded_minor: 0,
                     is_paying: true,
@@ -338,6 +333,7 @@ impl MarketModel {
                     };
                 }
                 require(*amount_minor == due_minor, "I23: the refund has the wrong amount")?;
+                self.end_links(order.0, &seats);
                 require(
                     self.order(order.0)?.refund.replace((seats, due_minor)).is_none(),
                     "I3: two refunds run at once",
@@ -354,8 +350,6 @@ impl MarketModel {
                 let lines =
                     self.lines.iter_mut().filter(|line| line.order == id.0 && seats.contains(&line.seat));
                 lines.for_each(|line| line.stage = LineStage::Refunded);
-                self.transfers
-                    .retain(|open| open.order != id.0 || open.seats.iter().all(|seat| !seats.contains(seat)));
             }
             _ => {}
         }
@@ -374,8 +368,14 @@ impl MarketModel {
         let (from, to) = match event {
             Event::Listed(_) => {
                 require(at < self.terms.resale_closes_at, "I23: a seat is listed after the closing time")?;
+                let has_entered = |seat: &u32| {
+                    self.lines
+                        .iter()
+                        .any(|line| (line.order, line.seat) == (*order, *seat) && line.has_entered)
+                };
                 let is_offered = |open: &Transfer| {
                     open.order == *order
+                        && !open.seats.iter().any(has_entered)
                         && at < open.deadline_ms
                         && open.seats.iter().any(|seat| seats.contains(seat))
                 };

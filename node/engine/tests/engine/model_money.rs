@@ -6,6 +6,23 @@ use crate::model::{Hold, Model, Order, Seat};
 use crate::model_pricing::check_chooser;
 
 impl Model {
+    /// A payment of the business's own service ends by the start, but not before its hold.
+    pub(crate) fn shorten_settlements(&mut self, now: Timestamp) {
+        let Some(start) = self.begins_at.filter(|_| self.form >= Form::V11) else { return };
+        let waited = now.since(self.hold_time(now));
+        for order in self
+            .orders
+            .iter_mut()
+            .filter(|order| order.state == OrderStateName::Paying && order.began_at < start)
+        {
+            let hold = self.holds.iter().find(|hold| hold.id == order.hold).expect("it is being paid");
+            let latest = Some(start.max(now).max(hold.deadline.plus(waited)));
+            if latest < order.settle_by {
+                (order.settle_by, order.last_sequence) = (latest, self.sequence + 1);
+            }
+        }
+    }
+
     pub(crate) fn begin_payment(
         &mut self,
         now: Timestamp,

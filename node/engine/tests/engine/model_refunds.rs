@@ -38,7 +38,7 @@ impl Model {
         if let Some(deadline) = order.deposit_deadline.filter(|_| order.state == OrderStateName::Paying) {
             return Err(Rejection::DepositAwaited { deadline });
         }
-        if order.state != OrderStateName::Paid {
+        if order.state != OrderStateName::Paid && !(order.settle_by.is_some() && self.is_unbound(id, &[])) {
             return Err(Rejection::OrderState(order.state));
         }
         let is_foreign = |seat: &SeatIndex| !order.seats_left.contains(seat);
@@ -46,7 +46,11 @@ impl Model {
         if !foreign.is_empty() {
             return Err(Rejection::SeatNotInOrder(foreign));
         }
-        let seats = if seats.is_empty() { order.seats_left.clone() } else { seats.clone() };
+        let unbound = order.seats_left.iter().copied().filter(|seat| self.is_unbound(id, &[*seat]));
+        let seats = if seats.is_empty() { unbound.collect() } else { seats.clone() };
+        if seats.is_empty() || !self.is_unbound(id, &seats) {
+            return Err(Rejection::OrderState(order.state));
+        }
         let paid_minor = self.paid_for(&order, &seats);
         let (fee_minor, reason) = self.terms(now, by, id, &seats, paid_minor)?;
         let is_deposit = order.deposit_deadline.is_some();
@@ -56,14 +60,29 @@ impl Model {
         self.refund(now, id, seats, (paid_minor - fee_minor, fee_minor), reason, note)
     }
 
+    fn list_pending(&self, id: OrderId) -> impl Iterator<Item = &Refund> {
+        self.refunds.iter().filter(move |refund| refund.order == id && refund.state == RefundState::Pending)
+    }
+
+    /// Whether the order is paid, and no pending refund binds these seats.
+    pub(crate) fn is_unbound(&self, id: OrderId, seats: &[SeatIndex]) -> bool {
+        let binds = |refund: &Refund| {
+            refund.reason == RefundReason::LateCapture || refund.seats.iter().any(|seat| seats.contains(seat))
+        };
+        match self.orders[id.0 as usize - 1].state {
+            OrderStateName::Refunding => self.form >= Form::V11 && !self.list_pending(id).any(binds),
+            state => state == OrderStateName::Paid,
+        }
+    }
+
     pub(crate) fn refund_without_asker(&self, id: OrderId) -> Option<(RefundId, i64)> {
         let is_ours =
             |reason| matches!(reason, RefundReason::PerformanceCancelled | RefundReason::LateCapture);
         let mut refunds = (1..).map(RefundId).zip(&self.refunds);
-        let found = refunds.find(|(_, refund)| {
-            refund.order == id && refund.state == RefundState::Pending && is_ours(refund.reason)
-        });
-        found.map(|(number, refund)| (number, refund.amount_minor))
+        let found = refunds.find(|(_, refund)| refund.order == id && refund.state == RefundState::Pending);
+        found
+            .filter(|(_, refund)| is_ours(refund.reason))
+            .map(|(number, refund)| (number, refund.amount_minor))
     }
 
     fn paid_for(&self, order: &Order, going: &[SeatIndex]) -> i64 {
@@ -248,12 +267,19 @@ impl Model {
         refund.state = RefundState::Completed;
         refund.settled_at = Some(now);
         let Refund { order, seats, amount_minor, fee_minor, reason, .. } = refund.clone();
+        let has_more = self.list_pending(order).next().is_some();
         let order = self.order_in(order, refused.unwrap_or(OrderStateName::Refunding))?;
         order.refunded_minor += amount_minor;
         order.fees_minor += fee_minor;
         order.seats_left.retain(|seat| !seats.contains(seat));
         let is_empty = order.seats_left.is_empty();
-        order.state = if is_empty { OrderStateName::Refunded } else { OrderStateName::Paid };
+        order.state = if has_more {
+            OrderStateName::Refunding
+        } else if is_empty {
+            OrderStateName::Refunded
+        } else {
+            OrderStateName::Paid
+        };
         let buyer = order.buyer.clone();
         if reason == RefundReason::Buyer {
             self.bar_seats(now, &buyer, &seats);
@@ -274,8 +300,15 @@ impl Model {
         refund.state = RefundState::Failed(reason.into());
         refund.settled_at = Some(now);
         let (order, late) = (refund.order, refund.reason == RefundReason::LateCapture);
+        let has_more = self.list_pending(order).next().is_some();
         let order = self.order_in(order, OrderStateName::Refunding)?;
-        order.state = if late { OrderStateName::Declined } else { OrderStateName::Paid };
+        order.state = if has_more {
+            OrderStateName::Refunding
+        } else if late {
+            OrderStateName::Declined
+        } else {
+            OrderStateName::Paid
+        };
         Ok(Answer::Done)
     }
 }

@@ -105,7 +105,7 @@ impl Opened {
         let orders =
             state.orders.iter().filter(|(number, order)| counts(&order.hold) || self.orders.contains(number));
         let sold = orders
-            .map(|(_, order)| (&*order.wire.buyer_id, order.wire.seats_left.len()))
+            .map(|(_, order)| (&*order.wire.buyer_id, order.wire.seats_left.len() + order.wire.resales.len()))
             .filter(|(_, seats)| *seats > 0);
         holds.map(|(_, hold)| (&*hold.buyer, hold.seats.len())).chain(sold).collect()
     }

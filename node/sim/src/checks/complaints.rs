@@ -5,7 +5,8 @@ use crate::logs::take_complaints;
 use crate::sale::Sale;
 
 /// Parts of the messages that the clients, the provider and the receiver cause without any fault.
-const EXPECTED: [&str; 7] = [
+const EXPECTED: [&str; 8] = [
+    "refunds wait for funds",
     "waits for an account",
     "a job failed",
     "an order and the provider's record of it differ",

@@ -8,7 +8,10 @@ use earlybird_proto::{names, v1};
 use super::best_seats::check_choice;
 use super::decision::{Checked, Decision, require};
 use super::evidence::Evidence;
-use super::offers::{check_offer, check_returned_seats, find_skipped_waiter};
+use super::holders::{check_cutoffs, check_handover};
+use super::offers::{
+    check_group_offer, check_offer, check_returned_seats, find_skipped_group, find_skipped_waiter,
+};
 use crate::describe::describe_call;
 use crate::methods::Request;
 use crate::model::door::{name_scan, name_verdict};
@@ -39,6 +42,9 @@ pub(super) fn check_entries(evidence: &Evidence<'_>, count: impl Fn(Situation)) 
             at,
             earliest,
         };
+        if let Event::RefundBegun { reason: RefundReason::Resale, amount_minor: 1.., .. } = entry.events[0] {
+            count(Situation::PayoutQueued);
+        }
         entry.events.iter().filter_map(find_situation).for_each(&count);
         if let Err(violation) = decision.check(sequence) {
             let cause = call.map(|call| format!(", by {}", describe_call(call))).unwrap_or_default();
@@ -54,6 +60,11 @@ pub(super) fn check_entries(evidence: &Evidence<'_>, count: impl Fn(Situation)) 
 fn find_situation(event: &Event) -> Option<Situation> {
     Some(match event {
         Event::LateSold { .. } => Situation::SoldLate,
+        Event::GroupOffered { .. } => Situation::GroupOffered,
+        Event::Resold(_) => Situation::SeatResold,
+        Event::ListingRecalled(_) => Situation::ListingRecalled,
+        Event::TransferReturned { transfer, .. } if transfer.is_void => Situation::TransferVoided,
+        Event::RefundBegun { fee_minor: ..0, .. } => Situation::FeeLost,
         Event::RefundBegun { reason: RefundReason::LateCapture, .. } => Situation::ReturnedLate,
         Event::Offered { draw: Some(_), .. } => Situation::WaiterDrawn,
         Event::PaymentDeclined { reason, .. } if &**reason == "ACTION_NOT_COMPLETED" => {
@@ -79,6 +90,7 @@ impl Decision<'_> {
         }
         let call = self.call.filter(|call| !self.evidence.is_about_erased(call));
         call.map_or(Ok(()), |call| self.check_acceptance(call))?;
+        check_cutoffs(self)?;
         let mut state = self.before.clone();
         for event in &self.entry.events {
             if call.is_some() || self.call.is_none() || matches!(event, Event::Offered { .. }) {
@@ -87,6 +99,7 @@ impl Decision<'_> {
             state.apply(outside, self.entry, event, self.request())?;
         }
         check_returned_seats(self)?;
+        find_skipped_group(self)?;
         find_skipped_waiter(self)
     }
 
@@ -138,8 +151,10 @@ impl Decision<'_> {
                     }
                     _ => state.terms.find_life_ms(false),
                 };
+                let long_since = matches!(request, Some(Request::CreateLongHold(_))).then_some(at);
                 require!(
-                    deadline.0 == lives_from + life_ms,
+                    deadline.0
+                        == (lives_from + life_ms).min(state.find_latest_deadline(&seats, long_since, at)),
                     "I5: the hold has another deadline than the terms give"
                 );
                 require!(
@@ -149,6 +164,34 @@ impl Decision<'_> {
                 together.map_or(Ok(()), |together| check_choice(state, &wish, at, &seats, together))?;
             }
             Event::Offered { .. } => check_offer(self, state, event)?,
+            Event::GroupOffered { buyer, offer } => check_group_offer(self, state, &buyer.0, offer)?,
+            Event::GroupLeft { buyer, wish } => {
+                let runs = self.after.list_free_runs(&wish.category_name, |_| false);
+                let is_barred = runs.iter().any(|run| run.len() >= wish.count as usize)
+                    && self.after.has_barred_seats(&buyer.0, at);
+                require!(
+                    matches!(request, Some(Request::LeaveWaitlist(_)))
+                        || is_barred
+                        || self.evidence.outside.is_erased(&buyer.0),
+                    "I6: a group loses its position"
+                );
+            }
+            Event::Listed(_)
+            | Event::TransferOffered(_)
+            | Event::TransferAccepted { .. }
+            | Event::TransferReturned { .. } => check_handover(self, state, event)?,
+            Event::Extended { hold, deadline } if deadline.0 < state.holds[&hold.0].deadline => {
+                let live = &state.holds[&hold.0];
+                require!(
+                    deadline.0
+                        == state.find_latest_deadline(
+                            &live.seats,
+                            live.is_long.then_some(live.created_at),
+                            at
+                        ),
+                    "I5: the hold is cut short"
+                );
+            }
             Event::Extended { hold, deadline } => {
                 let live = &state.holds[&hold.0];
                 let is_asked_for =
@@ -176,7 +219,10 @@ impl Decision<'_> {
                     live.buyer.is_empty() == matches!(event, Event::RestEnded { .. }),
                     "I5: the hold ends in the wrong way"
                 );
-                require!(state.hold_time(at) >= live.deadline, "I5: the hold ends before its deadline");
+                require!(
+                    state.hold_time(at) >= live.deadline || state.find_cutoff(&live.seats, None) <= at,
+                    "I5: the hold ends before its deadline"
+                );
                 self.check_punctuality(
                     live.deadline.max(self.find_last_decline(hold.0)),
                     state.hold_time(at),
@@ -256,7 +302,8 @@ impl Decision<'_> {
             ),
             Event::TicketReissued { seat, issued_at, .. } => {
                 require!(
-                    matches!(request, Some(Request::ReissueTicket(sent)) if sent.seat == seat.0),
+                    matches!(request, Some(Request::ReissueTicket(sent)) if sent.seat == seat.0)
+                        || matches!(request, Some(Request::AcceptTransfer(_) | Request::ReturnTicket(_))),
                     "I18: nobody has asked for this reissue"
                 );
                 require!(
@@ -329,10 +376,14 @@ impl Decision<'_> {
             }
             Event::SettlementAwaited { order, deadline } => {
                 let Some(Request::BeginPayment(sent)) = request else { return Ok(()) };
-                let expires_at =
-                    state.holds[&state.orders[&order.0].hold].deadline + at - state.hold_time(at);
+                let hold = &state.holds[&state.orders[&order.0].hold];
+                let (seats, expires_at) = (&hold.seats, hold.deadline + at - state.hold_time(at));
+                let cutoff = state.find_cutoff(seats, hold.is_long.then_some(hold.created_at));
                 require!(
-                    deadline.0 == expires_at.max(at + to_ms(sent.settle_within)),
+                    deadline.0
+                        == expires_at
+                            .max((at + to_ms(sent.settle_within)).min(state.find_cutoff(seats, Some(at))))
+                            .min(cutoff.max(at)),
                     "I3: the deadline of the settlement is wrong"
                 );
             }
@@ -358,6 +409,11 @@ impl Decision<'_> {
                     || order.is_deposit_cancelled;
                 require!(*freed == is_over, "I5: a declined hold ends exactly if it is over");
                 let is_true = match &**reason {
+                    "DEPOSIT_NOT_PAID" | "ACTION_NOT_COMPLETED"
+                        if state.find_cutoff(&order.wire.seats, None) <= at =>
+                    {
+                        true
+                    }
                     "DEPOSIT_CANCELLED" => order.is_deposit_cancelled,
                     "PERFORMANCE_CANCELLED" => state.cancelled_at.is_some(),
                     "DEPOSIT_NOT_PAID" => {
@@ -480,7 +536,7 @@ impl Decision<'_> {
         };
         let (order, cause) = (&state.orders[&order.0], name_cause(*reason));
         let begun = (to_numbers(seats), *amount_minor, *fee_minor);
-        let quote = |seats, fee_minor| {
+        let quote = |seats: &[u32], fee_minor| {
             state
                 .quote_refund(order, seats, fee_minor, self.at)
                 .map(|quote| (quote.seats, quote.amount_minor, quote.fee_minor))
@@ -510,6 +566,20 @@ impl Decision<'_> {
                 }
                 Cause::PerformanceCancelled
                     if state.cancelled_at.is_some() && Ok(&begun) == quote(&[], Some(0)).as_ref() =>
+                {
+                    Ok(())
+                }
+                Cause::Resale
+                    if begun.0.iter().all(|seat| {
+                        order.find_resale(*seat).is_some_and(|line| line.resold) && !order.is_refunding(*seat)
+                    }) && Ok(&begun) == quote(&begun.0, Some(0)).as_ref() =>
+                {
+                    Ok(())
+                }
+                // `money.rs` checks that the provider has paid the fee back.
+                Cause::PaidByProvider
+                    if begun == (Vec::new(), *amount_minor, -amount_minor)
+                        && *amount_minor <= order.wire.fees_minor =>
                 {
                     Ok(())
                 }

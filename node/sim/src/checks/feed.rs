@@ -24,6 +24,9 @@ pub(super) fn strip_change(outside: &Outside<'_>, mut change: v1::Change) -> v1:
         return message!(Change { id: change.id, r#type: change.r#type });
     }
     outside.hide_erased(&mut change.buyer_id);
+    if change.seats.is_empty() {
+        change.taxes.clear();
+    }
     let scan = change.scan.take().map(strip_scan);
     v1::Change { caused_by: String::new(), scan, ..change }
 }

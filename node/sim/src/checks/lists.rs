@@ -127,6 +127,7 @@ fn check_history(
             Some(seat) => {
                 order.is_some() || last.hall.area_of(seat).is_some() || change.wire.waited_for == Some(seat)
             }
+            None if order.is_some_and(|order| order.wire.buyer_id == sent.buyer_id) => true,
             None => {
                 sent.buyer_id.is_empty()
                     && last
@@ -174,7 +175,7 @@ fn show_report(state: &SaleModel) -> Vec<v1::ReportLine> {
         for (charge, sold) in order.wire.charges.iter().zip(&order.sold_seats) {
             let v1::SeatCharge { price_minor, fee_minor, discount_minor, allotment, .. } = charge.clone();
             let (category, channel) = (state.hall.seat(*sold).category.clone(), order.wire.channel);
-            let seats_returned = u64::from(!order.wire.seats_left.contains(&charge.seat));
+            let seats_returned = u64::from(!order.is_open(charge.seat));
             lines.push(message!(ReportLine {
                 category,
                 channel,
@@ -187,12 +188,9 @@ fn show_report(state: &SaleModel) -> Vec<v1::ReportLine> {
                 kept_minor: sum_charge(charge)
             }));
         }
-        for refund in order
-            .wire
-            .refunds
-            .iter()
-            .filter(|refund| refund.state() == RefundState::Completed && !refund.seats.is_empty())
-        {
+        for refund in order.wire.refunds.iter().filter(|refund| {
+            refund.state() == RefundState::Completed && (!refund.seats.is_empty() || refund.fee_minor < 0)
+        }) {
             let paid_minor: i64 = order
                 .wire
                 .charges

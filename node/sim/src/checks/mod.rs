@@ -20,10 +20,9 @@ mod evidence;
 mod feed;
 mod forgery;
 mod hold_numbers;
+mod holders;
 mod journal;
 mod lists;
-mod market;
-mod market_journal;
 mod money;
 mod offers;
 mod order_numbers;
@@ -60,14 +59,12 @@ pub(crate) async fn check_run(crowd: &Crowd, readers: Readers) -> Vec<String> {
 async fn run_checks(crowd: &Crowd, readers: Readers) -> anyhow::Result<Vec<String>> {
     let (world, store) = (&crowd.around.world, crowd.around.database.connect_directly());
     crowd.wrap_up().await;
-    crowd.scan_market_codes().await;
     let (mut records, mut violations) = (Records::new(&crowd.sale), Vec::new());
     for second in 1..=SETTLES_WITHIN_S {
         // The wait comes first, because a hold that was acknowledged from memory may still await its commit.
         sleep(Duration::from_secs(1)).await;
         records.catch_up(crowd, &*store).await?;
         violations = settling::find_owed(&records, &Allowances::of_world(world));
-        violations.extend(market::find_owed(&records));
         violations.extend(ballot::find_unfinished(&*store).await?);
         if violations.is_empty() {
             break;
@@ -100,7 +97,6 @@ async fn run_checks(crowd: &Crowd, readers: Readers) -> anyhow::Result<Vec<Strin
         violations.extend(lists::check_lists(evidence));
         violations.extend(watches::check_offer_watches(evidence));
     }
-    violations.extend(market::check_market(crowd, &records).await);
     violations.extend(ballot::check_ballot(crowd, &*store).await);
     violations.extend(retries::check_retries(&records, &allowances));
     violations.extend(availability::check_availability(&records, &allowances));

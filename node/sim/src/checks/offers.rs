@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use earlybird_engine::Event;
+use earlybird_engine::{Event, GroupOffer};
 
 use super::decision::{Checked, Decision, require};
 use crate::model::{Claim, SaleModel, to_ms, to_numbers};
@@ -18,7 +18,7 @@ pub(super) fn check_offer(decision: &Decision<'_>, state: &SaleModel, event: &Ev
     require!(is_public(state, seat, at), "I15: a seat that is set aside is offered");
     require!(state.has_room(buyer), "limits: the waiter has no room for the offer");
     require!(
-        deadline.0 == state.hold_time(at) + state.terms.find_offer_life_ms(at),
+        deadline.0 == find_offer_deadline(state, &[seat], at),
         "I5: the offer has another deadline than the terms give"
     );
     let is_barred = |waiter: &str| hall.area_of(seat).is_some() && state.is_barred(waiter, seat, at);
@@ -52,6 +52,70 @@ pub(super) fn check_offer(decision: &Decision<'_>, state: &SaleModel, event: &Ev
     Ok(())
 }
 
+fn find_offer_deadline(state: &SaleModel, seats: &[u32], at: u64) -> u64 {
+    (state.hold_time(at) + state.terms.find_offer_life_ms(at))
+        .min(state.find_latest_deadline(seats, None, at))
+}
+
+fn returns_to_seller(decision: &Decision<'_>, seat: u32) -> bool {
+    decision
+        .entry
+        .events
+        .iter()
+        .any(|event| matches!(event, Event::ListingEnded(ended) if ended.seats.contains(&seat)))
+}
+
+/// The product's audit compares the turn of a group with those of single waiters.
+pub(super) fn check_group_offer(
+    decision: &Decision<'_>,
+    state: &SaleModel,
+    buyer: &str,
+    offer: &GroupOffer,
+) -> Checked {
+    let (at, seats, category) = (decision.at, &offer.seats, &state.hall.seat(offer.seats[0]).category);
+    let runs = state.list_free_runs(category, |seat| returns_to_seller(decision, seat));
+    let run = runs
+        .iter()
+        .find(|run| run.windows(seats.len()).any(|part| part == seats))
+        .ok_or("I6: a group is split")?;
+    require!(state.may_have(buyer, seats.len() as u32), "limits: the group has no room for the offer");
+    require!(
+        offer.deadline_ms == find_offer_deadline(state, seats, at),
+        "I5: the offer has another deadline than the terms give"
+    );
+    require!(
+        !state.knows_paces(at) || seats.iter().all(|seat| !state.is_barred(buyer, *seat, at)),
+        "I7: the group has just given these seats back"
+    );
+    let skipped = state.groups[..state.find_group(buyer, category).unwrap_or(0)].iter().find(|group| {
+        group.category == *category
+            && state.may_have(&group.buyer_id, group.count)
+            && run
+                .get(..group.count as usize)
+                .is_some_and(|own| own.iter().all(|seat| !state.is_barred(&group.buyer_id, *seat, at)))
+    });
+    require!(
+        offer.is_drawn || skipped.is_none() || !state.knows_paces(at),
+        "I6: the first group is {skipped:?}"
+    );
+    Ok(())
+}
+
+pub(super) fn find_skipped_group(&Decision { after, .. }: &Decision<'_>) -> Checked {
+    for group in after
+        .groups
+        .iter()
+        .filter(|group| !after.has_withheld_offers && after.may_have(&group.buyer_id, group.count))
+    {
+        let runs = after.list_free_runs(&group.category, |_| false);
+        require!(
+            runs.iter().all(|run| run.len() < group.count as usize),
+            "I7: {group:?} waits for free seats"
+        );
+    }
+    Ok(())
+}
+
 fn is_public(state: &SaleModel, seat: u32, now: u64) -> bool {
     state.allotment_of(seat).is_empty() && state.find_needed_place(seat, now).is_none()
 }
@@ -76,8 +140,12 @@ pub(super) fn check_returned_seats(decision: &Decision<'_>) -> Checked {
     }
     rested.sort_unstable();
     let has_delay = to_ms(policy.rest_max) > 0 && after.cancelled_at.is_none();
-    let expected: Vec<u32> =
-        before.claims.keys().copied().filter(|seat| has_delay && has_left(seat)).collect();
+    let expected: Vec<u32> = before
+        .claims
+        .keys()
+        .copied()
+        .filter(|seat| has_delay && has_left(seat) && !returns_to_seller(decision, *seat))
+        .collect();
     require!(rested == expected, "I5: these seats must rest: {expected:?}");
     Ok(())
 }

@@ -22,7 +22,10 @@ pub(super) fn check_reads(evidence: &Evidence<'_>) -> Vec<String> {
 pub(super) fn strip_order(outside: &Outside<'_>, mut order: v1::Order) -> v1::Order {
     outside.hide_erased(&mut order.buyer_id);
     (order.virtual_account, order.deposit_deadline) = (None, order.deposit_deadline.and(wire_time(0)));
-    order.next_action = None;
+    (order.next_action, order.decline_cause) = (None, 0);
+    order.refunds.sort_by_key(|refund| refund.number);
+    // The model does not divide the tax of a lost fee.
+    order.refunds.iter_mut().filter(|refund| refund.fee_minor < 0).for_each(|refund| refund.taxes.clear());
     strip_booking_reference(&mut order.booking_reference, &order.name);
     for refund in order.refunds.iter_mut().filter(|refund| refund.state() == RefundState::AwaitingAccount) {
         refund.set_state(RefundState::Pending);
@@ -38,7 +41,8 @@ fn strip_booking_reference(reference: &mut String, order: &str) {
 }
 
 pub(super) fn show_order(outside: &Outside<'_>, state: &SaleModel, name: &str) -> Option<v1::Order> {
-    Some(strip_order(outside, state.orders.get(&parse_number(name))?.wire.clone()))
+    let order = state.orders.get(&parse_number(name))?;
+    Some(strip_order(outside, v1::Order { owed_minor: order.sum_owed(), ..order.wire.clone() }))
 }
 
 pub(super) fn strip_scan(scan: v1::RecordedScan) -> v1::RecordedScan {
@@ -80,7 +84,10 @@ fn check_durable_read(evidence: &Evidence<'_>, told @ (call, attempt): (&Call, &
                     .into_iter()
                     .filter_map(|seat| state.show_position(&sent.buyer_id, seat))
                     .collect();
-                Some(v1::ListWaitlistEntriesResponse { entries, ..Default::default() })
+                Some(v1::ListWaitlistEntriesResponse {
+                    entries,
+                    group_entries: state.show_groups(&sent.buyer_id),
+                })
             })
         }
         Request::ListTickets(sent) => {
@@ -306,7 +313,11 @@ fn check_recent_read(evidence: &Evidence<'_>, told @ (call, attempt): (&Call, &A
         }
         Request::QuotePrice(_) => {
             let (quote, sent) = (
-                v1::PriceQuote { ticket_types: Vec::new(), ..attempt.reply()? },
+                v1::PriceQuote {
+                    ticket_types: Vec::new(),
+                    payment_provider: String::new(),
+                    ..attempt.reply()?
+                },
                 Checkout::of_request(&call.request)?,
             );
             evidence.find_misfit(told, window(), &quote, |state| state.show_quote(outside, &sent))

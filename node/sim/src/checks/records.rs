@@ -8,8 +8,8 @@ use earlybird_proto::names;
 use provider_sim::Line;
 
 use super::journal::SaleJournal;
-use super::market_journal::MarketJournal;
-use crate::clients::{Crowd, MARKET_KEY};
+use crate::clients::Crowd;
+use crate::mail_server::SentLetter;
 use crate::methods::Request;
 use crate::model::{Outside, SaleModel, last_segment};
 use crate::receiver::Arrival;
@@ -27,9 +27,8 @@ pub(super) struct Records<'s> {
     pub jobs: Vec<JobRow>,
     /// The buyers in the room's log, in the order of their arrival. An erased one is empty.
     pub entrants: Vec<String>,
-    /// Without the payments of the market.
     pub ledger: Vec<Line>,
-    pub market: Option<MarketJournal>,
+    pub letters: Vec<SentLetter>,
     /// The payments with a failing refund that the store lists as differences.
     pub differing_keys: BTreeSet<String>,
     pub arrivals: Vec<Arrival>,
@@ -48,7 +47,7 @@ impl<'s> Records<'s> {
             jobs: Vec::new(),
             entrants: Vec::new(),
             ledger: Vec::new(),
-            market: None,
+            letters: Vec::new(),
             differing_keys: BTreeSet::new(),
             arrivals: Vec::new(),
             now: 0,
@@ -76,13 +75,8 @@ impl<'s> Records<'s> {
     pub(super) async fn catch_up(&mut self, crowd: &Crowd, store: &dyn Store) -> anyhow::Result<()> {
         self.told = crowd.told.lock().clone();
         self.now = crowd.around.world.store_unix_ms().cast_unsigned();
-        let (traded, others) = crowd
-            .around
-            .provider
-            .list_payments()
-            .into_iter()
-            .partition(|line| line.payment_key.contains(MARKET_KEY));
-        (self.ledger, self.market) = (others, MarketJournal::read(store, &self.told, traded).await?);
+        self.ledger = crowd.around.provider.list_payments();
+        self.letters = crowd.around.mail_server.letters.lock().clone();
         self.differing_keys.clear();
         for line in self.ledger.iter().filter(|line| line.payment_key.contains("refund-fails")) {
             self.differing_keys

@@ -138,8 +138,9 @@ fn is_contested(evidence: &Evidence<'_>, refused: &Attempt, seat: u32) -> bool {
         asks && !is_alone && (is_from_memory || is_open_during(call, refused))
     };
     let last = evidence.journal.last_state();
-    let is_freed_for_waiter =
-        evidence.states(evidence.window(refused)).any(|state| !state.list_waiters(seat).is_empty());
+    let is_freed_for_waiter = evidence.states(evidence.window(refused)).any(|state| {
+        !state.list_waiters(seat).is_empty() || !state.groups.is_empty() || state.find_seller(seat).is_some()
+    });
     evidence.calls.iter().any(|call| may_take_seat(call))
         || is_freed_for_waiter
         || last.orders.values().any(|order| order.wire.captured_late && order.sold_seats.contains(&seat))

@@ -6,7 +6,7 @@ use earlybird_proto::v1;
 use super::allowances::Allowances;
 use super::journal::SaleJournal;
 use super::records::Records;
-use super::{coupons, feed, money};
+use super::{coupons, feed, holders, money};
 use crate::model::orders::Purchase;
 use crate::model::to_time;
 
@@ -50,6 +50,8 @@ fn find_stuck(records: &Records<'_>, journal: &SaleJournal) -> Vec<String> {
         allotments
             .map(|allotment| format!("I15: the allotment {} of {name} is never released", allotment.id)),
     );
+    stuck.extend(holders::find_unserved(state, now));
+    stuck.extend(holders::find_untold(records, journal));
     for order in state.orders.values() {
         let may_be_paid_later = to_time(order.wire.deposit_deadline)
             .is_some_and(|deadline| now < deadline + 60_000)
@@ -80,8 +82,9 @@ fn find_stuck(records: &Records<'_>, journal: &SaleJournal) -> Vec<String> {
 /// A fault can lose the account that came with a request.
 fn may_wait_for_account(records: &Records<'_>, order: &Purchase) -> bool {
     use v1::refund::Reason;
-    let is_the_houses =
-        |refund: &v1::Refund| matches!(refund.reason(), Reason::PerformanceCancelled | Reason::LateCapture);
+    let is_the_houses = |refund: &v1::Refund| {
+        matches!(refund.reason(), Reason::PerformanceCancelled | Reason::LateCapture | Reason::Resale)
+    };
     order.has_virtual_account()
         && (!order.is_deposit()
             || records.sale().profile.has_faults

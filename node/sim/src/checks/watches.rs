@@ -36,6 +36,9 @@ fn find_fault(evidence: &Evidence<'_>, watch: &OfferWatch) -> Option<String> {
     let offers = (1..=last)
         .flat_map(|sequence| journal.entry(sequence).events.iter().map(move |event| (sequence, event)));
     let offers = offers.filter_map(|(sequence, event)| match event {
+        Event::GroupOffered { buyer, offer } if buyer.0 == watch.buyer => {
+            Some((sequence, offer.hold, offer.seats[0]))
+        }
         Event::Offered { hold, buyer, seat, .. } if buyer.0 == watch.buyer => {
             Some((sequence, hold.0, seat.0))
         }

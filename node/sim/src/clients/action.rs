@@ -7,7 +7,7 @@ use super::caller::{Answered, Client, Gone, Step};
 use crate::situations::Situation;
 
 /// stripe-sim reads the steps at the start of a token.
-pub(super) const TOKENS: [(&str, u32); 20] = [
+pub(super) const TOKENS: [(&str, u32); 21] = [
     ("", 36),
     ("sim.delay-300.", 8),
     ("sim.action.", 14),
@@ -25,6 +25,7 @@ pub(super) const TOKENS: [(&str, u32); 20] = [
     ("sim.confirm-error-late.", 3),
     ("sim.dispute.", 3),
     ("sim.refund-refused.", 3),
+    ("sim.refund-held-4000.", 8),
     ("sim.refund-fails-400.", 4),
     ("sim.delay-300.refund-error-done.", 6),
     ("sim.refund-silent-done.refund-error.", 4),

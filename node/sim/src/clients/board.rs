@@ -18,10 +18,10 @@ pub(super) struct Board {
     pub scanners: Vec<(usize, v1::Scanner)>,
     pub blocked: Vec<(usize, u32)>,
     pub coupons: Vec<v1::Coupon>,
-    /// The links of transfers in the market, also used ones.
-    pub links: Vec<v1::TicketTransfer>,
-    /// The codes that its traders have seen.
-    pub market_codes: Vec<String>,
+    /// Also used ones.
+    pub links: Vec<(usize, v1::TicketTransfer)>,
+    /// Orders as they were after a listing.
+    pub listings: Vec<(usize, v1::Order)>,
     /// The offline table of each performance.
     pub tables: BTreeMap<usize, v1::ScannerTable>,
 }
@@ -62,6 +62,8 @@ impl Board {
                         .map(|ticket| (index, ticket)),
                 );
             }
+            Request::TransferTicket(_) => self.links.extend(attempt.reply().map(|link| (index, link))),
+            Request::ListForResale(_) => self.listings.extend(attempt.reply().map(|order| (index, order))),
             Request::ReissueTicket(_) => self.tickets.extend(attempt.reply().map(|ticket| (index, ticket))),
             Request::CreateScanner(_) => {
                 self.scanners.extend(attempt.reply().map(|scanner| (index, scanner)))

@@ -75,7 +75,7 @@ impl Client {
     }
 
     async fn sell_at_counter(&self) -> Step {
-        let (first, performance, request_id) = (self.draw_seat(&self.dice), self.target(), self.dice.uuid());
+        let (first, performance, request_id) = (self.draw_listed_seat(), self.target(), self.dice.uuid());
         let (buyer_id, allotment) = (
             self.dice.pick(&[self.dice.pick(&self.sale.buyers), "walk-in".into()]),
             self.draw_allotment(first),
@@ -189,7 +189,9 @@ impl Client {
             seats: refund.seats.clone(),
             fee_minor: refund.fee_minor,
         };
-        let amount_minor = self.obtain(quote).await?.amount_minor;
+        let quote = self.obtain(quote).await?;
+        // A lost dispute takes the fee too.
+        let amount_minor = self.dice.pick(&[quote.amount_minor, quote.amount_minor, quote.paid_minor]);
         if is_by_provider && amount_minor > 0 && self.dice.roll(0.8) {
             self.told.lock().refunded_by_hand.push(order.payment_key.clone());
             self.cancel_in_console(&order.payment_key, amount_minor).await;

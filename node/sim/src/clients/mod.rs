@@ -12,7 +12,7 @@ mod clerk;
 mod curator;
 mod drills;
 mod inspector;
-mod market;
+
 mod operator;
 mod organiser;
 mod promoter;
@@ -20,6 +20,7 @@ mod queue;
 mod rare;
 mod readers;
 mod repeater;
+mod trader;
 mod usher;
 
 use std::ops::Range;
@@ -36,7 +37,7 @@ use tokio::time::{Instant, sleep};
 use self::board::Board;
 pub(crate) use self::caller::Client;
 use self::caller::Step;
-pub(crate) use self::market::MARKET_KEY;
+
 pub(crate) use self::readers::Readers;
 use crate::dice::Dice;
 use crate::node::Surroundings;
@@ -47,6 +48,7 @@ use crate::told::Told;
 /// The last group arrives this long before its round ends.
 const LAST_ARRIVAL_LEAD: Duration = Duration::from_secs(1);
 const HASTY_GAP_MS_MAX: u64 = 400;
+const TRADERS: usize = 3;
 
 /// One piece of work of a member of staff.
 type Chore = for<'c> fn(&'c Client) -> BoxFuture<'c, Step>;
@@ -114,6 +116,22 @@ impl Crowd {
             });
         }
         tasks.join_all().await;
+    }
+
+    fn send_traders(&self, end: Instant, tasks: &mut JoinSet<()>) {
+        for _ in 0..if self.sale.profile.has_handovers { TRADERS } else { 0 } {
+            let mut trader = self.hire("trader", 0);
+            trader.end = end;
+            tasks.spawn(async move {
+                while Instant::now() < end {
+                    trader.name = trader.dice.pick(&trader.sale.buyers);
+                    trader.performance =
+                        trader.dice.pick(&[0, trader.dice.index(trader.sale.performances.len())]);
+                    trader.pause(0..=500).await;
+                    trader.trade().await.ok();
+                }
+            });
+        }
     }
 
     /// Buyers arrive in groups that want the same seat at the same time. Without groups, so few buyers would rarely meet.

@@ -9,7 +9,9 @@ use crate::model::{to_time, wire_time};
 use crate::set_up::terms::{ALLOTMENTS, TermsDraft};
 use crate::world::DAY_MS;
 
-const CHANGEABLE_FIELDS: [&str; 15] = [
+const CHANGEABLE_FIELDS: [&str; 17] = [
+    "transfer_policy",
+    "resale_policy",
     "display_name",
     "start_time",
     "prices",
@@ -140,6 +142,7 @@ impl Client {
             now_ms: self.now_ms(),
             room,
             is_plain: false,
+            has_handovers: self.sale.profile.has_handovers,
         };
         let mut terms = v1::Performance { name: self.target(), ..draft.draw() };
         if self.dice.roll(0.3) {

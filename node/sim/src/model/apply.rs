@@ -7,7 +7,7 @@ use earlybird_proto::v1;
 
 use super::terms::SaleTerms;
 use super::{Claim, LiveHold, Outside, SaleModel, Turn, to_numbers, to_time, wire_time};
-use crate::methods::Request;
+use crate::methods::{Request, message};
 
 /// The violation.
 pub(super) type Applied<T = ()> = Result<T, String>;
@@ -53,6 +53,32 @@ impl SaleModel {
                     LiveHold { is_offer: true, ..self.draft_hold(&buyer.0, vec![seat.0], at, deadline.0) },
                 )?;
             }
+            Event::GroupJoined { buyer, wish } => self.groups.push(message!(WaitlistEntry {
+                performance: self.name().to_owned(),
+                buyer_id: buyer.0.to_string(),
+                category: wish.category_name.clone(),
+                count: wish.count,
+            })),
+            Event::GroupLeft { buyer, wish } => {
+                self.leave_group(&buyer.0, &wish.category_name, wish.count)?
+            }
+            Event::GroupOffered { buyer, offer } => {
+                self.leave_group(
+                    &buyer.0,
+                    &self.hall.seat(offer.seats[0]).category.clone(),
+                    offer.seats.len() as u32,
+                )?;
+                let hold = self.draft_hold(&buyer.0, offer.seats.clone(), at, offer.deadline_ms);
+                self.add_hold(offer.hold, LiveHold { is_offer: true, ..hold })?;
+            }
+            Event::TransferOffered(_)
+            | Event::TransferCancelled(_)
+            | Event::TransferAccepted { .. }
+            | Event::TransferReturned { .. }
+            | Event::Listed(_)
+            | Event::ListingEnded(_)
+            | Event::ListingRecalled(_)
+            | Event::Resold(_) => self.apply_handover(at, event)?,
             Event::Rested { hold, seats, deadline } => {
                 self.add_hold(hold.0, self.draft_hold("", to_numbers(seats), at, deadline.0))?
             }
@@ -124,8 +150,10 @@ impl SaleModel {
             self.count_unpaid_hold(number, &hold, at, entry.store_away_since.map_or(at, |since| since.0));
         }
         let sender = match first {
-            Event::Held { buyer, .. } | Event::WaitlistJoined { buyer, .. } => buyer.0.to_string(),
-            Event::WaitlistLeft { buyer, .. } => {
+            Event::Held { buyer, .. }
+            | Event::WaitlistJoined { buyer, .. }
+            | Event::GroupJoined { buyer, .. } => buyer.0.to_string(),
+            Event::WaitlistLeft { buyer, .. } | Event::GroupLeft { buyer, .. } => {
                 self.begin_pace(&buyer.0, at);
                 buyer.0.to_string()
             }
@@ -205,6 +233,7 @@ impl SaleModel {
     fn cancel(&mut self, at: u64) -> Applied {
         (self.cancelled_at, self.admissions) = (Some(at), Arc::default());
         self.waitlists.clear();
+        self.groups.clear();
         let unpaid: Vec<u64> =
             self.holds.iter().filter(|(_, hold)| hold.order.is_none()).map(|(number, _)| *number).collect();
         unpaid.into_iter().try_for_each(|number| self.free_hold(number))

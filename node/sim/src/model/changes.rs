@@ -1,6 +1,6 @@
 //! The change that the feed must report for an event, from `changes.proto`.
 
-use earlybird_engine::{Entry, Event, Form};
+use earlybird_engine::{Entry, Event, Form, Listing};
 use earlybird_proto::v1::change::Type;
 use earlybird_proto::v1::recorded_scan::Conflict;
 use earlybird_proto::v1::scan::Direction;
@@ -35,7 +35,11 @@ pub(crate) fn expect_change(
         [after, before].into_iter().find_map(|model| model.holds.get(&super::parse_number(&wire.hold)));
     let order = after.orders.get(&super::parse_number(&wire.order));
     let owner = hold.map(|hold| &hold.buyer).or(order.map(|order| &order.wire.buyer_id));
-    let buyer = owner.unwrap_or(&wire.buyer_id).clone();
+    let is_of_recipient = matches!(wire.r#type(), Type::Transferred | Type::TransferReturned);
+    let buyer = owner.filter(|_| !is_of_recipient).unwrap_or(&wire.buyer_id).clone();
+    if wire.r#type() == Type::TicketReissued && part > 0 {
+        wire.reason = "TRANSFER".into();
+    }
     let seats =
         [wire.seats.clone(), wire.old_seats.clone(), hold.map(|hold| hold.seats.clone()).unwrap_or_default()]
             .concat();
@@ -51,7 +55,52 @@ fn describe_event(before: &SaleModel, after: &SaleModel, at: u64, event: &Event)
             message!(Change { r#type: Type::$kind.into(), $($($fields)*)? })
         };
     }
+    let of_tickets = |kind: Type, number: u64, seats: &[u32]| {
+        let v1::Order { name: order, buyer_id, currency_code, .. } = wire_of(number)?.clone();
+        Some(message!(Change {
+            r#type: kind.into(),
+            order,
+            buyer_id,
+            currency_code,
+            seat_labels: label(seats),
+            seats: seats.to_vec()
+        }))
+    };
+    let of_listing = |kind, listing: &Listing| {
+        Some(v1::Change {
+            amount_minor: listing.payouts_minor.iter().sum(),
+            ..of_tickets(kind, listing.order, &listing.seats)?
+        })
+    };
     Some(match event {
+        Event::Listed(listing) => of_listing(Type::Listed, listing)?,
+        Event::ListingEnded(listing) => of_listing(Type::ListingEnded, listing)?,
+        Event::Resold(listing) => of_listing(Type::Resold, listing)?,
+        Event::TransferOffered(link) => v1::Change {
+            expire_time: wire_time(link.deadline_ms),
+            ..of_tickets(Type::TransferOffered, link.order, &link.seats)?
+        },
+        Event::TransferCancelled(link) => of_tickets(Type::TransferCancelled, link.order, &link.seats)?,
+        Event::TransferAccepted { buyer, transfer } => v1::Change {
+            buyer_id: buyer.0.to_string(),
+            ..of_tickets(Type::Transferred, transfer.order, &transfer.seats)?
+        },
+        Event::TransferReturned { buyer, transfer } => v1::Change {
+            buyer_id: buyer.0.to_string(),
+            reason: if transfer.is_void { "VOID" } else { "" }.into(),
+            ..of_tickets(Type::TransferReturned, transfer.order, &transfer.seats)?
+        },
+        Event::GroupJoined { buyer, wish } => {
+            change!(Waiting, buyer_id: buyer.0.to_string(), category: wish.category_name.clone(), count: wish.count)
+        }
+        Event::GroupLeft { buyer, wish } => {
+            change!(Left, buyer_id: buyer.0.to_string(), category: wish.category_name.clone(), count: wish.count)
+        }
+        Event::GroupOffered { buyer, offer } => {
+            let (hold, expire_time) =
+                (names::of_hold(name, offer.hold), wire_time(offer.deadline_ms + waited_ms));
+            change!(Offered, hold, buyer_id: buyer.0.to_string(), seats: offer.seats.clone(), count: offer.seats.len() as u32, expire_time)
+        }
         Event::Held { hold, buyer, seats, deadline, .. } => {
             let allotment = after.holds.get(&hold.0).map(|hold| hold.allotment.clone());
             let is_live = allotment.is_some();
@@ -75,6 +124,7 @@ fn describe_event(before: &SaleModel, after: &SaleModel, at: u64, event: &Event)
             change!(Offered, hold: names::of_hold(name, hold), buyer_id: buyer.0.to_string(), seats: vec![seat.0], expire_time, waited_for)
         }
         Event::Extended { hold, deadline } => {
+            let waited_ms = at - after.hold_time(at);
             change!(Extended, hold: names::of_hold(name, hold), expire_time: wire_time(deadline.0 + waited_ms))
         }
         Event::Released { hold } => change!(Released, hold: names::of_hold(name, hold)),

@@ -52,8 +52,8 @@ impl SaleModel {
             return None;
         };
         let order = &self.orders[&number];
-        let is_refunding = order.find_pending_refund().is_some_and(|refund| refund.seats.contains(&seat));
-        Some((number, order.find_line(seat)?)).filter(|_| !is_refunding)
+
+        Some((number, order.find_line(seat)?)).filter(|_| !order.is_refunding(seat))
     }
 
     pub(crate) fn find_last_issue(&self, seat: u32) -> Option<u64> {
@@ -83,7 +83,7 @@ impl SaleModel {
         }
     }
 
-    pub(super) fn has_entered(&self, line: OrderLine) -> bool {
+    pub(crate) fn has_entered(&self, line: OrderLine) -> bool {
         let mut entries = self
             .door
             .scans

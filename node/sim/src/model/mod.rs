@@ -6,8 +6,8 @@
 mod apply;
 pub(crate) mod changes;
 pub(crate) mod door;
-#[path = "../../../engine/tests/engine/model_market.rs"]
-pub(crate) mod market;
+mod groups;
+mod handovers;
 pub(crate) mod orders;
 mod pace;
 pub(crate) mod prices;
@@ -39,6 +39,10 @@ pub(crate) struct SaleModel {
     pub orders: BTreeMap<u64, Arc<Purchase>>,
     /// The waiters in their order, by the seat of the waitlist.
     pub waitlists: BTreeMap<u32, Vec<String>>,
+    /// In the order of joining, without positions.
+    pub groups: Vec<v1::WaitlistEntry>,
+    /// The order that has listed each seat which is not resold yet.
+    pub sellers: BTreeMap<u32, u64>,
     pub pause: Option<v1::SalePause>,
     pub cancelled_at: Option<u64>,
     pub released: BTreeSet<String>,
@@ -126,6 +130,8 @@ impl SaleModel {
             holds: BTreeMap::new(),
             orders: BTreeMap::new(),
             waitlists: BTreeMap::new(),
+            groups: Vec::new(),
+            sellers: BTreeMap::new(),
             pause: None,
             cancelled_at: None,
             released: BTreeSet::new(),
@@ -153,9 +159,14 @@ impl SaleModel {
         }
     }
 
-    /// The seats that a buyer holds, is paying for or has bought.
+    /// The seats that a buyer holds, is paying for, has bought or has received. A listed seat counts until its payout.
     pub(crate) fn count_seats_of(&self, buyer: &str) -> u32 {
-        self.claims.keys().filter(|seat| self.owner_of(**seat) == Some(buyer)).count() as u32
+        let parted = self.orders.values().map(|order| {
+            let received = order.recipients.values().filter(|holder| *holder == buyer).count();
+            if order.wire.buyer_id == buyer { order.wire.resales.len() } else { received }
+        });
+        (self.claims.keys().filter(|seat| self.owner_of(**seat) == Some(buyer)).count()
+            + parted.sum::<usize>()) as u32
     }
 
     pub(crate) fn has_room(&self, buyer: &str) -> bool {
@@ -167,7 +178,7 @@ impl SaleModel {
         let mut allotments = self.terms.wire.allotments.iter();
         let found = allotments
             .find(|allotment| allotment.seats.contains(&seat) && !self.released.contains(&allotment.id));
-        found.map_or("", |allotment| &allotment.id)
+        found.filter(|_| self.find_seller(seat).is_none()).map_or("", |allotment| &allotment.id)
     }
 
     /// The wheelchair place that a companion seat needs at this time.

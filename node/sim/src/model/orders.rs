@@ -1,8 +1,9 @@
 //! Follows the events of orders, and keeps each order as `GetOrder` must show it.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use earlybird_engine::{Event, Receipt, RefundReason};
+use earlybird_engine::{Event, Receipt, RefundReason, Transfer};
 use earlybird_proto::v1::order::State;
 use earlybird_proto::v1::refund::{Reason as Cause, State as RefundState};
 use earlybird_proto::{names, v1};
@@ -10,7 +11,7 @@ use earlybird_proto::{names, v1};
 use super::apply::Applied;
 use super::prices::Checkout;
 use super::taxes::{find_returned_taxes, sum_taxes};
-use super::terms::SaleTerms;
+use super::terms::{SaleTerms, sum_charge};
 use super::{Claim, Outside, SaleModel, to_numbers, wire_time};
 use crate::methods::{Request, message};
 
@@ -29,6 +30,10 @@ pub(crate) struct Purchase {
     pub action_deadline: Option<u64>,
     pub is_deposit_cancelled: bool,
     pub accounts_given: u32,
+    /// The links that are neither used nor ended.
+    pub links: Vec<Transfer>,
+    /// The holders of transferred seats.
+    pub recipients: BTreeMap<u32, String>,
     /// Whether it has left the product's memory.
     pub is_forgotten: bool,
 }
@@ -40,6 +45,72 @@ impl Purchase {
 
     pub(crate) fn is_paid(&self) -> bool {
         matches!(self.wire.state(), State::Paid | State::PartiallyRefunded)
+    }
+
+    /// Whether its tickets can be used, apart from those that are being refunded.
+    pub(crate) fn is_usable(&self) -> bool {
+        self.is_paid() || self.wire.state() == State::Refunding && self.wire.pay_time.is_some()
+    }
+
+    /// Toss takes one refund of an order at a time.
+    pub(crate) fn takes_refund(&self) -> bool {
+        self.is_paid() || self.is_usable() && (self.is_outside() || self.action_deadline.is_some())
+    }
+
+    pub(crate) fn is_refunding(&self, seat: u32) -> bool {
+        self.wire
+            .refunds
+            .iter()
+            .any(|refund| refund.state() == RefundState::Pending && refund.seats.contains(&seat))
+    }
+
+    /// Whether the line of a seat still has its money.
+    pub(crate) fn is_open(&self, seat: u32) -> bool {
+        self.wire.seats_left.contains(&seat) || self.find_resale(seat).is_some()
+    }
+
+    pub(crate) fn list_refundable_seats(&self) -> Vec<u32> {
+        self.wire
+            .seats
+            .iter()
+            .copied()
+            .filter(|seat| self.is_open(*seat) && !self.is_refunding(*seat))
+            .collect()
+    }
+
+    pub(crate) fn sum_owed(&self) -> i64 {
+        let wire = &self.wire;
+        if wire.captured_late && wire.pay_time.is_none() {
+            return wire.amount_minor - wire.refunded_minor;
+        }
+        let is_sent = |refund: &&v1::Refund| {
+            refund.state() == RefundState::Pending
+                && !matches!(refund.reason(), Cause::PaidOutside | Cause::PaidByProvider)
+        };
+        let debts = self.list_refundable_seats().into_iter().filter_map(|seat| {
+            let is_cancelled = wire
+                .refunds
+                .iter()
+                .any(|refund| refund.reason() == Cause::PerformanceCancelled && refund.seats.contains(&seat));
+            let paid_minor = sum_charge(wire.charges.get(self.find_line(seat)?)?);
+            self.find_resale(seat)
+                .filter(|line| line.resold)
+                .map(|line| line.payout_minor)
+                .or(is_cancelled.then_some(paid_minor))
+        });
+        wire.refunds.iter().filter(is_sent).map(|refund| refund.amount_minor).chain(debts).sum()
+    }
+
+    pub(crate) fn find_resale(&self, seat: u32) -> Option<&v1::ResaleSeat> {
+        self.wire.resales.iter().find(|line| line.seat == seat)
+    }
+
+    pub(crate) fn holder_of(&self, seat: u32) -> &str {
+        self.recipients.get(&seat).unwrap_or(&self.wire.buyer_id)
+    }
+
+    pub(super) fn drop_links(&mut self, seats: &[u32]) {
+        self.links.retain(|link| link.seats.iter().all(|seat| !seats.contains(seat)));
     }
 
     /// Whether the shop or the box office moves the money, and not the provider.
@@ -64,8 +135,9 @@ impl Purchase {
         self.wire.seats.iter().position(|own| *own == seat)
     }
 
-    fn settle_state(&mut self) {
-        self.wire.set_state(match self.wire.seats_left.len() {
+    pub(super) fn settle_state(&mut self) {
+        self.wire.set_state(match self.wire.seats_left.len() + self.wire.resales.len() {
+            _ if self.find_pending_refund().is_some() => State::Refunding,
             0 => State::Refunded,
             left if left < self.wire.seats.len() => State::PartiallyRefunded,
             _ => State::Paid,
@@ -134,9 +206,15 @@ impl SaleModel {
             Event::RefundBegun { refund, order, seats, amount_minor, fee_minor, reason, note } => {
                 let is_late = *reason == RefundReason::LateCapture;
                 let fits = |order: &Purchase| {
-                    if is_late { order.wire.state() == State::Declined } else { order.is_paid() }
+                    if is_late {
+                        order.wire.state() == State::Declined
+                    } else {
+                        order.takes_refund() || *fee_minor < 0
+                    }
                 };
-                let wire = &mut self.change_order(order.0, at, fits)?.wire;
+                let order = self.change_order(order.0, at, fits)?;
+                order.drop_links(&to_numbers(seats));
+                let wire = &mut order.wire;
                 (wire.state, wire.captured_late) = (State::Refunding.into(), wire.captured_late || is_late);
                 let taxes = find_returned_taxes(wire, &to_numbers(seats), *fee_minor);
                 wire.refunds.push(message!(Refund {
@@ -252,6 +330,8 @@ impl SaleModel {
             action_deadline: None,
             is_deposit_cancelled: false,
             accounts_given: 0,
+            links: Vec::new(),
+            recipients: BTreeMap::new(),
             is_forgotten: false,
         };
         self.orders
@@ -260,7 +340,7 @@ impl SaleModel {
     }
 
     /// Fails unless the order's state `fits` the event.
-    fn change_order(
+    pub(super) fn change_order(
         &mut self,
         number: u64,
         at: u64,
@@ -300,13 +380,17 @@ impl SaleModel {
         let refund = refund.clone();
         order.wire.refunded_minor += refund.amount_minor;
         order.wire.fees_minor += refund.fee_minor;
+        let freed: Vec<u32> =
+            refund.seats.iter().copied().filter(|seat| order.find_resale(*seat).is_none()).collect();
         order.wire.seats_left.retain(|seat| !refund.seats.contains(seat));
+        order.wire.resales.retain(|line| !refund.seats.contains(&line.seat));
         order.settle_state();
         let buyer = order.wire.buyer_id.clone();
         if refund.reason() == Cause::Buyer {
             self.bar_seats(&buyer, &refund.seats, at);
         }
-        self.pass_on(&refund.seats, Some(Claim::Order(number)), None)
+        self.sellers.retain(|seat, seller| *seller != number || !refund.seats.contains(seat));
+        self.pass_on(&freed, Some(Claim::Order(number)), None)
     }
 
     fn exchange(&mut self, number: u64, at: u64, exchange: v1::Exchange) -> Applied {
@@ -314,10 +398,15 @@ impl SaleModel {
         self.pass_on(&exchange.old_seats, Some(Claim::Order(number)), None)?;
         let hall = Arc::clone(&self.hall);
         for (&old, &new) in exchange.old_seats.iter().zip(&exchange.new_seats) {
-            let order = self.change_order(number, at, Purchase::is_paid)?;
+            let order = self.change_order(number, at, Purchase::is_usable)?;
             let line =
                 order.find_line(old).ok_or_else(|| format!("I17: order {number} has no seat {old}"))?;
             order.wire.seats[line] = new;
+            order.drop_links(&[old]);
+            if let Some(holder) = order.recipients.remove(&old) {
+                order.recipients.insert(new, holder);
+                order.wire.transferred_seats = order.recipients.keys().copied().collect();
+            }
             order.wire.seats_left.iter_mut().filter(|seat| **seat == old).for_each(|seat| *seat = new);
             if let Some(charge) = order.wire.charges.get_mut(line) {
                 (charge.seat, charge.category, charge.entry_number) =
@@ -328,7 +417,7 @@ impl SaleModel {
         if !exchange.box_office {
             self.bar_seats(&self.orders[&number].wire.buyer_id.clone(), &exchange.old_seats, at);
         }
-        self.change_order(number, at, Purchase::is_paid)?.wire.exchanges.push(exchange);
+        self.change_order(number, at, Purchase::is_usable)?.wire.exchanges.push(exchange);
         Ok(())
     }
 }

@@ -85,6 +85,11 @@ impl SaleModel {
         since.is_some_and(|since| now < since + self.terms.hold_again_ms())
     }
 
+    pub(crate) fn has_barred_seats(&self, buyer: &str, now: u64) -> bool {
+        let mut seats = self.paces.get(buyer).into_iter().flat_map(|pace| pace.given_back.keys());
+        !self.knows_paces(now) || seats.any(|seat| self.is_barred(buyer, *seat, now))
+    }
+
     /// The product forgets a buyer's record at some entry after a day, and the model at the first.
     pub(crate) fn knows_paces(&self, now: u64) -> bool {
         self.began_at.is_none_or(|began| now < began + DAY_MS)

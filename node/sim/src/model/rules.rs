@@ -49,6 +49,7 @@ pub(crate) struct SeatWish<'r> {
     pub access_code: &'r str,
     pub allotment: &'r str,
     pub is_box_office: bool,
+    pub is_gift: bool,
     /// None for best available.
     pub seats: Option<&'r [u32]>,
     pub count: u32,
@@ -89,7 +90,19 @@ impl<'r> SeatWish<'r> {
                 }
                 _ => return None,
             };
-        Some(Self { buyer, grade, access_code, allotment, is_box_office, seats, count, category, zone })
+        let is_gift = matches!(request, Request::IssueComplimentary(_));
+        Some(Self {
+            buyer,
+            grade,
+            access_code,
+            allotment,
+            is_box_office,
+            is_gift,
+            seats,
+            count,
+            category,
+            zone,
+        })
     }
 }
 
@@ -126,6 +139,7 @@ impl SaleModel {
         } else if !judge.judge_sale(&call.request)
             && !judge.judge_order(&call.request)
             && !judge.judge_door(call)
+            && !judge.judge_handover(&call.request)
         {
             return None;
         }
@@ -149,7 +163,11 @@ impl SaleModel {
             .map(|seat| rank(seat))
             .min()
             .or(Some(0));
-        let is_open = |seat: u32| self.is_free(seat) && self.allotment_of(seat) == wish.allotment;
+        let is_open = |seat: u32| {
+            self.is_free(seat)
+                && self.allotment_of(seat) == wish.allotment
+                && !(wish.is_gift && self.find_seller(seat).is_some())
+        };
         let alone = matching
             .iter()
             .filter(|seat| Some(rank(seat)) == first && self.find_needed_place(seat.seat, now).is_none());
@@ -318,6 +336,9 @@ impl<'m> Judge<'m> {
                 }
             }
         }
+        if wish.is_gift {
+            self.check_unlisted(wish.seats.unwrap_or_default());
+        }
         if wish.is_box_office {
             self.check_not_cancelled();
             if !wish.allotment.is_empty() {
@@ -389,6 +410,12 @@ impl<'m> Judge<'m> {
                 self.object_if(hold.is_some_and(|hold| hold.buyer != sent.buyer_id), Reason::NotHolder);
             }
             Request::JoinWaitlist(sent) => self.judge_join(sent),
+            Request::LeaveWaitlist(sent) if !sent.category.is_empty() => {
+                self.object_if(
+                    model.find_group(&sent.buyer_id, &sent.category).is_none(),
+                    Reason::NotWaiting,
+                );
+            }
             Request::LeaveWaitlist(sent) => {
                 _ = self
                     .object_if(model.find_position(&sent.buyer_id, sent.seat).is_none(), Reason::NotWaiting)
@@ -398,6 +425,7 @@ impl<'m> Judge<'m> {
                     .object_if(model.find_position(&sent.buyer_id, sent.seat).is_none(), Reason::NotWaiting)
             }
             Request::BlockSeats(sent) if self.check_shape(&sent.seats) => {
+                self.check_unlisted(&sent.seats);
                 self.object_to_seats(Reason::SeatNotFree, &sent.seats, |seat| !model.is_free(seat));
             }
             Request::UnblockSeats(sent) if self.check_shape(&sent.seats) => {
@@ -450,6 +478,14 @@ impl<'m> Judge<'m> {
             model.terms.find_phase(self.true_time).is_some_and(|phase| !phase.waitlist_open),
             Reason::WaitlistNotOpen,
         );
+        self.limit(
+            "waitlist_entries_per_buyer_max",
+            model.list_waits(buyer).len() + model.show_groups(buyer).len() + 1,
+            limits.waitlist_entries_per_buyer_max(),
+        );
+        if sent.count > 0 {
+            return self.judge_group(sent);
+        }
         let mut places = model.hall.seats_of_waitlist(model.hall.waitlist_of(seat));
         self.object_if(
             places.any(|place| model.is_free(place) && model.allotment_of(place).is_empty())
@@ -457,11 +493,7 @@ impl<'m> Judge<'m> {
             Reason::SeatFree,
         );
         self.object_if(model.find_position(buyer, seat).is_some(), Reason::AlreadyWaiting);
-        self.limit(
-            "waitlist_entries_per_buyer_max",
-            model.list_waits(buyer).len() + 1,
-            limits.waitlist_entries_per_buyer_max(),
-        );
+
         let full = self.limit(
             "waiters_per_seat_max",
             model.list_waiters(seat).len() + 1,
@@ -525,6 +557,7 @@ impl SaleModel {
     pub(crate) fn find_extended_deadline(&self, hold: &LiveHold, now: u64) -> u64 {
         (self.hold_time(now) + self.terms.find_life_ms(hold.is_offer))
             .min(hold.created_at + to_ms(self.terms.limits.hold_total_max))
+            .min(self.find_latest_deadline(&hold.seats, None, now))
     }
 }
 

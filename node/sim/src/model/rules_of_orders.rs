@@ -21,15 +21,19 @@ impl SaleModel {
         fee_minor: Option<i64>,
         now: u64,
     ) -> Result<v1::QuoteRefundResponse, Reason> {
-        let seats = if seats.is_empty() { &order.wire.seats_left } else { seats }.to_vec();
+        let seats = if seats.is_empty() { order.list_refundable_seats() } else { seats.to_vec() };
         let charges: Vec<&v1::SeatCharge> =
             order.wire.charges.iter().filter(|charge| seats.contains(&charge.seat)).collect();
         let (paid_minor, paid_at) = (
             charges.iter().map(|charge| sum_charge(charge)).sum(),
             to_time(order.wire.pay_time).unwrap_or(now),
         );
+        let resale_fee = |charge: &&v1::SeatCharge| {
+            Some(sum_charge(charge) - order.find_resale(charge.seat).filter(|line| line.resold)?.payout_minor)
+        };
+        let resale_fees_minor: i64 = charges.iter().filter_map(resale_fee).sum();
         let fee_minor = match fee_minor {
-            Some(fee_minor) if fee_minor > paid_minor => return Err(Reason::InvalidFee),
+            Some(fee_minor) if fee_minor + resale_fees_minor > paid_minor => return Err(Reason::InvalidFee),
             Some(fee_minor) => fee_minor,
             None if self.cancelled_at.is_some() || self.terms.refunds_in_full(&order.wire, now) => 0,
             None => {
@@ -43,6 +47,7 @@ impl SaleModel {
                 promised.map_or(present, |promised| Ok(promised.min(present.unwrap_or(promised))))?
             }
         };
+        let fee_minor = fee_minor + resale_fees_minor;
         let (amount_minor, currency_code) = (paid_minor - fee_minor, order.wire.currency_code.clone());
         let refund_account_required = order.is_deposit() && amount_minor > 0;
         Ok(v1::QuoteRefundResponse {
@@ -60,8 +65,7 @@ impl SaleModel {
     fn has_bought(&self, buyer: &str, place: u32) -> bool {
         let Some(Claim::Order(number)) = self.claims.get(&place) else { return false };
         let order = &self.orders[number];
-        order.wire.buyer_id == buyer
-            && order.find_pending_refund().is_none_or(|refund| !refund.seats.contains(&place))
+        order.wire.buyer_id == buyer && !order.is_refunding(place)
     }
 
     fn must_rest_qualify(&self, order: &Purchase, now: u64) -> bool {
@@ -85,6 +89,7 @@ impl SaleModel {
             is_for_seat(campaign, &self.hall.seat(**sold).category)
                 && order.wire.seats_left.contains(&charge.seat)
                 && !returned.contains(&charge.seat)
+                && !order.is_refunding(charge.seat)
         });
         let is_discounted = |charge: &v1::SeatCharge| {
             charge.discount_minor > 0 || campaign.waives_booking_fee && charge.fee_minor == 0
@@ -143,7 +148,7 @@ impl<'m> Judge<'m> {
     }
 
     /// `buyer` is empty for staff.
-    fn find_order(&mut self, name: &str, buyer: &str) -> Option<&'m Purchase> {
+    pub(super) fn find_order(&mut self, name: &str, buyer: &str) -> Option<&'m Purchase> {
         let order = self.model.orders.get(&parse_number(name));
         self.object_if(order.is_none(), Reason::OrderNotFound);
         let order = order?;
@@ -164,7 +169,10 @@ impl<'m> Judge<'m> {
                 )
             }
             Request::ListTickets(sent) if sent.parent.contains("/orders/") => {
-                _ = self.find_order(&sent.parent, &sent.buyer_id)
+                let order = self.model.orders.get(&parse_number(&sent.parent));
+                let has_received = order
+                    .is_some_and(|order| order.recipients.values().any(|holder| *holder == sent.buyer_id));
+                self.find_order(&sent.parent, if has_received { "" } else { &sent.buyer_id });
             }
             Request::ListHistory(sent) if sent.parent.contains("/orders/") => {
                 _ = self.find_order(&sent.parent, "")
@@ -239,8 +247,19 @@ impl<'m> Judge<'m> {
     /// Returns whether the money needs an account to go to.
     fn judge_refund(&mut self, name: &str, buyer: &str, seats: &[u32], fee_minor: Option<i64>) -> bool {
         let (model, now) = (self.model, self.now);
+        let is_busy = model.orders.get(&parse_number(name)).is_some_and(|order| !order.takes_refund());
+        self.object_if(is_busy, Reason::OrderState);
         let Some(order) = self.find_own_seats(name, buyer, seats) else { return false };
-        let returned = if seats.is_empty() { &order.wire.seats_left } else { seats };
+        let returned = &if seats.is_empty() { order.list_refundable_seats() } else { seats.to_vec() };
+        self.object_if(returned.is_empty(), Reason::OrderState);
+        if model.cancelled_at.is_none() {
+            self.object_to_seats(Reason::SeatListed, returned, |seat| {
+                order.find_resale(seat).is_some_and(|line| !line.resold || !buyer.is_empty())
+            });
+            if !buyer.is_empty() {
+                self.check_untransferred(order, buyer, returned);
+            }
+        }
         if !buyer.is_empty() {
             self.check_unused(order, returned);
             let is_sent =
@@ -253,27 +272,34 @@ impl<'m> Judge<'m> {
                 .filter(|refund| refund.state() == RefundState::Failed)
                 .count();
             self.limit("payment_attempts_max", failed + 1, model.terms.limits.payment_attempts_max());
-            if model.must_rest_qualify(order, now)
-                && (model.leaves_companion(order, returned, now) || model.leaves_discount(order, returned))
-            {
-                self.object(Reason::RefundNotAllowed).with("cause", "REMAINING_SEATS");
-            }
+            self.check_remaining_seats(order, returned);
         }
         let quote = model.quote_refund(order, seats, buyer.is_empty().then(|| fee_minor.unwrap_or(0)), now);
         quote.map_err(|reason| _ = self.object(reason)).is_ok_and(|quote| quote.refund_account_required)
     }
 
-    /// The order, if it is paid and has these seats.
-    fn find_own_seats(&mut self, name: &str, buyer: &str, seats: &[u32]) -> Option<&'m Purchase> {
-        self.check_shape(seats);
-        let order = self.find_order(name, buyer)?;
-        self.object_if(!order.is_paid(), Reason::OrderState);
-        let foreign = self
-            .object_if(seats.iter().any(|seat| !order.wire.seats_left.contains(seat)), Reason::InvalidSeats);
-        (foreign.is_none() && order.is_paid()).then_some(order)
+    pub(super) fn check_remaining_seats(&mut self, order: &Purchase, returned: &[u32]) {
+        let (model, now) = (self.model, self.now);
+        if model.must_rest_qualify(order, now)
+            && (model.leaves_companion(order, returned, now) || model.leaves_discount(order, returned))
+        {
+            self.object(Reason::RefundNotAllowed).with("cause", "REMAINING_SEATS");
+        }
     }
 
-    fn check_unused(&mut self, order: &Purchase, seats: &[u32]) {
+    /// The order, if it is paid and has these seats.
+    pub(super) fn find_own_seats(&mut self, name: &str, buyer: &str, seats: &[u32]) -> Option<&'m Purchase> {
+        self.check_shape(seats);
+        let order = self.find_order(name, buyer)?;
+        self.object_if(
+            !order.is_usable() || seats.iter().any(|seat| order.is_refunding(*seat)),
+            Reason::OrderState,
+        );
+        let foreign = self.object_if(seats.iter().any(|seat| !order.is_open(*seat)), Reason::InvalidSeats);
+        (foreign.is_none() && order.is_usable()).then_some(order)
+    }
+
+    pub(super) fn check_unused(&mut self, order: &Purchase, seats: &[u32]) {
         let (model, number) = (self.model, parse_number(&order.wire.name));
         let is_used = |seat| {
             model.cancelled_at.is_none()
@@ -285,8 +311,7 @@ impl<'m> Judge<'m> {
     fn judge_exchange(&mut self, sent: &v1::ExchangeSeatsRequest) {
         let sent = &super::drop_staying_seats(sent);
         let (model, now, buyer) = (self.model, self.now, &*sent.buyer_id);
-        self.check_not_cancelled();
-        let order = self.find_own_seats(&sent.name, buyer, &sent.old_seats);
+        let order = self.find_free_tickets(&sent.name, buyer, &sent.old_seats);
         let (true, Some(order)) = (self.check_shape(&sent.new_seats), order) else { return };
         let pairs = || sent.old_seats.iter().copied().zip(sent.new_seats.iter().copied());
         let is_within = |(old, new): (u32, u32)| {
@@ -298,6 +323,7 @@ impl<'m> Judge<'m> {
                 || pairs().any(|pair| pair.1 == seat && is_within(pair))
         };
         self.check_available(&sent.new_seats, is_open);
+        self.check_unlisted(&sent.new_seats);
         self.refuse_exchange(
             sent.new_seats.iter().any(|seat| order.wire.seats.contains(seat)),
             "SEAT_REFUNDED",

@@ -72,7 +72,7 @@ impl SaleTerms {
             exchanges_max,
             reveal_before_start
         );
-        replace!(tax_rates, default_tax_rate, fee_tax_rate);
+        replace!(transfer_policy, resale_policy, tax_rates, default_tax_rate, fee_tax_rate);
         // Only the last phase of a run can close at the start.
         if wire.phases == self.wire.phases
             && let Some(last) = wire.phases.last_mut().filter(|last| last.close_time == self.wire.start_time)

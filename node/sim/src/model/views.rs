@@ -50,7 +50,8 @@ impl SaleModel {
         let order = &self.orders[&number];
         Some(message!(IssuedTicket {
             order: order.wire.name.clone(),
-            buyer_id: order.wire.buyer_id.clone(),
+            buyer_id: order.holder_of(seat).to_owned(),
+            transferred: order.recipients.contains_key(&seat),
             seat,
             seat_label: self.hall.label(seat),
             entry_number: self.hall.entry_number(seat),
@@ -77,6 +78,7 @@ impl SaleModel {
         {
             allotment.seats.iter().for_each(|seat| states[*seat as usize] = v1::SeatState::Blocked as u8);
         }
+        self.sellers.keys().for_each(|seat| states[*seat as usize] = v1::SeatState::Free as u8);
         for (seat, claim) in &self.claims {
             states[*seat as usize] = match claim {
                 Claim::Hold(hold) if self.holds[hold].order.is_some() => v1::SeatState::Paying,
@@ -112,7 +114,7 @@ impl SaleModel {
                     .seats
                     .iter()
                     .copied()
-                    .filter(|seat| !released && self.is_free(*seat))
+                    .filter(|seat| !released && self.is_free(*seat) && self.find_seller(*seat).is_none())
                     .collect(),
                 open_time: self.terms.find_opening(allotment),
                 release_time: allotment.release_time.filter(|_| !released),

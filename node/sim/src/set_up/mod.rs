@@ -17,6 +17,7 @@ use tokio::time::sleep;
 use self::terms::TermsDraft;
 use crate::describe::describe_attempt;
 use crate::dice::Dice;
+use crate::mail_server::address_of;
 use crate::methods::{Request, Rpc, message};
 use crate::plan::Round;
 use crate::receiver::{SIGNING_KEYS, write_secret};
@@ -51,8 +52,19 @@ pub(crate) async fn set_up(world: &World, rounds: &[Round]) -> anyhow::Result<(S
     let receiver = if is_new && dice.roll(0.2) { Some(organiser.put_receiver().await?) } else { None };
     let grades = organiser.import_members(&buyers).await?;
 
-    let mut draft =
-        TermsDraft { dice: &dice, hall: &hall, format: profile.format, now_ms: 0, room: "", is_plain: false };
+    for buyer in buyers.iter().filter(|_| profile.has_mail) {
+        let contact = message!(Contact { buyer_id: buyer.clone(), email: address_of(buyer) });
+        organiser.call(message!(UpdateContactRequest { contact: Some(contact) })).await?;
+    }
+    let mut draft = TermsDraft {
+        dice: &dice,
+        hall: &hall,
+        format: profile.format,
+        now_ms: 0,
+        room: "",
+        is_plain: false,
+        has_handovers: profile.has_handovers,
+    };
     let mut performances = vec![organiser.create_performance(&mut draft, 0).await?];
     // This read needs an owner node. Without the wait for it, the time of the draw could pass while the cluster is forming.
     organiser

@@ -9,6 +9,7 @@ use prost_types::Timestamp;
 
 use crate::dice::Dice;
 use crate::methods::message;
+use crate::model::{to_time, wire_span};
 use crate::sale::Hall;
 use crate::settings::NEWEST_FORMAT;
 use crate::world::DAY_MS;
@@ -27,6 +28,7 @@ pub(crate) struct TermsDraft<'d> {
     pub room: &'d str,
     /// Without optional features, so that faults meet many sales.
     pub is_plain: bool,
+    pub has_handovers: bool,
 }
 
 /// The random start time decides, so that the rates take no draw from the other terms.
@@ -101,7 +103,28 @@ impl TermsDraft<'_> {
             terms.sign_in_required =
                 self.room.is_empty() && start_time.is_some_and(|time| time.nanos / 1_000_000 % 5 == 0);
         }
+        if self.has_handovers {
+            self.add_handover_policies(&mut terms);
+        }
         terms
+    }
+
+    fn add_handover_policies(&self, terms: &mut v1::Performance) {
+        let (dice, ahead_ms) = (self.dice, to_time(terms.start_time).unwrap_or(0) - self.now_ms);
+        let draw_close = || {
+            ahead_ms
+                .checked_sub(dice.pick(&[6_000, 12_000, u64::MAX]))
+                .filter(|ms| *ms > 0)
+                .and_then(wire_span)
+        };
+        terms.transfer_policy =
+            dice.roll(0.95).then(|| v1::TransferPolicy { close_before_start: draw_close() });
+        terms.resale_policy = dice.roll(0.95).then(|| v1::ResalePolicy {
+            close_before_start: draw_close(),
+            only_when_sold_out: false,
+            fee_basis_points: 1_000,
+            fee_per_seat_minor: dice.pick(&[0, 500, 500, 7_000]),
+        });
     }
 
     fn has_feature(&self, first_format: u8, share: f64) -> bool {

@@ -53,7 +53,11 @@ impl Allotments for Services {
 
 fn wire_status(state: &State, allotment: &Allotment) -> v1::AllotmentStatus {
     let released_at = state.allotment_released_at(&allotment.id);
-    let is_free = |seat: &_| released_at.is_none() && state.seat_status(*seat) == Some(SeatStatus::Free);
+    let is_free = |seat: &_| {
+        released_at.is_none()
+            && state.seller_of(*seat).is_none()
+            && state.seat_status(*seat) == Some(SeatStatus::Free)
+    };
     v1::AllotmentStatus {
         id: allotment.id.clone(),
         display_name: allotment.display_name.clone(),

@@ -1,7 +1,7 @@
 //! The `Mail` service.
 
 use earlybird_core::mail::{MailError, SmtpOutcome};
-use earlybird_core::runtime::time::from_store;
+use earlybird_core::runtime::time::{from_store, to_store};
 use earlybird_core::sale::directory::ActivateError;
 use earlybird_persistence::{MailFilter, MailRow, MailState, PerformanceId, UnixMillis};
 use earlybird_proto::v1::mail_message::{Kind, State};
@@ -45,6 +45,15 @@ impl Mail for Services {
         let row = self.0.find_mail(&admit_admin(&request)?, &request.get_ref().name).await?;
         let request_id = validate::stored_request_id(&request.get_ref().request_id)?;
         Ok(Response::new(wire_mail(self.0.node.mail.resend(row, request_id).await.map_err(Problem::from)?)))
+    }
+
+    async fn resend_failed_mail(
+        &self,
+        request: Request<v1::ResendFailedMailRequest>,
+    ) -> Result<Response<v1::ResendFailedMailResponse>, Status> {
+        Ok(Response::new(
+            self.0.resend_failed_mail(&admit_admin(&request)?, &request.get_ref().performance).await?,
+        ))
     }
 
     async fn send_announcement(
@@ -114,6 +123,23 @@ impl Api {
             messages: rows.into_iter().map(wire_mail).collect(),
             next_page_token,
             mail_off: self.node.mail.require_on().is_err(),
+        })
+    }
+
+    async fn resend_failed_mail(
+        &self,
+        caller: &Caller,
+        mut performance: &str,
+    ) -> Result<v1::ResendFailedMailResponse, Problem> {
+        if !performance.is_empty() {
+            performance = names::performance("performance", performance)?;
+            caller.may_see(performance)?;
+            self.find_shard(performance).await?;
+        }
+        self.node.mail.require_on()?;
+        let (organiser, now) = (caller.organiser().unwrap_or_default(), to_store(self.node.clock.now()));
+        Ok(v1::ResendFailedMailResponse {
+            messages: self.node.store.retry_failed_mail(performance, organiser, now).await?,
         })
     }
 

@@ -3,7 +3,7 @@
 use earlybird_core::changes::{seat_numbers, sum_taxes, sum_taxes_of_line};
 use earlybird_core::config::Gateway;
 use earlybird_core::node::Node;
-use earlybird_core::payments::read_deposit_deadline;
+use earlybird_core::payments::{classify_decline, read_deposit_deadline, sum_owed};
 use earlybird_core::runtime::time::from_store;
 use earlybird_core::sale::shard::{Shard, order_details, order_state_name};
 use earlybird_engine::{HoldId, OrderId, OrderView, State, Timestamp};
@@ -106,6 +106,7 @@ fn from_view(shard: &Shard, state: &State, order: &OrderView<'_>) -> v1::Order {
         update_time: Some(wire_time(order.changed_at)),
         hold: names::of_hold(&info.name, order.hold),
         seats_left: seat_numbers(order.lines.sold_seats()),
+        decline_cause: classify_decline(order.decline_reason.unwrap_or_default()).into(),
         decline_reason: order.decline_reason.unwrap_or_default().to_owned(),
         payment_key: order.payment_key.to_owned(),
         reference: order.reference.unwrap_or_default().to_owned(),
@@ -128,6 +129,7 @@ fn from_row(row: &OrderRow) -> v1::Order {
         update_time: Some(wire_time(from_store(row.updated_at))),
         hold: names::of_hold(&performance, HoldId(row.hold.0)),
         seats_left: numbers(&row.seats_left),
+        decline_cause: classify_decline(row.decline_reason.as_deref().unwrap_or_default()).into(),
         decline_reason: row.decline_reason.as_deref().unwrap_or_default().to_owned(),
         payment_key: row.payment_key.as_deref().unwrap_or_default().to_owned(),
         reference: row.reference.as_deref().unwrap_or_default().to_owned(),
@@ -136,13 +138,17 @@ fn from_row(row: &OrderRow) -> v1::Order {
 }
 
 /// The fields that the store keeps in one document.
-fn from_details(details: &OrderDetails, seats: impl Iterator<Item = u32>) -> v1::Order {
-    let charges = seats.zip(&details.charges).map(wire_charge);
+fn from_details(details: &OrderDetails, seats: impl Iterator<Item = u32> + Clone) -> v1::Order {
+    let charges = seats.clone().zip(&details.charges).map(wire_charge);
+    let mut refunds: Vec<_> = details.refunds.iter().map(wire_refund).collect();
+    // Payment services pay the last entry of an order that is refunding.
+    refunds.sort_by_key(|refund| refund.state() == v1::refund::State::Pending);
     v1::Order {
         coupon: details.coupon.as_deref().map(names::of_coupon).unwrap_or_default(),
         discount_minor: details.discount_minor,
         fees_minor: details.fees_minor,
-        refunds: details.refunds.iter().map(wire_refund).collect(),
+        owed_minor: sum_owed(details, seats),
+        refunds,
         deposit_deadline: details.deposit_deadline_ms.map(|deadline| wire_time(Timestamp(deadline))),
         settle_deadline: details.settle_by_ms.map(|settle_by| wire_time(Timestamp(settle_by))),
         captured_late: details.captured_late,

@@ -238,8 +238,15 @@ fn wire_report(report: Report, journals: Option<v1::JournalComparison>) -> v1::R
         gaps: books.gaps,
         outside_orders: books.outside_orders,
     });
+    let owed = report.owed.into_iter().map(|(line, owed_minor)| v1::OwedSum {
+        performance: names::of_performance(&line.performance),
+        channel: channel_number(line.channel.as_deref()),
+        currency_code: line.currency.into(),
+        owed_minor: minor(owed_minor),
+    });
     v1::Report {
         lines: lines.collect(),
+        owed: owed.collect(),
         comparison,
         damaged_orders: name_orders(&report.damaged),
         journals,

@@ -39,6 +39,7 @@ impl Api {
                 staff.iter().find(|account| line.cashier.strip_prefix(STAFF_PREFIX) == Some(&account.id));
             lines.push(v1::CashUpLine {
                 day: line.day.to_string(),
+                paid_outside: line.is_paid_outside,
                 cashier: line.cashier.to_string(),
                 cashier_name: account.map(|account| account.display_name.clone()).unwrap_or_default(),
                 channel: channel_number(line.channel.as_deref()),
@@ -48,7 +49,8 @@ impl Api {
         }
         if caller.require_admin().is_err() {
             lines.retain(|line| {
-                matches!(line.channel(), SalesChannel::BoxOfficeCash | SalesChannel::BoxOfficeCard)
+                line.paid_outside
+                    || matches!(line.channel(), SalesChannel::BoxOfficeCash | SalesChannel::BoxOfficeCard)
             });
         }
         Ok(v1::CashUp { lines, damaged_orders: name_orders(&sheet.damaged) })

@@ -32,7 +32,9 @@ impl Api {
             }
         }
         let response = self.run_mutation(request).await?;
-        if !email.is_empty() {
+        if !email.is_empty()
+            && self.is_link_open(id, &response.get_ref().token).await.map_err(Problem::after_execution)?
+        {
             let queued = self
                 .node
                 .mail
@@ -41,6 +43,13 @@ impl Api {
             queued.map_err(|error| Problem::from(error).after_execution())?;
         }
         Ok(response)
+    }
+
+    /// A retry gets the first answer, also after the link has ended and its sender was erased. It must store nothing then.
+    async fn is_link_open(&self, performance: &str, token: &str) -> Result<bool, Problem> {
+        let ((order, secret), shard) =
+            (validate::transfer_token(token)?, self.find_shard(performance).await?);
+        Ok(shard.read_state(|state| state.find_open_transfer(shard.now(), order, &secret).is_ok()))
     }
 
     pub(super) async fn get_transfer(

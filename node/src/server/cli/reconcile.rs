@@ -19,7 +19,7 @@ use earlybird_proto::v1::{
     reconcile_response::Event,
 };
 use earlybird_tables::escape_controls;
-use earlybird_text::money::format_amount;
+use earlybird_text::money::{describe_top_up, format_amount};
 use indicatif::ProgressBar;
 use serde::Serialize;
 use tonic::metadata::MetadataValue;
@@ -282,6 +282,13 @@ fn print_report(report: &ReconcileReport, output: ReconcileOutput, to: &mut dyn 
         writeln!(to, "{table}")?;
     }
     writeln!(to, "{} repaired, {} left", report.repaired, report.left)?;
+    let unfunded = report.differences.iter().filter(|row| row.kind == "REFUND_AWAITS_FUNDS");
+    let top_up = describe_top_up(
+        unfunded.filter_map(|row| Some((row.theirs_minor - row.ours_minor, row.currency_code.as_deref()?))),
+    );
+    if let Some(top_up) = top_up {
+        writeln!(to, "{top_up}")?;
+    }
     if !report.damaged_orders.is_empty() {
         writeln!(to, "rows in the store that are damaged: {}", report.damaged_orders.join(", "))?;
     }

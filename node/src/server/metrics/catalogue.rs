@@ -44,9 +44,10 @@ static COUNTERS: &[(&str, &str)] = &[
     ("earlybird_snapshots_total", "snapshots written"),
     ("earlybird_snapshots_failed_total", "snapshots that could not be made"),
     ("earlybird_audits_total", "audits of performances on sale"),
+    ("earlybird_webhook_signatures_refused_total", "webhooks of the payment provider with a wrong signature"),
     (
         "earlybird_payments_misconfigured_total",
-        "calls that the payment provider refused because it does not accept our key, or for which the node lacks an organiser's",
+        "calls that the payment provider refused because of our keys, account or settings, or for which the node lacks a key",
     ),
     (
         "earlybird_payments_mismatched_total",

@@ -55,6 +55,7 @@ mod stalled_feed;
 mod stalled_sessions;
 mod standing;
 mod stripe;
+mod stripe_set_up;
 mod switchover;
 mod taken_holds;
 mod tax;

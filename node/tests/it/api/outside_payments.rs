@@ -347,7 +347,12 @@ async fn cancelled_performance_refunds_an_order_while_another_one_waits() {
         // Nobody settles Bob's refund.
         until(&house, &bob, State::Refunding).await;
         settle_refund(&house, &ann, 1, outcome).await.unwrap();
-        let rest = until(&house, &ann, State::Refunding).await.refunds.pop().unwrap();
-        assert_eq!(rest.seats, if outcome == Moved { &[1, 2][..] } else { &[0, 1, 2] });
+        eventually("the rest is being refunded", async || {
+            let refunds = until(&house, &ann, State::Refunding).await.refunds;
+            let mut rest: Vec<u32> = refunds.into_iter().skip(1).flat_map(|refund| refund.seats).collect();
+            rest.sort_unstable();
+            (rest == if outcome == Moved { &[1, 2][..] } else { &[0, 1, 2] }).then_some(())
+        })
+        .await;
     }
 }

@@ -14,14 +14,14 @@ use super::house::*;
 use crate::released::calls::{call, try_call};
 use crate::support::{paying_through_stripe, start_stripe};
 
-struct StripeShop {
-    house: House,
-    stripe: Simulator,
+pub(super) struct StripeShop {
+    pub(super) house: House,
+    pub(super) stripe: Simulator,
 }
 
 impl StripeShop {
     /// `plan` may override the usual settings. Stripe sends no webhooks yet.
-    async fn open(mut plan: Plan) -> Self {
+    pub(super) async fn open(mut plan: Plan) -> Self {
         let stripe = start_stripe(Behaviour { errors_last_ms: 300, ..Behaviour::default() }).await;
         let settings =
             paying_through_stripe(&stripe.url(), SECRET_KEY).map(|(name, value)| (name.to_owned(), value));
@@ -37,14 +37,14 @@ impl StripeShop {
     }
 
     /// Holds a seat for a buyer of its own, and pays with a token that has these steps.
-    async fn pay(&self, seat: u32, steps: &str) -> Result<v1::Order, Status> {
+    pub(super) async fn pay(&self, seat: u32, steps: &str) -> Result<v1::Order, Status> {
         let hold = self.house.hold(&format!("buyer-{seat}"), &[seat]).await.expect("a free seat");
         let request = pay_request(&hold, &format!("ctoken_sim.{steps}.{seat}"));
         self.house.orders.clone().pay_hold(request).await.map(tonic::Response::into_inner)
     }
 
     /// Captured, and given back.
-    fn books(&self) -> (i64, i64) {
+    pub(super) fn books(&self) -> (i64, i64) {
         let totals = self.stripe.provider().read(Account::list_books).totals;
         (totals.captured_amount, totals.refunded_amount)
     }
@@ -87,7 +87,7 @@ pub(super) async fn list_differences(house: &House) -> Vec<v1::PaymentDifference
 }
 
 #[track_caller]
-fn read_decline(paid: Result<v1::Order, Status>) -> String {
+pub(super) fn read_decline(paid: Result<v1::Order, Status>) -> String {
     let (_, reason, details) = failure(paid);
     assert_eq!(reason, Reason::PaymentDeclined);
     details.error_info().expect("ErrorInfo").metadata["provider_reason"].clone()
@@ -250,6 +250,7 @@ async fn no_webhook_is_believed_without_stripe() {
     ] {
         assert_eq!(shop.post_webhook(&body, &sign_webhook(secret, &body, signed_s)).await, status, "{body}");
     }
+    assert!(shop.house.server.log().contains("signature"), "{}", shop.house.server.log());
     let read = shop.house.orders.clone().get_order(v1::GetOrderRequest { name: order.name }).await;
     assert_eq!(read.expect("an order").get_ref().state(), State::Paying);
 }

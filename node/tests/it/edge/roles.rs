@@ -97,6 +97,7 @@ const METHODS: [(&str, &[(&str, For)]); 27] = [
             ("ListMail", Administrators),
             ("PreviewMail", Administrators),
             ("ResendMail", Administrators),
+            ("ResendFailedMail", Administrators),
             ("SendAnnouncement", Administrators),
             ("SendTestMail", Administrators),
         ],

@@ -336,3 +336,23 @@ async fn loser_is_told_once_and_so_is_the_applicant_of_a_cancelled_ballot() {
         .assert_says(&["was not drawn", "stays in the draw"]);
     theatre.assert_prints("ballots|list", &["cancelled", "drawn", "1 of 2"]).await;
 }
+
+#[tokio::test]
+async fn win_of_a_late_draw_ends_before_the_start_and_has_only_the_buyers_ticket_types() {
+    let Some(theatre) = Theatre::open_ballot(Options::default(), "").await else { return };
+    let start = jiff::Timestamp::now() + Duration::from_secs(86_400);
+    let types = json!([{"name": "staff", "box_office_only": true, "prices": [{"category": "Stalls", "amount_minor": 1_000}]}]);
+    theatre
+        .update_performance(
+            "startTime,ticketTypes",
+            json!({"start_time": start.to_string(), "ticket_types": types}),
+        )
+        .await;
+    theatre.apply_for("ann", 1, &[CARMEN]).await;
+    theatre.close_ballot().await;
+    theatre.inbox.take("ann@example.com", "You have won").await;
+    let win = theatre.call("Contacts/ListBuyerClaims", json!({"buyer_id": "ann"})).await["holds"][0].clone();
+    assert!(text_of(&win["expire_time"]).parse::<jiff::Timestamp>().unwrap() < start, "{win}");
+    let quote = theatre.call("Coupons/QuotePrice", json!({"hold": win["name"], "buyer_id": "ann"})).await;
+    assert_eq!(column_of(&quote["ticket_types"], "name"), json!([""]));
+}

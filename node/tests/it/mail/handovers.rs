@@ -9,7 +9,7 @@ use crate::released::calls::hold;
 
 impl Theatre {
     /// Ann and Bob have addresses. A seller gets 45,000 of a seat's 50,000.
-    async fn open_market() -> Option<Self> {
+    pub(super) async fn open_market() -> Option<Self> {
         let link = ("TRANSFER_URL", "https://tickets.example/{performance}/gift/{token}");
         let mut theatre = Self::open_unreachable(&[link]).await?;
         theatre.inbox.start(&[]).await;
@@ -26,15 +26,15 @@ impl Theatre {
         self.call("Orders/PayHold", payment).await
     }
 
-    async fn buy_with(&self, buyer: &str, seat: u32, key: &str) -> Value {
+    pub(super) async fn buy_with(&self, buyer: &str, seat: u32, key: &str) -> Value {
         self.pay_with(&hold(&self.server, CARMEN, buyer, seat).await, key).await["name"].clone()
     }
 
-    async fn list(&self, order: &Value, seats: &[u32]) {
+    pub(super) async fn list(&self, order: &Value, seats: &[u32]) {
         self.call("Orders/ListForResale", json!({"name": order, "buyer_id": "ann", "seats": seats})).await;
     }
 
-    async fn give_to_bob(&self, order: &Value, seat: u32) {
+    pub(super) async fn give_to_bob(&self, order: &Value, seat: u32) {
         let link = self
             .call("Tickets/TransferTicket", json!({"order": order, "buyer_id": "ann", "seats": [seat]}))
             .await;
@@ -45,20 +45,20 @@ impl Theatre {
         .await;
     }
 
-    async fn read_codes(&self, buyer: &str) -> Value {
+    pub(super) async fn read_codes(&self, buyer: &str) -> Value {
         column_of(
             &self.call("Tickets/ListTickets", json!({"parent": CARMEN, "buyer_id": buyer})).await["tickets"],
             "code",
         )
     }
 
-    async fn scan(&self, mut scan: Value) -> Value {
+    pub(super) async fn scan(&self, mut scan: Value) -> Value {
         scan["id"] = json!(uuid::Uuid::new_v4().to_string());
         self.call("CheckIns/CheckIn", json!({"performance": CARMEN, "scans": [scan]})).await["scans"][0]
             .clone()
     }
 
-    async fn wait_for_refund(&self, order: &Value, state: &str) -> Value {
+    pub(super) async fn wait_for_refund(&self, order: &Value, state: &str) -> Value {
         eventually(&format!("the refund is {state}"), async || {
             let order = self.call("Orders/GetOrder", json!({"name": order})).await;
             (order["refunds"].as_array()?.last()?["state"] == state).then_some(order)
@@ -223,18 +223,22 @@ async fn cancellation_pays_each_payer_once_and_tells_the_recipient() {
     }
     theatre.inbox.take(BOB, "Cancelled").await.assert_says(&["The tenor is ill.", "person who paid"]);
     theatre.inbox.take(ANN, "Cancelled").await;
+    theatre
+        .call(
+            "Mail/SendAnnouncement",
+            json!({"performance": CARMEN, "subject": "Next year", "text": "We try again."}),
+        )
+        .await;
+    theatre.inbox.take(BOB, "Next year").await;
     theatre.assert_clean().await;
 }
 
 #[tokio::test]
-async fn unsold_seat_returns_at_the_closing_time_and_an_offline_entry_of_its_old_code_is_a_conflict() {
+async fn unsold_seat_returns_at_the_closing_time() {
     let Some(theatre) = Theatre::open_market().await else { return };
     let order = theatre.buy_with("ann", 0, "key").await;
     let old = theatre.read_codes("ann").await;
     theatre.list(&order, &[0]).await;
-    let scan = theatre.scan(json!({"code": old[0], "offline_verdict": "VALID", "scan_time": jiff::Timestamp::now().to_string()})).await;
-    assert!(scan["verdict"] == "VOID" && scan["conflict"] != "CONFLICT_UNSPECIFIED", "{scan}");
-
     let start = jiff::Timestamp::now() + std::time::Duration::from_secs(7_202);
     let terms = json!({"start_time": start.to_string(), "resale_policy": {"close_before_start": "7200s"}});
     theatre.update_performance("startTime,resalePolicy", terms).await;
@@ -291,4 +295,79 @@ async fn late_recipient_finds_the_ticket_of_a_performance_that_is_not_in_memory(
     eventually("it is passivated", async || (count_active().await < 0.5).then_some(())).await;
     let claims = theatre.call("Contacts/ListBuyerClaims", json!({"buyer_id": "bob"})).await;
     assert_eq!(claims["received_tickets"], json!([{"order": order, "seats": [0]}]));
+}
+
+#[tokio::test]
+async fn offline_entry_of_the_seller_withdraws_the_listing() {
+    let Some(theatre) = Theatre::open_market().await else { return };
+    let order = theatre.buy_with("ann", 0, "key").await;
+    let old = theatre.read_codes("ann").await;
+    theatre.list(&order, &[0]).await;
+    let scan = theatre.scan(json!({"code": old[0], "offline_verdict": "VALID", "scan_time": jiff::Timestamp::now().to_string()})).await;
+    assert!(scan["verdict"] == "VOID" && scan["conflict"] != "CONFLICT_UNSPECIFIED", "{scan}");
+    let wish = json!({"performance": CARMEN, "buyer_id": "bob", "seats": [0]});
+    assert_eq!(theatre.refusal_of("Seating/HoldSeats", wish).await, "SEAT_TAKEN");
+    theatre.assert_clean().await;
+}
+
+#[tokio::test]
+async fn reservation_ends_by_the_close_of_resale_or_by_the_start() {
+    let Some(theatre) = Theatre::open_market().await else { return };
+    let now_s = jiff::Timestamp::now().as_second();
+    let in_hours =
+        |hours: i64| json!(jiff::Timestamp::from_second(now_s + hours * 3_600).unwrap().to_string());
+    let terms = json!({"start_time": in_hours(24), "resale_policy": {"close_before_start": "7200s"}});
+    theatre.update_performance("startTime,resalePolicy", terms).await;
+    theatre.list(&theatre.buy_with("ann", 0, "key").await, &[0]).await;
+    for (seat, hours) in [(0, 22), (1, 24)] {
+        let wish =
+            json!({"performance": CARMEN, "buyer_id": "bob", "seats": [seat], "expire_time": in_hours(48)});
+        assert_eq!(theatre.call("BoxOffice/CreateLongHold", wish).await["expire_time"], in_hours(hours));
+    }
+    theatre.update_performance("startTime", json!({"start_time": in_hours(1)})).await;
+    theatre.inbox.take(ANN, "Your seats are back").await;
+    let left = theatre.call("Seating/ListHolds", json!({"parent": CARMEN, "buyer_id": "bob"})).await;
+    assert_eq!(column_of(&left["holds"], "expire_time"), json!([in_hours(1)]));
+    theatre.assert_clean().await;
+}
+
+#[tokio::test]
+async fn retry_after_an_erasure_stores_nothing() {
+    let Some(theatre) = Theatre::open_market().await else { return };
+    let order = theatre.buy_with("ann", 0, "key").await;
+    let new_id = || uuid::Uuid::new_v4().to_string();
+    let offer = json!({"order": order, "buyer_id": "ann", "seats": [0], "recipient_email": BOB, "request_id": new_id()});
+    let tomorrow = (jiff::Timestamp::now() + std::time::Duration::from_secs(86_400)).to_string();
+    let wish = json!({"performance": CARMEN, "buyer_id": "ann", "seats": [1], "expire_time": tomorrow, "contact": {"name": "Zelda"}, "request_id": new_id()});
+    let link = theatre.call("Tickets/TransferTicket", offer.clone()).await;
+    let held = theatre.call("BoxOffice/CreateLongHold", wish.clone()).await;
+    theatre.call("Seating/ReleaseHold", json!({"name": held["name"], "buyer_id": "ann"})).await;
+    theatre
+        .call(
+            "Tickets/CancelTransfer",
+            json!({"performance": CARMEN, "token": link["token"], "buyer_id": "ann"}),
+        )
+        .await;
+    theatre.call("Orders/RefundOrder", json!({"name": order})).await;
+    theatre.wait_for_state("ann", "REFUND", "SENT").await;
+    assert_eq!(theatre.erase("ann").await, "SUCCEEDED");
+    theatre.call("Tickets/TransferTicket", offer).await;
+    theatre.call("BoxOffice/CreateLongHold", wish).await;
+    assert_eq!(theatre.call("Mail/ListMail", json!({"buyer_id": "ann"})).await["messages"], json!([]));
+    assert!(
+        !theatre.call("Contacts/ExportBuyer", json!({"buyer_id": "ann"})).await.to_string().contains("Zelda")
+    );
+}
+
+#[tokio::test]
+async fn listed_seat_is_no_free_seat_of_its_allotment() {
+    let Some(theatre) = Theatre::open_market().await else { return };
+    theatre.update_performance("allotments", json!({"allotments": [{"id": "fans", "seats": [0, 1]}]})).await;
+    let wish = json!({"performance": CARMEN, "buyer_id": "ann", "seats": [0], "allotment": "fans", "box_office": true});
+    let order = theatre.pay_with(&theatre.call("Seating/HoldSeats", wish).await, "key").await;
+    theatre.list(&order["name"], &[0]).await;
+    assert_eq!(
+        theatre.call("Allotments/ListAllotments", json!({"parent": CARMEN})).await["allotments"][0]["free_seats"],
+        json!([1])
+    );
 }

@@ -1,13 +1,16 @@
 //! Contacts, mail, PDF tickets and sign-in, with a real SMTP server.
 
+mod account_faults;
 mod ballots;
 mod commands;
 mod contacts;
 mod faults;
 mod handovers;
 mod management;
+mod merged;
 mod messages;
 mod order_contacts;
+mod owed;
 mod pdf;
 mod sign_in;
 pub(crate) mod smtp_server;

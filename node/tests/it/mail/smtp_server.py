@@ -11,6 +11,7 @@ import email.policy
 import json
 import logging
 import ssl
+import time
 from typing import Any
 
 from aiosmtpd.smtp import SMTP, AuthResult, Envelope, Session
@@ -21,6 +22,8 @@ parser.add_argument("--tls", choices=["starttls", "implicit"])
 parser.add_argument("--certificates", help="folder with tls.crt and tls.key")
 parser.add_argument("--password")
 parser.add_argument("--ascii-only", action="store_true")
+parser.add_argument("--refuse", help="the answer to all content, or with 454 to all recipients")
+parser.add_argument("--rate", type=int, help="throttles the messages beyond so many in any second")
 settings = parser.parse_args()
 
 
@@ -40,6 +43,9 @@ def describe_message(envelope: Envelope) -> dict[str, Any]:
 class Handler:
     def __init__(self) -> None:
         self.faulted: set[str] = set()
+        self.accepted_at: list[float] = []
+        self.peers: set[Any] = set()
+        self.uploads = 0
 
     def is_first(self, address: str, local_part: str) -> bool:
         if not address.startswith(f"{local_part}@") or address in self.faulted:
@@ -48,6 +54,8 @@ class Handler:
         return True
 
     async def handle_RCPT(self, _server: SMTP, _session: Session, envelope: Envelope, address: str, _: Any) -> str:  # noqa: N802
+        if settings.refuse and settings.refuse.startswith("454"):
+            return settings.refuse
         if address.startswith("gone@"):
             return f"550 5.1.1 <{address}> is unknown"
         if self.is_first(address, "grey"):
@@ -55,8 +63,17 @@ class Handler:
         envelope.rcpt_tos.append(address)
         return "250 OK"
 
-    async def handle_DATA(self, _server: SMTP, _session: Session, envelope: Envelope) -> str:  # noqa: N802
-        print(json.dumps(describe_message(envelope)), flush=True)
+    async def handle_DATA(self, _server: SMTP, session: Session, envelope: Envelope) -> str:  # noqa: N802
+        now = time.monotonic()
+        self.peers.add(session.peer)
+        self.uploads += 1
+        if settings.refuse:
+            return settings.refuse
+        if settings.rate and sum(now - at < 1 for at in self.accepted_at) >= settings.rate:
+            return "454 Throttling failure: Maximum sending rate exceeded"
+        self.accepted_at.append(now)
+        so_far = {"at_s": now, "uploads": self.uploads, "connections": len(self.peers)}
+        print(json.dumps(describe_message(envelope) | so_far), flush=True)
         if self.is_first(envelope.rcpt_tos[0], "silent"):
             await asyncio.Event().wait()
         return "250 Queued"

@@ -27,6 +27,10 @@ pub(crate) struct ReceivedMail {
     pub(crate) text: String,
     pub(crate) html: String,
     pub(crate) files: BTreeMap<String, String>,
+    /// The clock and the counts of the server at the arrival.
+    pub(crate) at_s: f64,
+    pub(crate) uploads: u32,
+    pub(crate) connections: u32,
 }
 
 impl ReceivedMail {
@@ -60,6 +64,9 @@ impl Inbox {
     }
 
     pub(crate) async fn start(&mut self, flags: &[&str]) {
+        if let Some(mut earlier) = self.process.take() {
+            earlier.kill().await.expect("it ends");
+        }
         let mut command = Command::new(PYTHON);
         command.args([
             "-B",

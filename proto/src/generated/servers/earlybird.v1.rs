@@ -6062,6 +6062,14 @@ pub mod mail_server {
             &self,
             request: tonic::Request<crate::v1::ResendMailRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::MailMessage>, tonic::Status>> + Send;
+        /// Lets all failed messages wait again, for the present addresses. A message that is no longer true is then dropped.
+        fn resend_failed_mail(
+            &self,
+            request: tonic::Request<crate::v1::ResendFailedMailRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ResendFailedMailResponse>,
+            tonic::Status,
+        >> + Send;
         /// Queues a text for all ticket holders of a performance.
         ///
         /// Errors: `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`).
@@ -6172,6 +6180,12 @@ pub mod mail_server {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
                         crate::unary::encode_reply(<T as Mail>::resend_mail(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Mail/ResendFailedMail" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Mail>::resend_failed_mail(inner, request).await)
                     }))
                 }
                 "/earlybird.v1.Mail/SendAnnouncement" => {

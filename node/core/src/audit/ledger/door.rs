@@ -166,13 +166,14 @@ impl Ledger {
     }
 
     pub(super) fn require_unused(&self, seats: &[SeatIndex], findings: &mut Findings) {
-        let is_unused = |seat: &SeatIndex| {
-            self.door.tickets.get(seat).is_none_or(|ticket| ticket.passages.is_empty())
-                && (self.form < Form::V10 || !self.has_entered(*seat))
-        };
-        findings.require(Rule::CheckIns, seats.iter().all(is_unused), || {
+        findings.require(Rule::CheckIns, seats.iter().all(|&seat| self.is_unused(seat)), || {
             format!("a buyer gives back {seats:?}, with a ticket that has entered")
         });
+    }
+
+    pub(super) fn is_unused(&self, seat: SeatIndex) -> bool {
+        self.door.tickets.get(&seat).is_none_or(|ticket| ticket.passages.is_empty())
+            && (self.form < Form::V10 || !self.has_entered(seat))
     }
 
     pub(super) fn reissue_ticket(

@@ -1,6 +1,6 @@
 //! Exchanges of seats within an order (I17).
 
-use earlybird_engine::{Exchange, OrderId, OrderStateName, SeatIndex};
+use earlybird_engine::{Exchange, OrderId, SeatIndex};
 
 use super::orders::Order;
 use super::{Ledger, SeatOwner};
@@ -27,7 +27,8 @@ impl Ledger {
         }
         self.require_unlisted(new_seats, findings);
         self.move_holders(id, old_seats, new_seats);
-        let paid = OrderStateName::Paid;
+        self.end_links(id, old_seats);
+        let paid = self.find_usable_state(id, old_seats);
         let Some(order) = self.change_order(id, paid, paid, Rule::Exchanges, findings) else { return };
         let is_one_for_one = old_seats.len() == new_seats.len()
             && old_seats.iter().all(|seat| order.seats_left.contains(seat))

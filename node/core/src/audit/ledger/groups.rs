@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::mem::take;
 
-use earlybird_engine::{BuyerId, CategoryIndex, GroupOffer, GroupWish, SeatIndex};
+use earlybird_engine::{BuyerId, CategoryIndex, Form, GroupOffer, GroupWish, SeatIndex, Seats, Timestamp};
 use hashbrown::{HashMap, HashSet};
 
 use super::buyers::BuyerNumber;
@@ -19,6 +19,8 @@ pub(super) struct GroupBook {
     wishes: HashMap<BuyerNumber, BTreeMap<CategoryIndex, (u32, u64)>>,
     /// Categories in which a group may have become eligible by the current entry.
     to_review: HashSet<CategoryIndex>,
+    /// The last seats that each buyer has given back under `hold_again_after`, with the time.
+    pub(super) given_back: HashMap<BuyerNumber, (Timestamp, Seats)>,
 }
 
 impl GroupBook {
@@ -91,6 +93,15 @@ impl Ledger {
             },
         );
 
+        let is_returned =
+            self.groups.given_back.get(&buyer).is_some_and(|(at, returned)| {
+                *at == self.at && seats.iter().any(|seat| returned.contains(seat))
+            });
+        findings.require(
+            Rule::NobodyPassedOver,
+            !is_returned || !self.may_be_barred(buyer) || self.settings.is_sale_over(self.at),
+            || format!("{seats:?} are offered to {}, who has just given them back", name.0),
+        );
         let draws = self.settings.returns.is_drawn;
         let is_drawn_rightly = if offer.is_drawn {
             draws
@@ -154,6 +165,16 @@ impl Ledger {
         }
     }
 
+    fn may_be_barred(&self, buyer: BuyerNumber) -> bool {
+        let pause = self.settings.limits.over_time.hold_again_after_ms;
+        self.form >= Form::V11
+            && self
+                .groups
+                .given_back
+                .get(&buyer)
+                .is_some_and(|(since, _)| self.at < since.plus(pause).plus(self.settings.returns.rest_ms_max))
+    }
+
     fn require_no_earlier_group(&self, run: &[SeatIndex], joining: u64, findings: &mut Findings) {
         let Some(category) = run.first().and_then(|&seat| self.category_index_of(seat)) else { return };
         let limits = &self.settings.limits;
@@ -162,7 +183,11 @@ impl Ledger {
             .queues
             .range((category, 0)..=(category, limits.seats_per_hold_max.min(run.len() as u32)))
         {
-            let mut earlier = queue.range(..joining).map(|(_, buyer)| self.buyers.get(*buyer));
+            // A barred group may be passed over for another waiter, but must not be left waiting for free seats.
+            let earlier = queue
+                .range(..joining)
+                .filter(|(_, buyer)| joining == u64::MAX || !self.may_be_barred(**buyer));
+            let mut earlier = earlier.map(|(_, buyer)| self.buyers.get(*buyer));
             let passed =
                 earlier.find(|buyer| buyer.claims.saturating_add(count) <= limits.seats_per_buyer_max);
             findings.require(Rule::NobodyPassedOver, passed.is_none(), || {

@@ -58,6 +58,7 @@ impl Ledger {
         findings: &mut Findings,
     ) {
         self.require_open(findings);
+        self.require_end_by_close(seats, deadline, findings);
         self.insert_hold(id, buyer, seats, deadline, findings);
         let (record, limits) = (self.buyers.get(buyer), &self.settings.limits);
         let (buyer_max, hold_max) = match self.allotments.origin.is_box_office {
@@ -138,7 +139,19 @@ impl Ledger {
     }
 
     pub(super) fn extend_hold(&mut self, id: HoldId, deadline: Timestamp, findings: &mut Findings) {
+        // The start or the close of resale can cut a hold short.
+        let may_shorten = |hold: &Hold| {
+            deadline < hold.deadline && (hold.is_long || self.find_resale_cutoff(&hold.seats).is_some())
+        };
+        if self.form >= Form::V11
+            && self.holds.get(&id).is_some_and(may_shorten)
+            && let Some(hold) = self.holds.get_mut(&id)
+        {
+            (hold.deadline, hold.extensions) = (deadline, hold.extensions + 1);
+            return;
+        }
         let Some(hold) = self.require_usable_hold(id, Rule::HoldInTime, findings) else { return };
+        self.require_end_by_close(&hold.seats, deadline, findings);
         let limits = &self.settings.limits;
         let in_limits = deadline > hold.deadline
             && !hold.is_long
@@ -174,7 +187,9 @@ impl Ledger {
         let Some(hold) = self.require_hold(id, findings) else { return };
         let due = self.hold_time() >= hold.deadline && hold.order.is_none();
         let is_sold = self.returns.sells_late && self.buyers.get(hold.buyer).name.is_nobody();
-        findings.require(Rule::HoldInTime, due || is_sold, || {
+        let is_closed = hold.order.is_none()
+            && self.find_resale_cutoff(&hold.seats).is_some_and(|close| close <= self.at);
+        findings.require(Rule::HoldInTime, due || is_sold || is_closed, || {
             format!("hold {id} expired, due at {} and paid by {:?}", hold.deadline.0, hold.order)
         });
         if due {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use earlybird_engine::{BuyerId, CouponUse, HoldId, OrderId, OrderStateName, RefundId, RefundReason};
-use earlybird_engine::{Exchange, LineTax, OrderOrigin, PaymentFacts, ProviderRoute};
+use earlybird_engine::{Exchange, Form, LineTax, OrderOrigin, PaymentFacts, ProviderRoute};
 use earlybird_engine::{SeatCharge, SeatIndex, SeatPrice, Seats, Sequence, Settings, Timestamp};
 
 use super::Ledger;
@@ -20,6 +20,9 @@ pub(super) struct Order {
     pub(super) seats: Seats,
     /// The seats that were not refunded.
     pub(super) seats_left: Seats,
+    pub(super) pending_refunds: u32,
+    /// The seats of those refunds.
+    pub(super) refunding_seats: Vec<SeatIndex>,
     pub(super) amount_minor: i64,
     /// What each of `seats` is sold for; none from an entry of form 2.
     pub(super) charges: Box<[SeatCharge]>,
@@ -138,6 +141,14 @@ impl Ledger {
         order.changed_at = at;
         order.changed_by = sequence;
         Some(order)
+    }
+
+    /// The state that an order must have for a step with these seats. From format 11 on, a refund of other seats may be pending.
+    pub(super) fn find_usable_state(&self, id: OrderId, seats: &[SeatIndex]) -> OrderStateName {
+        let is_unbound = self.order(id).is_some_and(|order| {
+            order.pending_refunds > 0 && seats.iter().all(|seat| !order.refunding_seats.contains(seat))
+        });
+        if is_unbound && self.form >= Form::V11 { OrderStateName::Refunding } else { OrderStateName::Paid }
     }
 
     /// Marks an order as changed by the current entry, whatever its state.

@@ -78,6 +78,8 @@ impl Ledger {
             deposit_deadline: None,
             is_deposit_cancelled: false,
             settle_by: None,
+            pending_refunds: 0,
+            refunding_seats: Vec::new(),
             captured_late: false,
             is_forgotten: false,
             began_at: self.at,

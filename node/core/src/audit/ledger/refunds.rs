@@ -24,12 +24,22 @@ impl Ledger {
             return;
         }
         let late = refund.reason == RefundReason::LateCapture;
-        let from = if late { OrderStateName::Declined } else { OrderStateName::Paid };
+        let is_lost_fee = self.is_lost_fee(&refund);
+        let from = match self.order(refund.order) {
+            _ if late => OrderStateName::Declined,
+            Some(order) if is_lost_fee => order.state,
+            _ => self.find_usable_state(refund.order, &refund.seats),
+        };
         let refunding = OrderStateName::Refunding;
         let Some(order) = self.change_order(refund.order, from, refunding, Rule::Money, findings) else {
             return;
         };
         order.captured_late |= late;
+        order.pending_refunds += 1;
+        order.refunding_seats.extend_from_slice(&refund.seats);
+        if is_lost_fee {
+            return self.refunds.push(refund);
+        }
         let (seats_left, is_gone) =
             (order.seats_left.clone(), self.cancelled || refund.reason == RefundReason::DepositReverted);
         // A seat that is still on sale is refunded only with its whole sale or its whole deposit.
@@ -48,7 +58,18 @@ impl Ledger {
             self.require_no_lone_companion(refund.order, &refund.seats, findings);
             self.require_minimum_spend(refund.order, &refund.seats, findings);
         }
+        self.end_links(refund.order, &refund.seats);
         self.refunds.push(refund);
+    }
+
+    /// Whether a refund gives up fees that its order has kept.
+    fn is_lost_fee(&self, refund: &Refund) -> bool {
+        let kept_minor = self.order(refund.order).map_or(0, |order| order.fees_minor);
+        self.form >= Form::V11
+            && refund.reason == RefundReason::PaidByProvider
+            && refund.seats.is_empty()
+            && (1..=kept_minor).contains(&refund.amount_minor)
+            && refund.fee_minor == -refund.amount_minor
     }
 
     /// Checks that refund and fee add up to the amount that was paid for the seats, and that the fee is right for the
@@ -240,6 +261,7 @@ impl Ledger {
         else {
             return;
         };
+        order.end_refund(&refund);
         let before = order.seats_left.clone();
         order.seats_left.retain(|seat| !refund.seats.contains(seat));
         order.refunded_minor = order.refunded_minor.saturating_add(refund.amount_minor);
@@ -255,7 +277,7 @@ impl Ledger {
         findings.require(Rule::Money, settled == charged || (settled < charged && !is_all), || {
             format!("order {order_id} was charged {charged}, and {parts:?} are back, kept and reverted")
         });
-        if is_all {
+        if is_all && refund.fee_minor >= 0 {
             self.return_coupon(order_id, coupon.as_ref());
         }
         // An order whose payment was captured too late has no seats.
@@ -283,7 +305,11 @@ impl Ledger {
     pub(super) fn fail_refund(&mut self, id: RefundId, order: OrderId, findings: &mut Findings) {
         if let Some(refund) = self.settle_refund(id, order, RefundProgress::Failed, findings) {
             let to = state_after_refusal(&refund);
-            self.change_order(order, OrderStateName::Refunding, to, Rule::Money, findings);
+            if let Some(order) =
+                self.change_order(order, OrderStateName::Refunding, to, Rule::Money, findings)
+            {
+                order.end_refund(&refund);
+            }
         }
     }
 
@@ -312,6 +338,16 @@ impl Ledger {
         refund.outcome = outcome;
         refund.settled_at = Some(at);
         Some(refund.clone())
+    }
+}
+
+impl Order {
+    fn end_refund(&mut self, refund: &Refund) {
+        self.pending_refunds = self.pending_refunds.saturating_sub(1);
+        self.refunding_seats.retain(|seat| !refund.seats.contains(seat));
+        if self.pending_refunds > 0 {
+            self.state = OrderStateName::Refunding;
+        }
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::mem::take;
 
-use earlybird_engine::{Event, Listing, OrderId, OrderStateName, SalesChannel, SeatIndex, Timestamp};
+use earlybird_engine::{Event, Form, Listing, OrderId, SalesChannel, SeatIndex, Timestamp};
 use hashbrown::HashMap;
 
 use super::orders::Order;
@@ -103,7 +103,8 @@ impl Ledger {
             !self.is_resale_closed() && payouts.as_ref() == Some(&listing.payouts_minor),
             || format!("order {id} makes {listing:?}, where the terms give {payouts:?}"),
         );
-        let paid = OrderStateName::Paid;
+        self.end_links(id, &seats);
+        let paid = self.find_usable_state(id, &seats);
         let Some(order) = self.change_order(id, paid, paid, Rule::Resale, findings) else { return };
         order.seats_left.retain(|seat| !seats.contains(seat));
         for ((&seat, &payout_minor), issued_at) in
@@ -156,6 +157,25 @@ impl Ledger {
                 .collect();
         }
         self.renew_code(id, (seat, issued_at), findings);
+    }
+
+    /// The close of resale, if one of the seats is listed. It bounds holds from format 11 on.
+    pub(super) fn find_resale_cutoff(&self, seats: &[SeatIndex]) -> Option<Timestamp> {
+        (self.form >= Form::V11 && seats.iter().any(|&seat| self.resales.is_listed(seat)))
+            .then(|| self.settings.resale_closes_at())
+    }
+
+    pub(super) fn require_end_by_close(
+        &self,
+        seats: &[SeatIndex],
+        deadline: Timestamp,
+        findings: &mut Findings,
+    ) {
+        findings.require(
+            Rule::Resale,
+            self.find_resale_cutoff(seats).is_none_or(|close| deadline <= close.max(self.at)),
+            || format!("{seats:?} are held until {}, after the close of resale", deadline.0),
+        );
     }
 
     fn is_resale_closed(&self) -> bool {

@@ -43,6 +43,7 @@ impl Ledger {
 
     pub(super) fn record_places_given_back(&mut self, buyer: BuyerNumber, seats: &[SeatIndex]) {
         if self.settings.limits.over_time.hold_again_after_ms > Millis(0) {
+            self.groups.given_back.insert(buyer, (self.at, seats.into()));
             let places = seats.iter().filter(|seat| self.layout.standing_area_of(**seat).is_some());
             self.returns.places_given_back.extend(places.map(|place| ((buyer, *place), self.at)));
         }

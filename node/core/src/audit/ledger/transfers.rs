@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use earlybird_engine::{BuyerId, Event, OrderId, OrderStateName, SeatIndex, TRANSFER_TTL, Transfer};
+use earlybird_engine::{BuyerId, Event, Form, OrderId, SeatIndex, TRANSFER_TTL, Transfer};
 use hashbrown::HashMap;
 
 use super::Ledger;
@@ -27,10 +27,11 @@ impl Ledger {
                 self.require_movable(transfer, findings);
                 let is_right = self.are_transfers_open()
                     && transfer.deadline_ms <= self.at.plus(TRANSFER_TTL).0
-                    && self.order(id).is_some_and(|order| order.state == OrderStateName::Paid);
+                    && self.order(id).is_some_and(|order| order.state == self.find_usable_state(id, &seats));
                 findings.require(Rule::Transfers, is_right, || {
                     format!("the terms or order {id} allow no transfer of {seats:?}")
                 });
+                self.end_links(id, &seats);
                 self.transfers.offered.entry(id).or_default().push((**transfer).clone());
             }
             Event::TransferCancelled(transfer) => self.close_transfer(transfer, findings),
@@ -38,6 +39,22 @@ impl Ledger {
             Event::TransferReturned { buyer, transfer } => self.return_transfer(buyer, transfer, findings),
             _ => {}
         }
+    }
+
+    pub(super) fn end_links(&mut self, id: OrderId, seats: &[SeatIndex]) {
+        if let Some(links) = self.transfers.offered.get_mut(&id).filter(|_| self.form >= Form::V11) {
+            links.retain(|link| !link.seat_indexes().iter().any(|seat| seats.contains(seat)));
+        }
+    }
+
+    /// From format 11 on, a link binds its seats only while it can be accepted.
+    fn is_binding(&self, link: &Transfer) -> bool {
+        let is_movable = |&seat: &SeatIndex| {
+            self.is_unused(seat) && self.ticket(seat).is_some_and(|(order, ..)| order == link.order_id())
+        };
+        self.at.0 < link.deadline_ms
+            && (self.form < Form::V11
+                || self.are_transfers_open() && link.seat_indexes().iter().all(is_movable))
     }
 
     fn close_transfer(&mut self, transfer: &Transfer, findings: &mut Findings) {
@@ -108,7 +125,7 @@ impl Ledger {
     /// Checks that the payer has these tickets, and has not offered them.
     pub(super) fn require_untransferred(&self, id: OrderId, seats: &[SeatIndex], findings: &mut Findings) {
         let offered =
-            self.transfers.offered.get(&id).into_iter().flatten().filter(|open| self.at.0 < open.deadline_ms);
+            self.transfers.offered.get(&id).into_iter().flatten().filter(|link| self.is_binding(link));
         let is_away = seats.iter().any(|&seat| self.transfers.holders.contains_key(&(id, seat)))
             || offered.flat_map(Transfer::seat_indexes).any(|seat| seats.contains(&seat));
         findings.require(Rule::Transfers, !is_away, || {

@@ -46,11 +46,16 @@ pub(crate) fn has_intents(route: &ProviderRoute) -> bool {
 }
 
 impl ProviderAccounts {
-    /// The route of a new payment in a performance; none for the default route.
-    pub(crate) fn choose_route(&self, performance: &str) -> Option<ProviderRoute> {
+    /// The organiser is empty for the account of the house.
+    pub(crate) fn choose_account<'p>(&self, performance: &'p str) -> (Gateway, &'p str) {
         let own = organiser_of(performance)
             .and_then(|name| Some((self.config.find_organiser_gateway(name)?, name)));
-        let (gateway, account) = own.unwrap_or((self.config.gateway, ""));
+        own.unwrap_or((self.config.gateway, ""))
+    }
+
+    /// The route of a new payment in a performance; none for the default route.
+    pub(crate) fn choose_route(&self, performance: &str) -> Option<ProviderRoute> {
+        let (gateway, account) = self.choose_account(performance);
         (gateway != Gateway::OF_DEFAULT_ROUTE).then(|| ProviderRoute {
             provider: gateway.name().to_owned(),
             account: account.to_owned(),

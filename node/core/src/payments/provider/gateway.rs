@@ -7,6 +7,9 @@ use earlybird_persistence::RefundAccount;
 /// The reason with which a refund of a disputed payment fails.
 pub(crate) const DISPUTED: &str = "DISPUTED";
 
+/// The code of the unknown outcome of a refund that is [`CancelState::AwaitingFunds`].
+pub(crate) const AWAITING_FUNDS: &str = "AWAITING_FUNDS";
+
 /// The two ids that identify a payment.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PaymentName {
@@ -153,6 +156,8 @@ pub enum CancelState {
     Done,
     /// It may still go back, so the refund must not be sent again.
     UnderWay,
+    /// The same, and the provider holds it until the seller's balance covers it.
+    AwaitingFunds,
     /// It did not go back, and the refund may be sent again.
     Failed,
 }
@@ -257,6 +262,12 @@ impl PaymentRecord {
         self.state == PaymentState::Captured
             && self.currency == currency
             && [self.amount_minor, self.balance_minor] == [amount_minor; 2]
+    }
+
+    /// The refunds that wait for the seller's balance. `balance_minor` lacks them already.
+    pub(crate) fn sum_unfunded(&self) -> i64 {
+        let held = self.cancels.iter().filter(|cancel| cancel.state == CancelState::AwaitingFunds);
+        held.fold(0, |sum, cancel| sum.saturating_add(cancel.amount_minor))
     }
 
     pub(crate) fn has_open_dispute(&self) -> bool {

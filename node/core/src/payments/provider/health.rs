@@ -1,11 +1,14 @@
 //! Detects outages of the provider, and logs each once at its beginning and once at its end, however many payments wait.
 
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 
+use earlybird_proto::v1::order::DeclineCause;
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-use super::gateway::GatewayError;
+use super::gateway::{AWAITING_FUNDS, GatewayError};
+use crate::payments::declines::classify_decline;
+use crate::runtime::log_limit::LogLimit;
 
 /// Calls in a row without a definite answer that count as an outage. Single calls fail every day.
 const CALLS_MIN: u64 = 8;
@@ -20,6 +23,7 @@ impl ProviderHealth {
     pub(crate) fn record_call<T>(&self, outcome: &Result<T, GatewayError>) {
         match outcome {
             Ok(_) | Err(GatewayError::Declined(_)) => self.count_answer(),
+            Err(GatewayError::Unknown { code, .. }) if code == AWAITING_FUNDS => self.count_answer(),
             Err(error @ (GatewayError::Unknown { .. } | GatewayError::Misconfigured(_))) => {
                 self.count_failure(error)
             }
@@ -53,27 +57,33 @@ impl ProviderHealth {
     }
 }
 
-/// Counts the calls whose secret key an account refuses, and logs only the first of a row.
+/// Counts the calls that an account refuses because of the set-up, and logs each kind once a minute.
 #[derive(Debug, Default)]
 pub(super) struct KeyRefusals {
-    is_logged: AtomicBool,
+    keys: LogLimit,
+    declines: LogLimit,
 }
 
 impl KeyRefusals {
     pub(super) fn report(&self, code: String) -> GatewayError {
         metrics::counter!("earlybird_payments_misconfigured_total").increment(1);
-        if !self.is_logged.swap(true, Ordering::Relaxed) {
+        if self.keys.is_due() {
             tracing::error!(
                 code,
-                "the payment provider does not accept our secret key: no payment can be settled until that is set right"
+                "the payment provider does not accept our secret key for a call; run earlybird doctor"
             );
         }
         GatewayError::Misconfigured(code)
     }
 
-    /// The account has accepted the key.
-    pub(super) fn reset(&self) {
-        self.is_logged.store(false, Ordering::Relaxed);
+    /// Does nothing for a decline that is the buyer's.
+    pub(super) fn report_decline(&self, code: &str, words: &str) {
+        if classify_decline(code) == DeclineCause::SetUp {
+            metrics::counter!("earlybird_payments_misconfigured_total").increment(1);
+            if self.declines.is_due() {
+                tracing::error!(code, words, "a payment fails because of the set-up; run earlybird doctor");
+            }
+        }
     }
 }
 

@@ -39,7 +39,12 @@ pub(crate) trait IntentGateway: Send + Sync + 'static {
     /// How long a buyer has for a [`NextAction`].
     fn action_timeout(&self) -> Duration;
     /// Returns the id of an intent that moves no money yet. The same payment and `attempt` get the same intent.
-    async fn create_intent(&self, charge: &Charge, attempt: u32) -> Result<String, GatewayError>;
+    async fn create_intent(
+        &self,
+        charge: &Charge,
+        description: &str,
+        attempt: u32,
+    ) -> Result<String, GatewayError>;
     /// Has one effect, however often it is called.
     async fn confirm_intent(&self, intent: &str, charge: &Charge) -> Result<IntentState, GatewayError>;
     /// None if the account has no such intent.

@@ -7,7 +7,7 @@ pub(super) mod http;
 pub(super) mod intents;
 pub(super) mod open;
 pub(super) mod probe;
-mod rate_queue;
+pub(super) mod rate_queue;
 pub(super) mod stripe;
 pub(super) mod toss;
 pub(super) mod webhook;

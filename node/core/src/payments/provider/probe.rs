@@ -16,7 +16,8 @@ pub struct KeyProbe {
     pub organiser: String,
     pub is_test_key: bool,
     pub lacks_webhook_secret: bool,
-    pub outcome: Result<(), GatewayError>,
+    /// For a key that is accepted, what it cannot do, as the ends of sentences.
+    pub outcome: Result<Vec<String>, GatewayError>,
 }
 
 /// # Errors
@@ -31,7 +32,7 @@ pub async fn probe_keys(
         let is_test_key = key.expose_secret().starts_with("test_");
         probes.push(Box::pin(async move {
             let unknown = PaymentName { order_reference: String::new(), payment_key: "none".into() };
-            let outcome = gateway.find_payment(&unknown).await.map(drop);
+            let outcome = gateway.find_payment(&unknown).await.map(|_| Vec::new());
             KeyProbe { provider: Gateway::Toss, organiser, is_test_key, lacks_webhook_secret: false, outcome }
         }));
     }

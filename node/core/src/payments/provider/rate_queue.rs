@@ -18,7 +18,7 @@ const WAIT_MS_MAX: u64 = 10_000;
 /// Without an answer of the store, the node keeps to the rate by itself. The provider refuses what is too much, and the call is repeated.
 const STORE_TIMEOUT: Duration = Duration::from_secs(1);
 
-pub(super) struct RateQueue {
+pub(crate) struct RateQueue {
     name: String,
     interval: Duration,
     store: Arc<dyn PaymentStore>,
@@ -45,14 +45,18 @@ impl Drop for WaitingCall<'_> {
 
 impl RateQueue {
     /// All nodes must give the queue the same name.
-    pub(super) fn new(name: String, calls_per_second: usize, store: Arc<dyn PaymentStore>) -> Self {
+    pub(crate) fn new(name: String, calls_per_second: usize, store: Arc<dyn PaymentStore>) -> Self {
         let interval = Duration::from_secs(1) / u32::try_from(calls_per_second).unwrap_or(u32::MAX).max(1);
+        Self::with_interval(name, interval, store)
+    }
+
+    pub(crate) fn with_interval(name: String, interval: Duration, store: Arc<dyn PaymentStore>) -> Self {
         let turns = Mutex::new(ReservedTurns { next_at: Instant::now(), ends_at: Instant::now() });
         Self { name, interval, store, waiting: AtomicU32::new(0), turns, can_wait: Mutex::new(()) }
     }
 
     /// Returns when the call may be sent.
-    pub(super) async fn wait_for_turn(&self, can_wait: bool) {
+    pub(crate) async fn wait_for_turn(&self, can_wait: bool) {
         self.waiting.fetch_add(1, Ordering::Relaxed);
         let _counted = WaitingCall(&self.waiting);
         let _behind = if can_wait { Some(self.can_wait.lock().await) } else { None };

@@ -297,6 +297,8 @@ fn is_suspect(row: &OrderRow, tallies: &mut PaymentTallies, seen: &mut HashSet<P
     match read_order_state(row) {
         // The transactions do not show whether a bank transfer failed.
         _ if bank_refunds::has_bank_refund(row) => true,
+        // Nor do they show a refund that the provider holds back.
+        OrderStateName::Refunding => true,
         OrderStateName::Paid | OrderStateName::Refunded => !tally.is_some_and(|tally| {
             !tally.lacks_some
                 && tally.currency == row.currency

@@ -6,3 +6,4 @@ pub(super) mod refund;
 mod refund_accounts;
 mod refund_to_account;
 mod refused_refund;
+mod waiting;

@@ -328,8 +328,8 @@ async fn count_paid_orders(shard: &Shard, created_at: Timestamp) -> (u64, u64) {
     let counting = look_at_orders(shard, 0, |state, order| {
         if order.state == OrderStateName::Paid {
             paid += 1;
-            owed += u64::from(is_owed(state, order, created_at));
         }
+        owed += u64::from(is_owed(state, order, created_at));
         true
     });
     counting.await;
@@ -338,8 +338,7 @@ async fn count_paid_orders(shard: &Shard, created_at: Timestamp) -> (u64, u64) {
 
 /// Whether the job has to begin a refund of an order. The engine must accept it, or the job would try for ever.
 fn is_owed(state: &State, order: &OrderView<'_>, created_at: Timestamp) -> bool {
-    order.state == OrderStateName::Paid
-        && !was_refused(state, order.order, created_at)
+    !was_refused(state, order.order, created_at)
         && state.quote_refund(created_at, &RefundBy::Cancellation, order.order, &[]).is_ok()
 }
 

@@ -20,7 +20,7 @@ use earlybird_persistence::{HoldToken, PerformanceId};
 use crate::payments::attempt_number::AttemptNumber;
 use crate::payments::compare::{Difference, DifferenceKind};
 use crate::payments::provider::accounts::classify_refusal;
-use crate::payments::provider::gateway::{DISPUTED, RefusalKind};
+use crate::payments::provider::gateway::{AWAITING_FUNDS, DISPUTED, RefusalKind};
 use crate::payments::reference::{REVERSION_MARK, cancel_key, old_refund_mark};
 use crate::payments::repeated_refusal::RepeatedRefusal;
 use crate::payments::tasks::TaskGuard;
@@ -64,6 +64,8 @@ enum Standing {
     Reverted,
     /// The money may be on its way: nothing may be sent until the record is definite.
     UnderWay,
+    /// The same, for as long as the seller's balance is too low.
+    AwaitingFunds,
     /// Some of the money went back by another way, so whether this refund is to be paid is for people.
     PaidByHand,
     /// It was not made, so it may be sent.
@@ -79,6 +81,8 @@ struct RefundAttempts {
     refusal: RepeatedRefusal,
     /// The provider's final code for the last one, until the payment's record confirms that the refund was not made.
     declined: Option<String>,
+    /// Whether the provider has just said that it holds the refund.
+    is_held: bool,
 }
 
 /// A refund to be made at the provider; each attempt sets its idempotency key.
@@ -101,6 +105,8 @@ pub(crate) struct Repayment {
     pub(crate) reason: RefundReason,
     /// What the provider has left of the payment after it, in minor units.
     pub(crate) balance_after_minor: i64,
+    /// Whether it has waited for funds, and so is listed as a difference.
+    pub(crate) was_held: bool,
 }
 
 impl Payments {
@@ -134,9 +140,18 @@ impl Payments {
                 if self.send_refund(repayment, &mut attempts).await {
                     return Some(RefundAnswer::Done);
                 }
-                if attempts.declined.is_none() {
+                if attempts.declined.is_none() && !attempts.is_held {
                     self.pause_task(guard, &mut backoff).await?;
                 }
+            }
+            if std::mem::take(&mut attempts.is_held) {
+                repayment.was_held = true;
+                self.wait_for_funds(
+                    repayment.order,
+                    (&repayment.cancellation, repayment.balance_after_minor),
+                    guard,
+                )
+                .await?;
             }
             // 2. Read the payment's record: was the refund made, and may it be sent again?
             let found =
@@ -192,6 +207,7 @@ impl Payments {
                     return Some(RefundAnswer::Refused(attempts.refusal.code));
                 }
                 Ok(Standing::Open) => may_cancel = true,
+                Ok(Standing::AwaitingFunds) => (may_cancel, attempts.is_held) = (false, true),
                 // Without a definite answer nothing is sent.
                 Ok(Standing::UnderWay) | Err(_) => {
                     may_cancel = false;
@@ -272,6 +288,10 @@ impl Payments {
             Ok(()) => return true,
             Err(GatewayError::Declined(code)) => {
                 attempts.declined = Some(code);
+                return false;
+            }
+            Err(GatewayError::Unknown { code, .. }) if code == AWAITING_FUNDS => {
+                (attempts.has_tried, attempts.is_held) = (true, true);
                 return false;
             }
             Err(GatewayError::Unknown { is_answered, code, .. }) => {
@@ -372,6 +392,7 @@ impl Repayment {
                 Standing::UnderWay
             }
             PaymentState::Cancelled | PaymentState::Captured if has(CancelState::Done) => Standing::Done,
+            _ if record.sum_unfunded() > 0 => Standing::AwaitingFunds,
             // One that somebody makes by hand counts in the balance already, and may still fail.
             _ if record.cancels.iter().any(|cancel| cancel.state == CancelState::UnderWay) => {
                 Standing::UnderWay
@@ -426,6 +447,7 @@ mod tests {
             cancellation,
             needs_account: false,
             is_asked_for: true,
+            was_held: false,
             exact_tax_free_minor: None,
             reason: RefundReason::Buyer,
             balance_after_minor: 400,

@@ -29,6 +29,7 @@ use super::provider::webhook::{PaymentHint, ReadWebhook, WebhookFault, WebhookMe
 use super::tasks::Task;
 use crate::config::Gateway;
 use crate::runtime::clock::Clock;
+use crate::runtime::log_limit::LogLimit;
 use crate::runtime::time::to_store;
 use crate::runtime::traces::{self, TraceContext};
 use crate::sale::directory::Directory;
@@ -83,6 +84,7 @@ pub struct Webhooks {
     directory: Weak<Directory>,
     payments: Arc<Payments>,
     lookups: Semaphore,
+    forbidden_warnings: LogLimit,
     /// Wakes the worker when a row was stored.
     news: Notify,
     /// The orders that are reviewed now, and those whose review has just ended, with the time of its end.
@@ -99,7 +101,16 @@ impl Webhooks {
         let directory = Arc::downgrade(directory);
         let lookups = Semaphore::new(LOOKUPS_MAX);
         let (news, reviews) = (Notify::new(), Mutex::default());
-        Arc::new(Self { store, clock, directory, payments, lookups, news, reviews })
+        Arc::new(Self {
+            store,
+            clock,
+            directory,
+            payments,
+            lookups,
+            forbidden_warnings: LogLimit::default(),
+            news,
+            reviews,
+        })
     }
 
     /// Handles a webhook that has come to the path of a provider.
@@ -120,11 +131,23 @@ impl Webhooks {
                     })
                 }
                 Err(WebhookFault::Malformed(what)) => WebhookOutcome::Malformed(what),
-                Err(WebhookFault::Forged) => WebhookOutcome::Forbidden,
+                Err(WebhookFault::Forged) => self.refuse_signature(provider),
                 Err(WebhookFault::Unavailable) => WebhookOutcome::Unavailable,
             };
         metrics::counter!("earlybird_webhooks_total", "outcome" => received.as_str()).increment(1);
         received
+    }
+
+    /// A deposit's wrong secret is not counted here: it may be that of an earlier account of the same hold.
+    fn refuse_signature(&self, provider: Gateway) -> WebhookOutcome {
+        metrics::counter!("earlybird_webhook_signatures_refused_total").increment(1);
+        if self.forbidden_warnings.is_due() {
+            tracing::warn!(
+                provider = provider.name(),
+                "a webhook has a wrong signature; check the webhook secret and the clock"
+            );
+        }
+        WebhookOutcome::Forbidden
     }
 
     async fn accept_webhook(

@@ -27,6 +27,12 @@ pub(super) fn coupon_changes(
         Event::PaymentConfirmed { .. } => smallvec![CouponStep::Redeem],
         Event::LateSold { .. } => smallvec![CouponStep::Bind, CouponStep::Redeem],
         Event::PaymentDeclined { .. } => smallvec![CouponStep::Release],
+        // The coupon has come back before fees are lost.
+        Event::Refunded { refund, .. }
+            if state.refund(*refund).is_some_and(|refund| refund.fee_minor < 0) =>
+        {
+            SmallVec::new()
+        }
         Event::Refunded { .. } if order.state == OrderStateName::Refunded => {
             let valid_until = to_store(at.plus(RETURNED_COUPON_TTL));
             let is_cancelled = state.cancelled_at().is_some();

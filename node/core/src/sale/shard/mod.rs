@@ -130,11 +130,12 @@ impl Shard {
         performance: Arc<PerformanceInfo>,
         epoch: Epoch,
         lease: Arc<Lease>,
-        state: State,
+        mut state: State,
         inbox_capacity: usize,
         generation: u64,
         clock: ShardClock,
     ) -> Self {
+        state.set_first_start(performance.spec.start_time);
         let durable = DurablePosition { sequence: state.sequence(), holds_accepted: state.holds_accepted() };
         Self {
             figures: SaleFigures::new(state.capacity()),

@@ -26,7 +26,7 @@ pub fn order_details(state: &State, order: &OrderView<'_>) -> OrderDetails {
         merchant_account: storable_text(&order.receipt.merchant_account),
         receipt_url: storable_text(&order.receipt.url),
         charges: charge_details(state, order),
-        refunds: state.refunds_of(order.order).map(|refund| refund_details(order, &refund)).collect(),
+        refunds: state.refunds_of(order.order).map(|refund| refund_details(state, order, &refund)).collect(),
         channel: order.origin.map(OrderOrigin::channel).and_then(stored_channel).map(Cow::Borrowed),
         allotment: order.origin.map(|origin| origin.allotment.as_str().into()).unwrap_or_default(),
         note: order.origin.map(|origin| storable_text(&origin.note)).unwrap_or_default(),
@@ -102,7 +102,7 @@ fn charge_details(state: &State, order: &OrderView<'_>) -> Vec<ChargeDetails> {
     charges.collect()
 }
 
-fn refund_details(order: &OrderView<'_>, refund: &RefundView<'_>) -> RefundDetails {
+fn refund_details(state: &State, order: &OrderView<'_>, refund: &RefundView<'_>) -> RefundDetails {
     let (name, failure) = match refund.state {
         RefundState::Pending => ("PENDING", ""),
         RefundState::Completed => ("COMPLETED", ""),
@@ -119,7 +119,7 @@ fn refund_details(order: &OrderView<'_>, refund: &RefundView<'_>) -> RefundDetai
         failure: storable_text(failure),
         began_at_ms: refund.began_at.0,
         settled_at_ms: refund.settled_at.map(|at| at.0),
-        taxes: tax_details(&order.taxes_of_refund(refund)),
+        taxes: tax_details(&state.find_returned_taxes(order, refund)),
     }
 }
 

@@ -57,10 +57,7 @@ impl Shard {
     /// When the performance starts, if it has a time.
     #[must_use]
     pub fn start_time(&self) -> Option<Timestamp> {
-        self.read_state(|state| match state.terms() {
-            Some(terms) => terms.start_time,
-            None => self.performance.spec.start_time,
-        })
+        self.read_state(earlybird_engine::State::start_time)
     }
 
     /// The time from which buyers get the codes of their tickets, unless it has passed.

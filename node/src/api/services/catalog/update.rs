@@ -103,7 +103,7 @@ impl Api {
         plan: impl Fn(&v1::Performance) -> Result<TermsPlan, Problem>,
         expires_at: Instant,
     ) -> Result<v1::Performance, Status> {
-        let (info, mut moves_start) = (shard.performance(), false);
+        let (info, mut moves_cutoff) = (shard.performance(), false);
         let answer = loop {
             // 2. Make the new terms from the present ones. A request that is repeated has changed the etag itself.
             let (present, former_starts, is_repeated) = shard.read_state(|state| {
@@ -126,7 +126,8 @@ impl Api {
                 record_former_starts(&mut terms, former_starts, &present, postponement, shard.now());
             }
             // The first attempt may have ended before it woke the deposits.
-            moves_start |= is_repeated || fields.iter().any(|field| field == "start_time");
+            moves_cutoff |= is_repeated
+                || fields.iter().any(|field| field == "start_time" || field.starts_with("resale_policy"));
             if fields.iter().any(|field| field == "phases" || field == "start_time") {
                 require_same_sign_in(&self.node, &info.id, &terms.settings, &present.phases).await?;
                 join_rooms(&self.node, &info.id, &rooms_to_join(&present, &terms.settings, shard.now()))
@@ -144,7 +145,7 @@ impl Api {
                 Ok(answer) => break answer,
             }
         };
-        if moves_start {
+        if moves_cutoff {
             self.node.payments.wake_deposits(&info.id);
         }
         let mut changes = self.read_durably(shard, PerformanceChanges::of_state).await?;

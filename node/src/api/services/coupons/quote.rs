@@ -1,5 +1,6 @@
 //! Calculates the price of a hold, with its tickets and a coupon.
 
+use crate::api::auth::Role;
 use earlybird_core::catalog::PerformanceInfo;
 use earlybird_core::changes::{sum_taxes, sum_taxes_of_line};
 use earlybird_core::coupons::price_seats;
@@ -39,8 +40,14 @@ impl Api {
                 return Err(Problem::new(Reason::NotHolder, "the hold belongs to another buyer"));
             }
             let charges = state.price_tickets(hold, view.seats, &tickets).map_err(refused)?;
+            // Buyers pay reservations and wins online too, and then have only their own types.
+            let is_at_counter = if state.ballot_turn(&view).is_some() {
+                caller.subject().is_some() && caller.is_staff()
+            } else {
+                state.is_box_office_hold(hold) && caller.require_role(Role::Cashier).is_ok()
+            };
             // What may be had is written below: the sale waits here.
-            Ok((view.seats.to_vec(), charges, state.terms_in_force().clone(), state.is_box_office_hold(hold)))
+            Ok((view.seats.to_vec(), charges, state.terms_in_force().clone(), is_at_counter))
         })?;
         // 2. Check that the buyer may choose these tickets. The grade is looked up only if a type asks for one.
         let settings = terms.settings_of(hold);
@@ -77,7 +84,10 @@ impl Api {
             taxes: sum_taxes_of_line(&taxes, line),
             ..wire_charge(info, *seat, charge)
         });
+        let (payment_provider, payment_organiser) = self.node.payments.name_account(id);
         Ok(v1::PriceQuote {
+            payment_provider: payment_provider.to_owned(),
+            payment_organiser: payment_organiser.to_owned(),
             amount_minor,
             discount_minor: amount_minor - payable_minor,
             payable_minor,

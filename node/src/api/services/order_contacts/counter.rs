@@ -54,7 +54,7 @@ impl CounterContact {
         api.store_order_contact(&self.caller, OrderContactRow { contact, payer: None, ..row }, deadline).await
     }
 
-    /// For a hold that the request has made. A retry keeps a later correction.
+    /// For a hold that the request has made. A retry keeps a later correction, and stores nothing after an erasure.
     pub(in crate::api::services) async fn store_for_new_hold(
         self,
         api: &Api,
@@ -64,7 +64,11 @@ impl CounterContact {
         let stored = async {
             let (id, hold) = names::hold("hold", hold)?;
             let found = api.node.contacts.of_holder(TicketHolder::of_hold(&id.into(), hold, buyer)).await?;
-            if found.own.is_some() {
+            let is_buyers = |state: &State| {
+                state.hold(hold).is_some_and(|held| held.buyer.0 == buyer)
+                    || state.orders_of(&buyer.into()).any(|order| order.hold == hold)
+            };
+            if found.own.is_some() || !api.find_shard(id).await?.read_state(is_buyers) {
                 return Ok(());
             }
             let row = OrderContactRow { contact: self.contact, ..found.draft_row() };

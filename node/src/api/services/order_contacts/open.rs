@@ -132,7 +132,10 @@ impl Api {
                 .own
                 .as_ref()
                 .is_some_and(|row| row.payer.is_some() && row.corrections.lines().count() < CORRECTIONS_MAX)
-            && matches!(order.state(), State::Paid | State::PartiallyRefunded | State::AwaitingDeposit)
+            && matches!(
+                order.state(),
+                State::Paid | State::PartiallyRefunded | State::Refunding | State::AwaitingDeposit
+            )
             && self.node.clock.now() < paid_at.plus(CORRECT_WITHIN)
     }
 

@@ -1,7 +1,9 @@
 //! `earlybird doctor`: checks a node's settings against the services that they name.
 
 mod diagnosis;
+mod refusals;
 mod services;
+mod shop_keys;
 mod websites;
 
 use std::path::PathBuf;
@@ -64,5 +66,6 @@ async fn diagnose(file: Option<PathBuf>) -> Vec<Diagnosis> {
     let (services, websites) =
         tokio::join!(services::check_services(&config), websites::check_websites(&config));
     found.extend(services.into_iter().chain(websites));
+    found.extend(refusals::check_refusals(&config).await);
     found
 }

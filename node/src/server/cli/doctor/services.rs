@@ -7,6 +7,7 @@ use earlybird_persistence::inspect_store;
 use tokio::net::TcpStream;
 
 use super::diagnosis::{Diagnosis, limit_time};
+use super::shop_keys::compare_shop_keys;
 use crate::api::auth::IssuerClient;
 use crate::clients::mailer::try_mailer;
 use crate::clients::{connect_beacon, connect_provider};
@@ -73,7 +74,10 @@ async fn check_payments(config: &Config) -> Vec<Diagnosis> {
         )];
     }
     match limit_time(probe_keys(&config.payments, connect_provider)).await {
-        Ok(probes) => probes.iter().flat_map(describe_probe).collect(),
+        Ok(probes) => {
+            let of_shops = compare_shop_keys(config, &probes).await;
+            probes.iter().flat_map(describe_probe).chain(of_shops).collect()
+        }
         Err(error) => {
             vec![Diagnosis::problem("payments", error, "Check the provider's base_url, and the firewall.")]
         }
@@ -90,12 +94,17 @@ fn describe_probe(probe: &KeyProbe) -> Vec<Diagnosis> {
         ),
     };
     let mut found = vec![match &probe.outcome {
-        Ok(()) if probe.is_test_key => Diagnosis::warning(
+        Ok(faults) if !faults.is_empty() => Diagnosis::problem(
+            "payments",
+            faults.iter().map(|fault| format!("{key} {fault}\n")).collect::<String>(),
+            "Correct that in the provider's dashboard.",
+        ),
+        Ok(_) if probe.is_test_key => Diagnosis::warning(
             "payments",
             format!("{key} is a test key, so buyers get tickets without paying"),
             "Replace it with the live key before you sell.",
         ),
-        Ok(()) => Diagnosis::ok("payments", format!("the provider accepts {key}")),
+        Ok(_) => Diagnosis::ok("payments", format!("the provider accepts {key}")),
         Err(GatewayError::Misconfigured(code)) => Diagnosis::problem(
             "payments",
             format!("the provider refuses {key}: {code}"),

@@ -63,7 +63,7 @@ async fn check_shop(origin: &str) -> Diagnosis {
     Diagnosis::of_check("shop", fix, check).await
 }
 
-async fn fetch_page(url: &str) -> anyhow::Result<(StatusCode, String)> {
+pub(super) async fn fetch_page(url: &str) -> anyhow::Result<(StatusCode, String)> {
     let mut tcp = HttpConnector::new();
     tcp.enforce_http(false);
     let connector = build_connector(url.starts_with("https:"), tcp)?;

@@ -61,7 +61,7 @@ pub(super) struct StripeClient {
     /// For the kinds of calls, in their order.
     queues: [RateQueue; 4],
     permits: Semaphore,
-    key_refusals: KeyRefusals,
+    pub(super) key_refusals: KeyRefusals,
 }
 
 impl StripeClient {
@@ -150,7 +150,6 @@ impl StripeClient {
     ) -> Result<PostReply<T>, CallError> {
         let status = response.status();
         if status.is_success() {
-            self.key_refusals.reset();
             let object = serde_json::from_slice(response.body());
             let object =
                 object.map_err(|error| report_silence(format!("a response that cannot be read: {error}")))?;
@@ -162,9 +161,8 @@ impl StripeClient {
         let ErrorBody { error } =
             body.map_err(|_| report_silence(format!("status {status} without an error object")))?;
         Err(match status {
-            // The message of this error has a part of the key.
             StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN => {
-                CallError::Indefinite(self.key_refusals.report(format!("{status}: {}", error.read_code())))
+                CallError::Indefinite(self.key_refusals.report(format!("{status}: {}", error.describe())))
             }
             // Stripe has not begun, and has stored nothing under the key.
             StatusCode::CONFLICT | StatusCode::TOO_MANY_REQUESTS => {

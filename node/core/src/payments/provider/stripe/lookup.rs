@@ -71,11 +71,15 @@ impl StripeGateway {
         &self,
         object: &MovementObject,
     ) -> Result<Option<PaymentName>, GatewayError> {
+        if object.metadata.is_foreign(&self.config.installation) {
+            return Ok(None);
+        }
         let name = object.metadata.read_payment_name();
         let may_be_ours = name.is_none() && matches!(object.object.as_str(), "refund" | "dispute");
         let Some(intent) = object.payment_intent.as_deref().filter(|_| may_be_ours) else { return Ok(name) };
         let intent = self.client.get::<NamedObject>(&["payment_intents", intent], &[]).await?;
-        Ok(intent.and_then(|intent| intent.metadata.read_payment_name()))
+        let own = intent.filter(|intent| !intent.metadata.is_foreign(&self.config.installation));
+        Ok(own.and_then(|intent| intent.metadata.read_payment_name()))
     }
 
     /// Lists balance transactions, the newest first. A list of intents would miss later refunds and disputes.

@@ -12,6 +12,7 @@ mod client;
 #[cfg(any(test, fuzzing))]
 pub mod fuzz;
 mod lookup;
+mod permissions;
 mod record;
 mod webhook;
 mod wire;
@@ -20,27 +21,28 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use bytes::Bytes;
 use earlybird_engine::Timestamp;
 use earlybird_persistence::PaymentStore;
-use http::{HeaderMap, Method, StatusCode};
+use earlybird_proto::v1::order::DeclineCause;
+use http::HeaderMap;
 use secrecy::{ExposeSecret as _, SecretString};
 use xxhash_rust::xxh3::xxh3_64;
 
 pub use self::client::STRIPE_VERSION;
 use self::client::{CallError, CallKind, StripeClient};
 use self::wire::{
-    ErrorBody, IntentObject, NamedObject, ORDER_REFERENCE, PAYMENT_KEY, REFUND_MARK, RefundObject,
-    TokenObject,
+    ErrorObject, INSTALLATION, IntentObject, NamedObject, ORDER_REFERENCE, PAYMENT_KEY, REFUND_MARK,
+    RefundObject, TokenObject,
 };
 use super::gateway::{
-    CancelState, Cancellation, Charge, DISPUTED, GatewayError, PaymentName, PaymentRecord, TransactionPage,
-    Window,
+    AWAITING_FUNDS, CancelState, Cancellation, Charge, DISPUTED, GatewayError, PaymentName, PaymentRecord,
+    TransactionPage, Window,
 };
 use super::http::{ConnectProvider, Credentials, ProviderHttp};
 use super::intents::{IntentGateway, IntentState};
 use super::webhook::{ReadWebhook, WebhookFault, WebhookMessage};
 use crate::config::{PaymentsConfig, StripeConfig};
+use crate::payments::declines::{INVALID_REQUEST, classify_decline};
 
 const TOKEN_PREFIX: &str = "ctoken_";
 const EXPAND_CHARGE: (&str, &str) = ("expand[]", "latest_charge.refunds");
@@ -93,22 +95,6 @@ impl StripeAccount {
         Ok(Self { http, config: config.clone(), is_live, webhook_secret })
     }
 
-    /// Asks for a payment intent that does not exist. Stripe says so only to a key that it accepts.
-    pub(super) async fn try_key(&self) -> Result<(), GatewayError> {
-        let request = self.http.build_request(Method::GET, &["payment_intents", "pi_none"], &[]);
-        let request = request.header("stripe-version", STRIPE_VERSION);
-        let response = self.http.send_request(request, Bytes::new(), self.config.stripe.read_timeout).await;
-        let response = response.map_err(GatewayError::from_silence)?;
-        let refusal = serde_json::from_slice::<ErrorBody>(response.body()).ok();
-        match response.status() {
-            status @ (StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN) => {
-                Err(GatewayError::Misconfigured(status.to_string()))
-            }
-            _ if refusal.is_some_and(|body| body.error.read_code() == "resource_missing") => Ok(()),
-            status => Err(GatewayError::from_silence(format!("unexpected status {status}"))),
-        }
-    }
-
     pub(super) fn start(self, name: &str, store: &Arc<dyn PaymentStore>) -> StripeGateway {
         let Self { http, config, is_live, webhook_secret } = self;
         if webhook_secret.is_none() {
@@ -137,21 +123,68 @@ fn write_metadata<'p>(payment: &'p PaymentName, mark: Option<&'p str>) -> Vec<(S
         .collect()
 }
 
+impl StripeGateway {
+    fn name_installation(&self) -> Option<(String, &str)> {
+        let name = self.config.installation.as_str();
+        (!name.is_empty()).then(|| (format!("metadata[{INSTALLATION}]"), name))
+    }
+
+    /// The reason of a decline. An invalid request is a fault of the set-up, unless its code is about the buyer's attempt.
+    fn read_decline(&self, refusal: &ErrorObject) -> String {
+        let code = refusal.read_code();
+        let is_buyers = refusal.kind != INVALID_REQUEST
+            || refusal.decline_code.is_some()
+            || ["payment_intent_", "payment_method_"].iter().any(|start| code.starts_with(start));
+        let reason =
+            if is_buyers || classify_decline(code) != DeclineCause::Other { code } else { INVALID_REQUEST };
+        self.client.key_refusals.report_decline(reason, &refusal.describe());
+        reason.to_owned()
+    }
+
+    /// The intent of an earlier order with the same hold and token. Its description had another booking reference.
+    async fn find_earlier_intent(&self, charge: &Charge, amount: &str) -> Result<String, GatewayError> {
+        let token = self
+            .client
+            .get::<TokenObject>(&["confirmation_tokens", &charge.payment.payment_key], &[])
+            .await?;
+        let intent = match token.and_then(|token| token.payment_intent) {
+            Some(id) => self.get_intent(&id).await?,
+            None => None,
+        };
+        let is_same = |intent: &IntentObject| {
+            intent.metadata.read_payment_name().as_ref() == Some(&charge.payment)
+                && intent.amount.to_string() == amount
+        };
+        intent
+            .filter(is_same)
+            .map(|intent| intent.id)
+            .ok_or_else(|| GatewayError::Declined(KEY_REUSED.to_owned()))
+    }
+}
+
 #[async_trait]
 impl IntentGateway for StripeGateway {
     fn action_timeout(&self) -> Duration {
         self.config.action_timeout
     }
 
-    async fn create_intent(&self, charge: &Charge, attempt: u32) -> Result<String, GatewayError> {
+    async fn create_intent(
+        &self,
+        charge: &Charge,
+        description: &str,
+        attempt: u32,
+    ) -> Result<String, GatewayError> {
         let PaymentName { order_reference, payment_key } = &charge.payment;
         if !payment_key.starts_with(TOKEN_PREFIX) {
-            return Err(GatewayError::Declined("NOT_A_CONFIRMATION_TOKEN".to_owned()));
+            let code = "NOT_A_CONFIRMATION_TOKEN";
+            self.client.key_refusals.report_decline(code, "the shop has sent a key of another provider");
+            return Err(GatewayError::Declined(code.to_owned()));
         }
         let (amount, currency) =
             (write_amount(charge.amount_minor, &charge.currency)?, charge.currency.to_ascii_lowercase());
-        let metadata = write_metadata(&charge.payment, None);
-        let mut form = vec![("amount", &*amount), ("currency", &currency), ("description", order_reference)];
+        let mut metadata = write_metadata(&charge.payment, None);
+        metadata.extend(self.name_installation());
+        let mut form = vec![("amount", &*amount), ("currency", &currency), ("description", description)];
         form.extend(
             self.config
                 .payment_methods
@@ -164,15 +197,10 @@ impl IntentGateway for StripeGateway {
         match self.client.post::<NamedObject>(CallKind::Create, &["payment_intents"], Some(&key), &form).await
         {
             Ok(reply) => Ok(reply.object.id),
-            Err(CallError::Refused(refusal)) => {
-                if refusal.code.is_none() && refusal.kind != KEY_REUSED {
-                    tracing::warn!(
-                        message = refusal.message,
-                        "Stripe refuses to create a payment; check payments.stripe.payment_methods and the currency"
-                    );
-                }
-                Err(GatewayError::Declined(refusal.read_code().to_owned()))
+            Err(CallError::Refused(refusal)) if refusal.kind == KEY_REUSED => {
+                self.find_earlier_intent(charge, &amount).await
             }
+            Err(CallError::Refused(refusal)) => Err(GatewayError::Declined(self.read_decline(&refusal))),
             Err(CallError::Indefinite(error)) => Err(error),
         }
     }
@@ -192,7 +220,7 @@ impl IntentGateway for StripeGateway {
             {
                 Err(CallError::Refused(refusal).into())
             }
-            Err(CallError::Refused(refusal)) => Ok(IntentState::Failed(refusal.read_code().to_owned())),
+            Err(CallError::Refused(refusal)) => Ok(IntentState::Failed(self.read_decline(&refusal))),
             Err(CallError::Indefinite(error)) => Err(error),
         }
     }
@@ -251,7 +279,8 @@ impl IntentGateway for StripeGateway {
             }
         };
         let amount = cancellation.amount_minor.map(|minor| write_amount(minor, currency)).transpose()?;
-        let metadata = write_metadata(payment, Some(reason));
+        let mut metadata = write_metadata(payment, Some(reason));
+        metadata.extend(self.name_installation());
         let mut form = vec![("payment_intent", intent.as_str())];
         form.extend(amount.as_deref().map(|amount| ("amount", amount)));
         form.extend(metadata.iter().map(|(name, value)| (name.as_str(), *value)));
@@ -275,6 +304,11 @@ impl IntentGateway for StripeGateway {
         };
         match record::read_refund_state(&refund) {
             CancelState::Done => Ok(()),
+            CancelState::AwaitingFunds => Err(GatewayError::Unknown {
+                why: "the refund waits for funds".to_owned(),
+                is_answered: true,
+                code: AWAITING_FUNDS.to_owned(),
+            }),
             CancelState::Failed => Err(GatewayError::Declined(record::read_refund_failure(&refund))),
             CancelState::UnderWay => {
                 Err(GatewayError::from_indefinite_answer("the refund has not arrived yet"))

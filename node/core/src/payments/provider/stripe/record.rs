@@ -35,9 +35,12 @@ pub(super) fn read_open_state(intent: IntentObject) -> Result<IntentState, Strin
     })
 }
 
-/// A pending refund counts as done. Some methods keep it pending for a week, and every refund can still fail later.
+/// A pending refund counts as done once it has its funds. Some methods keep it pending for a week, and every refund can still fail later.
 pub(super) fn read_refund_state(refund: &RefundObject) -> CancelState {
     match refund.status.as_str() {
+        "pending" if refund.pending_reason.as_deref() == Some("insufficient_funds") => {
+            CancelState::AwaitingFunds
+        }
         "succeeded" | "pending" => CancelState::Done,
         "failed" | "canceled" => CancelState::Failed,
         _ => CancelState::UnderWay,
@@ -46,6 +49,15 @@ pub(super) fn read_refund_state(refund: &RefundObject) -> CancelState {
 
 pub(super) fn read_refund_failure(refund: &RefundObject) -> String {
     refund.failure_reason.as_ref().unwrap_or(&refund.status).clone()
+}
+
+/// A method whose window is not known gets a short one.
+fn find_refund_window(method: &str) -> RefundWindow {
+    match method {
+        "card" | "link" => RefundWindow::Unlimited,
+        "bancontact" | "ideal" | "klarna" | "paypal" => RefundWindow::Days(180),
+        _ => RefundWindow::Days(30),
+    }
 }
 
 /// `refunds` are all of the intent's, the newest first.
@@ -62,7 +74,7 @@ pub(super) fn read_payment(
         let (amount_minor, state) = (to_minor(refund.amount)?, read_refund_state(refund));
         match state {
             CancelState::Failed => bank_refund = BankRefund::Returned(read_refund_failure(refund)),
-            CancelState::Done | CancelState::UnderWay => {
+            CancelState::Done | CancelState::UnderWay | CancelState::AwaitingFunds => {
                 balance_minor = balance_minor.saturating_sub(amount_minor)
             }
         }
@@ -95,11 +107,7 @@ pub(super) fn read_payment(
         .as_ref()
         .and_then(|charge| Some(charge.payment_method_details.as_ref()?.kind.as_str()));
     Ok(PaymentRecord {
-        refund_window: if matches!(method, Some("ideal" | "paypal")) {
-            RefundWindow::Days(180)
-        } else {
-            RefundWindow::Unlimited
-        },
+        refund_window: find_refund_window(method.unwrap_or_default()),
         payment: intent.metadata.read_payment_name().ok_or("the metadata of the intent names no order")?,
         state,
         amount_minor,

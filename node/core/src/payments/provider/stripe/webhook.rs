@@ -25,6 +25,8 @@ struct EventObject {
 #[derive(Deserialize)]
 struct EventData {
     object: serde_json::Value,
+    #[serde(default)]
+    previous_attributes: serde_json::Value,
 }
 
 pub(super) struct StripeEvent {
@@ -67,8 +69,10 @@ pub(super) fn parse_event(body: &[u8], is_live: bool) -> Result<StripeEvent, Str
     let object =
         MovementObject::deserialize(event.data.object).map_err(|error| format!("data.object: {error}"))?;
     // Most updates of a refund only add the bank's reference.
-    let is_news =
-        event.kind != "refund.updated" || matches!(object.status.as_deref(), Some("failed" | "canceled"));
+    let is_news = event.kind != "refund.updated"
+        || event.data.previous_attributes["pending_reason"] == "insufficient_funds"
+        || event.data.previous_attributes["status"] == "pending"
+        || matches!(object.status.as_deref(), Some("failed" | "canceled"));
     Ok(StripeEvent { id: event.id, change: is_news.then_some((hint, object)) })
 }
 

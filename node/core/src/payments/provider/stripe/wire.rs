@@ -9,6 +9,7 @@ use crate::payments::PaymentName;
 /// The keys of the metadata that tie Stripe's objects to an order and to a refund.
 pub(super) const ORDER_REFERENCE: &str = "earlybird_order";
 pub(super) const PAYMENT_KEY: &str = "earlybird_payment_key";
+pub(super) const INSTALLATION: &str = "earlybird_installation";
 pub(super) const REFUND_MARK: &str = "earlybird_refund";
 
 #[derive(Default, Deserialize)]
@@ -17,6 +18,11 @@ pub(super) struct ObjectMetadata(Option<BTreeMap<String, String>>);
 impl ObjectMetadata {
     pub(super) fn get(&self, key: &str) -> Option<String> {
         self.0.as_ref()?.get(key).cloned()
+    }
+
+    /// Whether another installation that shares the account has made the object.
+    pub(super) fn is_foreign(&self, installation: &str) -> bool {
+        self.get(INSTALLATION).is_some_and(|name| name != installation)
     }
 
     /// None for another shop's object, and for a refund or a dispute that this server has not made.
@@ -40,6 +46,21 @@ pub(super) struct ErrorObject {
 }
 
 impl ErrorObject {
+    /// Its code and its message, without the parts of keys and client secrets that Stripe quotes.
+    pub(super) fn describe(&self) -> String {
+        let is_secret = |word: &str| {
+            word.contains("_secret_")
+                || ["sk_", "rk_"].iter().any(|start| word.trim_start_matches(['\'', '"']).starts_with(start))
+        };
+        let words = self
+            .message
+            .as_deref()
+            .unwrap_or_default()
+            .split(' ')
+            .map(|word| if is_secret(word) { "(key)" } else { word });
+        format!("{}: {}", self.read_code(), words.collect::<Vec<_>>().join(" "))
+    }
+
     /// The most specific of its codes.
     pub(super) fn read_code(&self) -> &str {
         self.decline_code.as_deref().or(self.code.as_deref()).unwrap_or(&self.kind)
@@ -107,6 +128,7 @@ pub(super) struct RefundObject {
     pub(super) amount: i64,
     pub(super) status: String,
     pub(super) failure_reason: Option<String>,
+    pub(super) pending_reason: Option<String>,
     #[serde(default)]
     pub(super) metadata: ObjectMetadata,
 }

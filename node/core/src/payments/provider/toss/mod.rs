@@ -58,10 +58,7 @@ impl TossGateway {
     /// Returns the provider's answer to a call. An error is definite only if its code is final for that call.
     fn check_outcome<T>(&self, outcome: CallOutcome<T>, call: TossCall) -> Result<T, GatewayError> {
         let (refusal, is_kept) = match outcome {
-            CallOutcome::Done(done) => {
-                self.key_refusals.reset();
-                return Ok(done);
-            }
+            CallOutcome::Done(done) => return Ok(done),
             CallOutcome::Silence(why) => return Err(GatewayError::from_silence(why)),
             CallOutcome::Refused { refusal, is_kept } => (refusal, is_kept),
         };
@@ -70,8 +67,8 @@ impl TossGateway {
         if meaning == Meaning::Misconfigured {
             return Err(self.key_refusals.report(code));
         }
-        self.key_refusals.reset();
         if meaning == Meaning::Final {
+            self.key_refusals.report_decline(&code, &message);
             return Err(GatewayError::Declined(code));
         }
         // The provider may repeat even an internal error to its key, and a refund must not wait for that key.

@@ -4,13 +4,13 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
 
-use earlybird_engine::{Entry, Event, OrderId, Timestamp, decode_entry};
+use earlybird_engine::{Entry, Event, OrderId, RefundReason, Timestamp, decode_entry};
 use earlybird_persistence::{FeedStore, JournalStore, OrderRow, PerformanceId, Sequence, StoreError};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
 use super::changed_orders::visit_orders;
-use super::sums::{CategorySums, visit_seats};
+use super::sums::{CategorySums, is_for, visit_seats};
 use crate::runtime::time::to_calendar;
 
 /// Few enough to decode on a thread that serves sessions.
@@ -29,6 +29,8 @@ pub struct CashUpLine {
     pub currency: Box<str>,
     /// In the API's words; none for `ONLINE`.
     pub channel: Option<Cow<'static, str>>,
+    /// Refunds of online orders that staff have paid past the provider.
+    pub is_paid_outside: bool,
     /// The subject of a token, without its role.
     pub cashier: Box<str>,
 }
@@ -60,18 +62,23 @@ pub async fn cash_up(
             return;
         }
         visit_seats(order, &period, |moved| {
+            let refund = order.details.refunds.iter().find(|refund| Some(refund.refund) == moved.refund);
             let line = CashUpLine {
+                is_paid_outside: order.details.channel.is_none()
+                    && refund.is_some_and(|refund| is_for(refund, RefundReason::PaidOutside)),
                 day: zone.to_datetime(to_calendar(Timestamp(moved.at_ms))).date(),
                 currency: order.currency.as_ref().into(),
                 channel: order.details.channel.clone(),
                 cashier: Box::default(),
             };
-            if line.channel.is_none() {
+            if line.channel.is_none() && !line.is_paid_outside {
                 return sheet.lines.entry(line).or_default().add(&moved.sums);
             }
             let none = CounterDeals { sums: BTreeMap::new(), first_ms: u64::MAX, last_sequence: 0 };
             let deals = counters.entry(order.performance.clone()).or_insert(none);
-            deals.first_ms = deals.first_ms.min(moved.at_ms);
+            deals.first_ms = deals.first_ms.min(
+                refund.filter(|_| line.is_paid_outside).map_or(moved.at_ms, |refund| refund.began_at_ms),
+            );
             deals.last_sequence = deals.last_sequence.max(order.sequence.0);
             let deal = deals.sums.entry((order.order.0, moved.refund));
             deal.or_insert((line, CategorySums::default())).1.add(&moved.sums);
@@ -112,7 +119,9 @@ async fn find_cashiers(
             let subject = entry.by.split_once(':').map_or("", |(_, subject)| subject);
             let found =
                 entry.events.iter().filter_map(read_deal).filter(|deal| deals.sums.contains_key(deal));
-            cashiers.extend(found.map(|deal| (deal, subject.into())));
+            for deal in found {
+                cashiers.entry(deal).or_insert_with(|| subject.into());
+            }
         }
     }
     Ok(cashiers)
@@ -121,7 +130,9 @@ async fn find_cashiers(
 fn read_deal(event: &Event) -> Option<CounterDeal> {
     match event {
         Event::PaymentConfirmed { order, .. } => Some((order.0, None)),
-        Event::Refunded { refund, order } => Some((order.0, Some(refund.0))),
+        // The node itself completes a booking, once it has asked the provider.
+        Event::RefundBegun { refund, order, reason: RefundReason::PaidOutside, .. }
+        | Event::Refunded { refund, order } => Some((order.0, Some(refund.0))),
         _ => None,
     }
 }

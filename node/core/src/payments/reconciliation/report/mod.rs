@@ -32,6 +32,7 @@ pub use self::sums::{CategorySums, kept_by_reports};
 use self::sums::{Movement, ReportLine};
 pub use self::taxes::{TaxLine, TaxSums};
 use super::{ListedTransaction, ReconcileError, Reconciliation};
+use crate::payments::owed::sum_owed_in_row;
 use crate::payments::reference::payment_name;
 use crate::payments::{Direction, PaymentName, Window, order_reference_prefix};
 
@@ -48,6 +49,8 @@ const AT_ONCE_MAX: usize = 16;
 pub struct Report {
     pub lines: BTreeMap<ReportLine, CategorySums>,
     pub taxes: BTreeMap<TaxLine, TaxSums>,
+    /// The money that buyers are owed now, by performance, currency and channel.
+    pub owed: BTreeMap<ReportLine, i128>,
     /// None if the provider has not been asked.
     pub books: Option<Books>,
     /// Orders that are missing in the lines, since their rows are damaged.
@@ -104,6 +107,18 @@ impl Reconciliation {
         let add = |order: &OrderRow| {
             let kept_minor = sums::add_order(&mut report.lines, order, &within);
             taxes::add_taxes(&mut report.taxes, order, &within);
+            if let owed_minor @ 1.. = sum_owed_in_row(order)
+                && order.updated_at.0 >= within.start
+            {
+                let line = ReportLine {
+                    performance: order.performance.clone(),
+                    currency: order.currency.as_ref().into(),
+                    category: Box::default(),
+                    channel: order.details.channel.clone(),
+                    allotment: Box::default(),
+                };
+                *report.owed.entry(line).or_default() += owed_minor;
+            }
             // The provider's books have nothing of what others have taken.
             if compares && order.details.settle_by_ms.is_none() {
                 let moved_ms = add_movements(&mut balances, order, kept_minor, &within, &wide);

@@ -29,8 +29,9 @@ impl Reconciliation {
             };
             if facts.state == OrderStateName::Refunding {
                 let row = rows.iter().find(|row| row.order.0 == order.0);
-                let pending_minor =
-                    row.and_then(|row| row.details.refunds.last()).map_or(0, |refund| refund.amount_minor);
+                let pending_minor = row
+                    .and_then(|row| row.details.refunds.iter().find(|refund| refund.state == "PENDING"))
+                    .map_or(0, |refund| refund.amount_minor);
                 let balances = [facts.balance_minor(), facts.balance_minor().saturating_sub(pending_minor)];
                 return record.is_some_and(|record| {
                     record.payment == *payment

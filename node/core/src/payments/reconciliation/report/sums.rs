@@ -115,7 +115,16 @@ pub(super) fn visit_seats(order: &OrderRow, period: &Range<u64>, mut visit: impl
         }
     }
     for refund in completed_refunds(order).filter(|refund| period.contains(&settled_at(refund))) {
-        let returned = order.seats.iter().zip(&charges).filter(|(seat, _)| refund.seats.contains(&seat.0));
+        // Lost fees belong to the seats whose refunds had kept them.
+        let is_lost_fee = refund.fee_minor < 0;
+        let has_kept =
+            |earlier: &&RefundDetails| is_lost_fee && earlier.fee_minor > 0 && earlier.refund < refund.refund;
+        let sources = || completed_refunds(order).filter(has_kept).chain([refund]);
+        let returned = order
+            .seats
+            .iter()
+            .zip(&charges)
+            .filter(|(seat, _)| sources().any(|source| source.seats.contains(&seat.0)));
         let mut returned: Vec<_> =
             returned.map(|(_, charge)| (charge, i128::from(paid_for(charge)))).collect();
         let back = returned_minor(order, refund, &returned);
@@ -131,7 +140,7 @@ pub(super) fn visit_seats(order: &OrderRow, period: &Range<u64>, mut visit: impl
             paid_so_far = by_now;
             let share = |sum: i128| sum * by_now / paid - sum * before / paid;
             let sums = CategorySums {
-                seats_returned: 1,
+                seats_returned: u64::from(!is_lost_fee),
                 refunded_minor: share(back),
                 refund_fees_minor: share(refund.fee_minor.into()),
                 ..CategorySums::default()
@@ -175,7 +184,7 @@ fn returned_minor(order: &OrderRow, refund: &RefundDetails, returned: &[(&Charge
     }
 }
 
-fn is_for(refund: &RefundDetails, reason: RefundReason) -> bool {
+pub(super) fn is_for(refund: &RefundDetails, reason: RefundReason) -> bool {
     refund.reason == refund_reason_name(reason)
 }
 

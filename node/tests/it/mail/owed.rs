@@ -1,0 +1,164 @@
+//! Money that is owed is not called paid.
+
+use serde_json::{Value, json};
+use stripe_sim::{Account, Behaviour, SECRET_KEY, Simulator};
+
+use super::{ANN, CARMEN, Theatre, column_of};
+use crate::chaos::eventually;
+use crate::support::{paying_through_stripe, start_stripe};
+
+impl Theatre {
+    async fn switch_to_stripe(&mut self, behaviour: Behaviour) -> Simulator {
+        let stripe = start_stripe(behaviour).await;
+        for (name, value) in paying_through_stripe(&stripe.url(), SECRET_KEY) {
+            self.server.set_variable(name, &value);
+        }
+        self.server.kill9().await;
+        self.server.restart().await;
+        let mut behaviour = stripe.provider().behaviour();
+        behaviour.webhooks.url = Some(format!("http://{}/webhooks/stripe", self.server.http()));
+        stripe.provider().behave(behaviour).expect("a good URL");
+        stripe
+    }
+
+    async fn hold_for_ann(&self, seats: &[u32]) -> Value {
+        self.call("Seating/HoldSeats", json!({"performance": CARMEN, "buyer_id": "ann", "seats": seats}))
+            .await
+    }
+
+    async fn wait_for_money(&self, order: &Value, owed: &str, refunded: &str) {
+        eventually(&format!("{owed} is owed and {refunded} refunded"), async || {
+            let order = self.call("Orders/GetOrder", json!({"name": order})).await;
+            (order["owed_minor"] == owed && order["refunded_minor"] == refunded).then_some(())
+        })
+        .await;
+    }
+
+    async fn wait_for_differences(&self, kinds: &[&str]) {
+        eventually(&format!("the differences are {kinds:?}"), async || {
+            (column_of(&self.call("Payments/ListDifferences", json!({})).await["differences"], "kind")
+                == json!(kinds))
+            .then_some(())
+        })
+        .await;
+    }
+}
+
+#[tokio::test]
+async fn refund_that_stripe_holds_is_owed_until_the_top_up() {
+    let Some(mut theatre) = Theatre::open_market().await else { return };
+    let stripe = theatre.switch_to_stripe(Behaviour { lacks_funds: true, ..Behaviour::default() }).await;
+    let order = theatre.pay_with(&theatre.hold_for_ann(&[0, 1]).await, "ctoken_1").await["name"].clone();
+    assert_eq!(
+        theatre.call("Orders/RefundOrder", json!({"name": order, "seats": [0]})).await["state"],
+        "REFUNDING"
+    );
+    theatre.inbox.take(ANN, "Tickets cancelled").await.assert_says(&["We owe you KRW 50,000"]);
+    theatre.assert_prints("differences", &["Top up", "000 KRW"]).await;
+
+    theatre.call("Admin/CancelPerformance", json!({"name": CARMEN, "reason": "The tenor is ill."})).await;
+    theatre.wait_for_money(&order, "100000", "0").await;
+    let report = theatre.call("Payments/GetReport", json!({"performance": CARMEN})).await;
+    assert_eq!([&report["owed"][0]["owed_minor"], &report["lines"][0]["refunded_minor"]], ["100000", "0"]);
+    theatre.assert_prints("report|carmen|--quick", &["owed to buyers"]).await;
+    theatre.inbox.take(ANN, "Cancelled").await.assert_says(&["we owe you"]);
+    assert!(theatre.inbox.unread.lock().iter().all(|mail| !mail.text.contains("have refunded")));
+
+    stripe.provider().behave(Behaviour { lacks_funds: false, ..stripe.provider().behaviour() }).unwrap();
+    stripe.provider().change(Account::top_up);
+    theatre.wait_for_money(&order, "0", "100000").await;
+    theatre.inbox.take(ANN, "Refund for").await.assert_says(&["have refunded KRW 50,000"]);
+    theatre.wait_for_differences(&[]).await;
+    assert_eq!(stripe.provider().read(Account::list_books).totals.refunded_amount, 100_000);
+    theatre.assert_clean().await;
+}
+
+#[tokio::test]
+async fn cash_seller_hears_of_the_sale_and_can_use_the_other_tickets() {
+    let Some(theatre) = Theatre::open_market().await else { return };
+    let held = theatre.hold_for_ann(&[0, 1, 2, 3]).await;
+    let sale = json!({"hold": held["name"], "buyer_id": "ann", "amount_minor": held["amount_minor"], "channel": "BOX_OFFICE_CASH"});
+    let order = theatre.call("BoxOffice/SellHold", sale).await["name"].clone();
+    theatre.list(&order, &[0]).await;
+    theatre.buy_with("bob", 0, "key").await;
+    theatre.inbox.take(ANN, "Your seats are resold").await.assert_says(&["KRW 45,000", "box office"]);
+
+    theatre.give_to_bob(&order, 1).await;
+    theatre.list(&order, &[2]).await;
+    theatre
+        .call(
+            "Orders/ExchangeSeats",
+            json!({"name": order, "buyer_id": "ann", "old_seats": [3], "new_seats": [9]}),
+        )
+        .await;
+    let refunds =
+        theatre.call("Orders/RefundOrder", json!({"name": order, "seats": [9]})).await["refunds"].clone();
+    theatre.wait_for_money(&order, "95000", "0").await;
+    let settled = theatre
+        .call(
+            "Orders/SettleRefund",
+            json!({"name": order, "refund": refunds[1]["number"], "outcome": "MOVED"}),
+        )
+        .await;
+    assert_eq!(column_of(&settled["refunds"], "state"), json!(["COMPLETED", "PENDING"]));
+    theatre.wait_for_money(&order, "45000", "50000").await;
+    theatre.assert_clean().await;
+}
+
+#[tokio::test]
+async fn lost_dispute_takes_the_fee_of_a_resale_too() {
+    let Some(mut theatre) = Theatre::open_market().await else { return };
+    let stripe = theatre.switch_to_stripe(Behaviour::default()).await;
+    let paid = theatre.pay_with(&theatre.hold_for_ann(&[0, 1]).await, "ctoken_1").await;
+    let order = &paid["name"];
+    theatre.list(order, &[0]).await;
+    theatre.buy_with("bob", 0, "ctoken_2").await;
+    theatre.wait_for_refund(order, "COMPLETED").await;
+    for status in ["needs_response", "lost"] {
+        stripe
+            .provider()
+            .change(|account| account.set_dispute(super::text_of(&paid["payment_intent"]), status));
+    }
+    theatre.wait_for_differences(&["DISPUTED"]).await;
+    theatre.call("Orders/RefundOrder", json!({"name": order, "paid_by_provider": true})).await;
+    theatre.wait_for_money(order, "0", "100000").await;
+    theatre.wait_for_differences(&[]).await;
+    assert!(!theatre.inbox.take(ANN, "Tickets cancelled in").await.text.contains("We have refunded"));
+    let report = theatre.call("Payments/GetReport", json!({"performance": CARMEN})).await;
+    assert_eq!(
+        [&report["lines"][0]["kept_minor"], &report["taxes"][0]["refunded_minor"]],
+        ["50000", "100000"]
+    );
+    theatre.assert_clean().await;
+}
+
+#[tokio::test]
+async fn refund_by_hand_has_its_own_line_in_the_cash_up() {
+    let Some(theatre) = Theatre::open_market().await else { return };
+    let order = theatre.buy_with("ann", 0, "key").await;
+    theatre.call("Orders/RefundOrder", json!({"name": order, "paid_outside": true})).await;
+    let (now, hour) = (jiff::Timestamp::now(), std::time::Duration::from_secs(3_600));
+    let day = json!({"from_time": (now - hour).to_string(), "to_time": (now + hour).to_string(), "time_zone": "UTC"});
+    let lines = theatre.call("BoxOffice/GetCashUp", day).await["lines"].clone();
+    assert_eq!(column_of(&lines, "paid_outside"), json!([false, true]));
+    assert_eq!(column_of(&column_of(&lines, "sums"), "kept_minor"), json!(["50000", "-50000"]));
+}
+
+#[tokio::test]
+async fn held_refund_hides_no_lost_dispute() {
+    let Some(mut theatre) = Theatre::open_market().await else { return };
+    let stripe = theatre.switch_to_stripe(Behaviour { lacks_funds: true, ..Behaviour::default() }).await;
+    let paid = theatre.pay_with(&theatre.hold_for_ann(&[0, 1]).await, "ctoken_1").await;
+    theatre.call("Orders/RefundOrder", json!({"name": paid["name"], "seats": [0]})).await;
+    for status in ["needs_response", "lost"] {
+        stripe
+            .provider()
+            .change(|account| account.set_dispute(super::text_of(&paid["payment_intent"]), status));
+        eventually(status, async || {
+            (theatre.call("Payments/ListDifferences", json!({})).await["differences"][0]["provider_code"]
+                == status)
+                .then_some(())
+        })
+        .await;
+    }
+}
