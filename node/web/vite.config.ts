@@ -4,8 +4,8 @@ import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
 import { defineConfig, type Plugin, type UserConfig } from "vite";
 import { addNotices } from "./notices.ts";
 
-// Five builds: the seat map and the waiting room, each as one module for any page, the page of the demo, the console, and the scanner.
-// Names are fixed, since they are committed.
+// Six builds: the seat map and the waiting room, each as one module for any page, the page of the demo, the console, the scanner, and
+// the shop's checkout. Names are fixed, since they are committed.
 const output = { entryFileNames: "[name].js", assetFileNames: "[name][extname]" };
 
 // `make check-web` builds into another folder, because cargo may be reading dist/ at the same time.
@@ -65,6 +65,17 @@ const scanner: UserConfig = {
   build: { ...page("scanner").build, rolldownOptions: { input: { scanner: "src/scanner/index.html", "service-worker": "src/scanner/service-worker.ts" }, output } },
 };
 
-const builds: Record<string, UserConfig> = { production: element, "waiting-room": waitingRoom, scanner };
+const checkout: UserConfig = {
+  publicDir: false,
+  build: {
+    outDir: `${DIST}/checkout`,
+    emptyOutDir: true,
+    // Venues copy these scripts to change them.
+    minify: false,
+    rolldownOptions: { input: { pay: "src/checkout/pay.ts", payment: "src/checkout/payment.ts", stripe: "src/checkout/stripe.ts" }, output: { ...output, chunkFileNames: "pay-form.js" } },
+  },
+};
+
+const builds: Record<string, UserConfig> = { production: element, "waiting-room": waitingRoom, scanner, checkout };
 
 export default defineConfig(({ mode }) => builds[mode] ?? page(mode));

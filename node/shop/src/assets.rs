@@ -21,8 +21,9 @@ macro_rules! embed {
 }
 
 pub(crate) const BUILT_IN_FILES: &[(&str, &[u8])] = embed! {
-    "../public/": "shop.css", "exchange.js", "pay.js", "print.js", "queue.js", "seats.js", "stripe.js", "turn.js", "waitlist.js";
+    "../public/": "shop.css", "exchange.js", "print.js", "queue.js", "seats.js", "turn.js", "waitlist.js";
     "../public/": "posters/first-light.svg", "posters/neon-tide.svg", "posters/paper-orchard.svg";
+    "../../web/dist/checkout/": "pay.js", "pay-form.js", "payment.js", "stripe.js";
     "../../web/dist/demo/": "icon.svg";
     "../../web/dist/element/": "earlybird-seat-map.js";
     "../../web/dist/waiting-room/": "earlybird-waiting-room.js";

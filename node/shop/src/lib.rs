@@ -21,6 +21,7 @@ mod form;
 pub mod node;
 mod openid;
 mod pages;
+mod payment_keys;
 mod routes;
 mod server;
 mod session;

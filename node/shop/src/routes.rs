@@ -7,8 +7,9 @@ use crate::assets::BUILT_IN_FILES;
 use crate::node::Outcome;
 use crate::pages::{
     account, ballots, checkout, contact, correction, entrance, event, exchanges, listing, orders, payment,
-    refunds, resale, seats, share, sign_in, tickets, transfers, waitlist,
+    payment_progress, refunds, resale, seats, share, sign_in, tickets, transfers, waitlist,
 };
+use crate::payment_keys;
 use crate::visit::Visit;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -59,8 +60,10 @@ pub(crate) const ROUTES: &[Route] = define_routes! {
     POST "/disown/performances/{performance}/holds/{hold}" SignedIn share::disown_orders,
     POST "/pay/performances/{performance}/holds/{hold}" Anybody payment::pay,
     GET "/paid/performances/{performance}/holds/{hold}" Anybody payment::pay,
-    GET "/returned/performances/{performance}/holds/{hold}" Anybody payment::return_from_bank,
-    POST "/cancel-payment/performances/{performance}/orders/{order}" Anybody payment::cancel_payment,
+    GET "/returned/performances/{performance}/holds/{hold}" Anybody payment_progress::return_from_bank,
+    GET "/payment/performances/{performance}/holds/{hold}" Anybody payment_progress::show_payment,
+    POST "/cancel-payment/performances/{performance}/orders/{order}" Anybody payment_progress::cancel_payment,
+    GET "/payment-keys" Public payment_keys::send_keys,
     GET "/orders" Anybody orders::show_orders,
     GET "/performances/{performance}/orders/{order}" Anybody orders::show_order,
     GET "/address/performances/{performance}/orders/{order}" Anybody correction::show_form,

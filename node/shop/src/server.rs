@@ -13,7 +13,8 @@ use axum::routing::{MethodFilter, on};
 use axum::serve::ListenerExt as _;
 use earlybird_proto::Reason;
 use http::header::{
-    CONTENT_SECURITY_POLICY, HOST, ORIGIN, REFERRER_POLICY, SET_COOKIE, X_CONTENT_TYPE_OPTIONS,
+    CONTENT_SECURITY_POLICY, HOST, ORIGIN, REFERRER_POLICY, SET_COOKIE, STRICT_TRANSPORT_SECURITY,
+    X_CONTENT_TYPE_OPTIONS,
 };
 use http::request::Parts;
 use http::{HeaderValue, StatusCode};
@@ -40,7 +41,7 @@ const STACK_BYTES: usize = 32 << 20;
 const FORM_BYTES_MAX: usize = 10_000;
 const FORM_TIME_MAX: Duration = Duration::from_secs(10);
 const STOP_TIME_MAX: Duration = Duration::from_secs(10);
-const TOSS_HOSTS: &str = "https://*.tosspayments.com";
+const TOSS_HOSTS: &str = "https://*.tosspayments.com https://toss.im https://*.toss.im";
 const STRIPE_PAGES: &str = "https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com";
 const STRIPE_API: &str = "https://api.stripe.com";
 
@@ -138,7 +139,7 @@ fn build_router(shop: Arc<Shop>) -> Router {
 
 async fn respond(shop: Arc<Shop>, route: Option<&'static Route>, request: Request) -> Response {
     let (started_at, (head, body)) = (Instant::now(), request.into_parts());
-    let policy = write_policy(&shop, head.uri.path());
+    let (policy, has_tls) = (write_policy(&shop, head.uri.path()), shop.settings.url.starts_with("https:"));
     let mut response = if route.is_some_and(|route| route.is_post) {
         // The task goes on when the buyer leaves, so a payment is not abandoned halfway.
         tokio::spawn(answer(shop, route, head, body)).await.expect("a handler does not panic")
@@ -149,6 +150,8 @@ async fn respond(shop: Arc<Shop>, route: Option<&'static Route>, request: Reques
     headers.extend(HeaderValue::try_from(policy).map(|policy| (CONTENT_SECURITY_POLICY, policy)));
     headers.insert(X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
     headers.insert(REFERRER_POLICY, HeaderValue::from_static("same-origin"));
+    headers
+        .extend(has_tls.then(|| (STRICT_TRANSPORT_SECURITY, HeaderValue::from_static("max-age=31536000"))));
     let (route, status) = (route.map_or("other", |route| route.path), response.status().as_str().to_owned());
     metrics::counter!("earlybird_shop_requests_total", "route" => route, "status" => status).increment(1);
     metrics::histogram!("earlybird_shop_request_seconds", "route" => route).record(started_at.elapsed());
@@ -264,12 +267,12 @@ fn explain_failure(visit: &Visit, route: Option<&Route>, error: &ShopError) -> O
 
 /// The provider's window needs its own hosts, and styles in its markup. Only the pages that open it allow them.
 fn write_policy(shop: &Shop, path: &str) -> String {
-    let Settings { browsers, pictures, stripe_key, toss_client_key, .. } = &shop.settings;
-    let (is_checkout, is_order) =
-        (path.starts_with("/pay/"), path.starts_with("/performances/") && path.contains("/orders/"));
-    let provider = match stripe_key.is_empty() {
-        false => (is_checkout || is_order).then_some((STRIPE_PAGES, STRIPE_API)),
-        true => (is_checkout && !toss_client_key.is_empty()).then_some((TOSS_HOSTS, TOSS_HOSTS)),
+    let (Settings { browsers, pictures, payment_hosts, .. }, keys) =
+        (&shop.settings, shop.choose_account(path).keys);
+    let is_checkout = path.starts_with("/pay/");
+    let provider = match keys.stripe_key.is_empty() {
+        false => (is_checkout || path.starts_with("/payment/")).then_some([STRIPE_PAGES, STRIPE_API]),
+        true => (is_checkout && !keys.toss_client_key.is_empty()).then_some([TOSS_HOSTS; 2]),
     };
     let images = format!("img-src 'self' {pictures}");
     let (base, images) = (
@@ -280,7 +283,8 @@ fn write_policy(shop: &Shop, path: &str) -> String {
         None => {
             format!("{base}; script-src 'self'; style-src 'self'; {images}; connect-src 'self' {browsers}")
         }
-        Some((pages, api)) => {
+        Some(hosts) => {
+            let [pages, api] = hosts.map(|own| format!("{own} {payment_hosts}").trim_end().to_owned());
             format!(
                 "{base}; script-src 'self' {pages}; style-src 'self' 'unsafe-inline'; {images} {pages}; connect-src 'self' {api}; frame-src {pages}"
             )

@@ -1,5 +1,6 @@
 //! The settings file and the variables. `shop.example.toml` explains each key.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail, ensure};
@@ -9,6 +10,8 @@ use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer};
 use serde::de::{MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 use url::Url;
+
+use crate::payment_keys::PaymentKeys;
 
 pub const VARIABLES: [&str; 11] = [
     "NODE",
@@ -41,6 +44,8 @@ pub struct Settings {
     pub toss_client_key: String,
     pub stripe_key: String,
     pub stripe_methods: String,
+    pub organisers: BTreeMap<String, PaymentKeys>,
+    pub payment_hosts: String,
     pub sign_in: SignInRule,
     pub mailed_codes: bool,
     pub secret_file: Option<PathBuf>,
@@ -125,6 +130,8 @@ impl Default for Settings {
             toss_client_key: String::new(),
             stripe_key: String::new(),
             stripe_methods: "card".into(),
+            organisers: BTreeMap::new(),
+            payment_hosts: String::new(),
             sign_in: SignInRule::Off,
             mailed_codes: true,
             secret_file: None,
@@ -211,10 +218,10 @@ impl Settings {
             self.time_zone
         );
         let is_host_sign = |sign: char| sign == ' ' || sign.is_ascii_graphic() && !";,".contains(sign);
-        ensure!(
-            self.pictures.chars().all(is_host_sign),
-            "pictures (PICTURES): must be hosts with spaces between them"
-        );
+        for (key, hosts) in [("pictures (PICTURES)", &self.pictures), ("payment_hosts", &self.payment_hosts)]
+        {
+            ensure!(hosts.chars().all(is_host_sign), "{key}: must be hosts with spaces between them");
+        }
         ensure!(
             self.accent.is_empty() || parse_colour(&self.accent).is_some(),
             "accent: must be a colour such as \"#7a1f3d\""
@@ -245,16 +252,21 @@ impl Settings {
     }
 
     fn check_payments(&self, simulator: Option<Simulator>) -> anyhow::Result<()> {
-        // Both keys are written into every payment page.
-        ensure!(
-            self.stripe_key.is_empty() || self.stripe_key.starts_with("pk_"),
-            "STRIPE_KEY must be a publishable key, which begins with pk_. The secret key belongs to the node."
-        );
-        ensure!(
-            !["_sk_", "_gsk_"].iter().any(|mark| self.toss_client_key.contains(mark)),
-            "TOSS_CLIENT_KEY must be a client key. The secret key belongs to the node."
-        );
-        match (self.toss_client_key.is_empty() && self.stripe_key.is_empty(), simulator) {
+        // A venue's own script may open another window of Toss than the widget.
+        let uses_widget = self.files_dir.as_ref().is_none_or(|folder| !folder.join("public/pay.js").exists());
+        let house = PaymentKeys::of_house(self);
+        house.check(["STRIPE_KEY", "TOSS_CLIENT_KEY"], uses_widget)?;
+        for (name, keys) in &self.organisers {
+            ensure!(
+                keys.stripe_key.is_empty() != keys.toss_client_key.is_empty(),
+                "organisers.{name}: needs either stripe_key or toss_client_key"
+            );
+            keys.check(
+                [&format!("organisers.{name}.stripe_key"), &format!("organisers.{name}.toss_client_key")],
+                uses_widget,
+            )?;
+        }
+        match (house.is_empty() && self.organisers.is_empty(), simulator) {
             (true, None) => bail!(
                 "set toss_client_key or stripe_key. To try the shop without real money, pass --simulate-payments"
             ),

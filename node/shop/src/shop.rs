@@ -17,16 +17,16 @@ use crate::clients::TrustedProxies;
 use crate::cookies::Signer;
 use crate::node::NodeClient;
 use crate::openid::IdentityProvider;
+use crate::payment_keys::PaymentKeys;
 use crate::settings::{Settings, SignInRule, Simulator, read_secret};
 use crate::texts::BUILT_IN_TEXTS;
 
 const SECRET_BYTES_MIN: usize = 32;
-/// Without Stripe, other currencies are paid by `BeginPayment` and `SettlePayment`.
-const TOSS_CURRENCIES: [&str; 3] = ["KRW", "USD", "JPY"];
 
 pub(crate) struct Shop {
     pub(crate) settings: Settings,
-    pub(crate) uses_stripe: bool,
+    pub(crate) house_keys: PaymentKeys,
+    pub(crate) simulates_stripe: bool,
     pub(crate) is_simulated: bool,
     pub(crate) node: NodeClient,
     pub(crate) catalogue: Catalogue,
@@ -64,7 +64,8 @@ impl Shop {
         let cache_age_max = Duration::from_millis(settings.cache_ms.into());
         let proxies = settings.trusted_proxies.as_deref().map(TrustedProxies::parse).transpose()?;
         Ok(Self {
-            uses_stripe: !settings.stripe_key.is_empty() || simulator == Some(Simulator::Stripe),
+            house_keys: PaymentKeys::of_house(&settings),
+            simulates_stripe: simulator == Some(Simulator::Stripe),
             is_simulated: simulator.is_some(),
             catalogue: Catalogue::new(node.clone(), cache_age_max, settings.time_zone.clone()),
             bank: (simulator == Some(Simulator::Toss)).then(|| SimulatedBank::new(node.clone())),
@@ -86,11 +87,6 @@ impl Shop {
             node,
             settings,
         })
-    }
-
-    /// Whether the node's payment provider takes this currency.
-    pub(crate) fn takes_online(&self, currency: &str) -> bool {
-        self.uses_stripe || TOSS_CURRENCIES.contains(&currency)
     }
 
     /// The address of a poster, if the pages may load it.

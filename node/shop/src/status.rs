@@ -17,6 +17,8 @@ const READY_TIME_MAX: Duration = Duration::from_secs(1);
 
 pub(crate) fn route_status(shop: Arc<Shop>) -> anyhow::Result<Router> {
     let metrics = PrometheusBuilder::new().set_buckets(&LATENCY_BUCKETS_S)?.install_recorder()?;
+    // An alert sees the first increase only if the series was there before.
+    metrics::counter!("earlybird_shop_missing_keys_total").increment(0);
     let recorded = metrics.clone();
     tokio::spawn(async move {
         loop {

@@ -34,6 +34,7 @@ pub(crate) const BUILT_IN_TEXTS: BuiltInTexts = BuiltInTexts {
         "order.html",
         "orders.html",
         "parts.html",
+        "payment.html",
         "queue.html",
         "refund.html",
         "resale.html",

@@ -161,7 +161,7 @@ impl Visit {
     }
 
     fn describe_shop(&self) -> Value {
-        let settings = &self.shop.settings;
+        let (settings, account) = (&self.shop.settings, self.shop.choose_account(&self.path));
         let name_language = |other: Language| context! { name => fill_in(&other.templates, "words.language_name", context! {}).ok(), tag => other.tag };
         context! {
             name => settings.name.as_str(),
@@ -173,8 +173,8 @@ impl Visit {
             time_zone => settings.time_zone.as_str(),
             sign_in => Serde(settings.sign_in),
             is_simulated => self.shop.is_simulated,
-            uses_stripe => self.shop.uses_stripe,
-            stripe_key => settings.stripe_key.as_str(),
+            uses_stripe => account.uses_stripe,
+            stripe_key => account.keys.stripe_key.as_str(),
             has_terms => self.find_document("terms").is_some(),
             has_privacy => self.find_document("privacy").is_some(),
             other_languages => self.shop.texts.languages().filter(|other| other.tag != self.language.tag).map(name_language).collect::<Vec<_>>(),

@@ -6,6 +6,7 @@ import { randomUUID } from "node:crypto";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { openShopHouse, PLANS, PROGRAMS } from "./house.mjs";
 import { openInbox } from "./inbox.mjs";
 import { SHOP_SECRET } from "./released-cookies.mjs";
@@ -64,7 +65,15 @@ export class HttpBrowser {
       else this.cookies.delete(name);
     }
     const text = await answer.text();
-    return answer.status === 303 ? this.open(answer.headers.get("location")) : { status: answer.status, path: url.pathname.slice(1), text, headers: answer.headers };
+    return answer.status === 303 ? this.open(answer.headers.get("location")) : { status: answer.status, url, path: url.pathname.slice(1), text, headers: answer.headers };
+  }
+
+  /** Reloads the page of a payment for as long as it asks for that. */
+  async waitForPayment(page) {
+    const seconds = page.path.startsWith("payment/") && /http-equiv="refresh" content="(\d+)"/.exec(page.text)?.[1];
+    if (!seconds) return page;
+    await sleep(seconds * 1_000);
+    return this.waitForPayment(await this.open(page.url));
   }
 
   async canOpen(path) {
@@ -94,7 +103,7 @@ export class HttpBrowser {
   /** Returns the order's name. */
   async pay(hold, email) {
     await this.open(`pay/${hold}`, await this.fillCheckout(hold, email));
-    const { path, text } = await this.open(`pay/${hold}`);
+    const { path, text } = await this.waitForPayment(await this.open(`pay/${hold}`));
     assert.match(path, /\/orders\/\d+$/, text);
     return path;
   }

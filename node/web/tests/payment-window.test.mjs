@@ -15,7 +15,7 @@ let house;
 
 before(async () => {
   browser = await openBrowser();
-  house = await openShopHouse({ tossClientKey: "test_ck_stand_in" });
+  house = await openShopHouse({ tossClientKey: "test_gck_stand_in" });
 });
 after(async () => {
   await browser?.close();
@@ -29,7 +29,8 @@ const SCRIPT = `window.TossPayments = () => ({ widgets() {
     async setAmount(wanted) { amount = wanted; },
     async renderPaymentMethods({ selector }) { document.querySelector(selector).textContent = "By card"; },
     async renderAgreement() {},
-    async requestPayment({ orderId, successUrl, failUrl }) {
+    async requestPayment({ orderId, orderName, successUrl, failUrl }) {
+      if (orderName.length > 100 || !orderName.isWellFormed()) throw new Error("orderName");
       const { outcome } = window;
       if (outcome === "BELOW_MINIMUM_AMOUNT") throw Object.assign(new Error("The amount is too small."), { code: outcome });
       const paymentKey = "window-" + crypto.randomUUID();
@@ -55,7 +56,7 @@ async function openWithWindow(url, { provider } = house) {
 /** Opens the payment page for two seats of 25.55 each. */
 async function holdTwoSeats(currencyCode) {
   const settings = prices => ({ currencyCode, prices: prices.map(price => ({ ...price, amountMinor: 2_555n })) });
-  const performance = await sell(house.api, join(PLANS, "club.json"), currencyCode.toLowerCase(), currencyCode, settings);
+  const performance = await sell(house.api, join(PLANS, "club.json"), currencyCode.toLowerCase(), `${"Gala, ".repeat(16)}🎻🎻🎻 ${currencyCode}`, settings);
   const page = await openWithWindow(`${house.url}/${performance}`);
   await page.getByRole("button", { name: "Find the best 2 seats" }).click();
   await page.getByRole("button", { name: /^Pay .51\.10/ }).click();
@@ -113,7 +114,7 @@ test("whoever does not pay in the provider's window hears why, and can try again
 test("the provider's window opens only once the shop has the guest's address", async context => {
   const folder = await mkdtemp(join(tmpdir(), "earlybird-secret-"));
   await writeFile(join(folder, "secret"), "s".repeat(32));
-  const shop = await openShopHouse({ tossClientKey: "test_ck_stand_in", config: `sign_in = "optional"\nsecret_file = "${folder}/secret"` });
+  const shop = await openShopHouse({ tossClientKey: "test_gck_stand_in", config: `sign_in = "optional"\nsecret_file = "${folder}/secret"` });
   context.after(() => shop.close().then(() => rm(folder, { recursive: true })));
   const page = await openWithWindow(`${shop.url}/performances/late-set`, shop);
   await page.getByRole("button", { name: "Find the best 2 seats" }).click();

@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { before, test } from "node:test";
 import { Earlybird, timestampFromDate } from "@earlybird/sdk";
 import { readReleasedNames, recordNames } from "../../../sdk/typescript/tests/released.mjs";
-import { concert, sell } from "./sales.mjs";
+import { concert, payThroughStripe, sell } from "./sales.mjs";
 import { eventually, findFreePort, PLANS, PROGRAMS } from "./house.mjs";
 import { opened, openNode, openShop, sign } from "./own-node.mjs";
 import { createAccount, nameGuest, SHOP_SECRET, sealAsGuest, signValue, writeCodes, writeLinks, writeSession } from "./released-cookies.mjs";
@@ -53,7 +53,7 @@ before(async () => {
   address = `http://${HOST.includes(":") ? `[${HOST}]` : HOST}:${PORT}`;
   await openShop({
     NODE: `http://${node.grpc}`, BROWSERS: `http://${node.browsers}`, TOKEN: sign("web", "bff"), SHOP_URL, HOST, PORT,
-    TIME_ZONE: "Asia/Kathmandu", PICTURES: "https://pictures.example", TOSS_CLIENT_KEY: "test_ck_released",
+    TIME_ZONE: "Asia/Kathmandu", PICTURES: "https://pictures.example", TOSS_CLIENT_KEY: "test_gck_released",
   }, "earlybird-shop", "--config", join(folder, "shop.toml"));
 });
 
@@ -128,8 +128,10 @@ test("every released variable of make own-shop has its effect", async () => {
   const answer = await request("GET /");
   const list = await answer.text();
   const PORT = String(await findFreePort());
-  await openShop({ NODE: `http://${node.grpc}`, TOKEN: sign("web", "bff"), PORT, STRIPE_KEY: "pk_test_released", STRIPE_METHODS: "card,ideal" });
-  const hold = await holdSeat(nameGuest("stripe"));
+  const NODE = `http://${(await openNode(SHOP_URL, payThroughStripe({ url: "http://127.0.0.1:1" }))).grpc}`;
+  const stripeApi = new Earlybird(NODE, { token: sign("ops", "admin") });
+  await openShop({ NODE, TOKEN: sign("web", "bff"), PORT, STRIPE_KEY: "pk_test_released", STRIPE_METHODS: "card,ideal" });
+  const hold = await stripeApi.seating.holdSeats({ performance: await sell(stripeApi, join(PLANS, "club.json"), "gala", "Gala"), buyerId: nameGuest("stripe"), seats: [0] });
   const withStripe = await (await fetch(`http://127.0.0.1:${PORT}/pay/${hold.name}`, { headers: { cookie: "guest=stripe" } })).text();
   checkVariables("own-shop", {
     STRIPE_KEY: withStripe.includes("pk_test_released"),
@@ -143,7 +145,7 @@ test("every released variable of make own-shop has its effect", async () => {
     // The shop accepts forms only from its own origin.
     SHOP_URL: (await request("POST /code/performances/{performance}")).status === 303,
     BROWSERS: (await read("GET /performances/{performance}")).includes(`server="http://${node.browsers}"`),
-    TOSS_CLIENT_KEY: (await read("GET /pay/performances/{performance}/holds/{hold}")).includes("test_ck_released"),
+    TOSS_CLIENT_KEY: (await read("GET /pay/performances/{performance}/holds/{hold}")).includes("test_gck_released"),
   });
 });
 

@@ -6,6 +6,7 @@ import { after, before, test } from "node:test";
 import { sell } from "./sales.mjs";
 import { openBrowser, openPage } from "./browser.mjs";
 import { checkPage, openShopHouse, PLANS } from "./house.mjs";
+import { openMailingShop } from "./http-browser.mjs";
 import { STRIPE_SCRIPT } from "./stripe-script.mjs";
 
 let browser;
@@ -18,8 +19,8 @@ const press = (page, name) => page.getByRole("button", { name }).click();
 const reads = (page, name) => page.getByRole("heading", { name }).waitFor();
 
 /** Opens a shop, and in it the payment page for two seats of €100. */
-async function holdTwoSeats(context, key) {
-  const house = await openShopHouse({ stripe: { key, methods: "card" } });
+async function holdTwoSeats(context, key, openHouse = openShopHouse) {
+  const house = await openHouse({ stripe: { key, methods: "card" } });
   context.after(() => house.close());
   const cost = (prices, amountMinor) => prices.map(price => ({ ...price, amountMinor }));
   const performance = await sell(house.api, join(PLANS, "club.json"), "berlin", "Berlin", prices => ({
@@ -46,7 +47,7 @@ test("a buyer abandons 3-D Secure, fails it, completes it, and gets a refund", a
   await checkPage(page);
   await press(page, "Pay in another way");
   await endAction("Fail");
-  await page.getByRole("link", { name: "Pay in another way" }).click();
+  await page.getByRole("alert").getByText("not confirmed with your bank").waitFor();
   await endAction("Complete");
   await reads(page, "Booking confirmed");
   await page.getByText("Includes VAT <19%>").waitFor();
@@ -70,4 +71,21 @@ test("the Payment Element gets the present price, and its token pays", async con
   await reads(page, "Booking confirmed");
   assert.deepEqual((await readLedger()).payments.map(line => [line.payment_key, line.captured_amount]), [["ctoken_eur11999", 11_999]]);
   assert.deepEqual(page.faults, []);
+});
+
+test("Enter pays once, and Stripe gets the buyer's name, address and language", async context => {
+  const { page } = await holdTwoSeats(context, "pk_test_stand_in", openMailingShop);
+  await page.getByLabel("Promo code").fill("NONE");
+  await page.keyboard.press("Enter");
+  await page.waitForURL(/PROMO_CODE_INVALID/);
+  await page.getByText("Card number").waitFor();
+  await page.evaluate("isComplete = true; asked = []; void (onToken = details => new Promise(resolve => { asked.push(details); goOn = resolve; }))");
+  await page.getByRole("checkbox").check();
+  await page.getByLabel("Name", { exact: true }).fill("Ann");
+  await page.getByLabel("E-mail for the tickets").fill("ann@example.com");
+  for (const key of ["Enter", "Enter"]) await page.keyboard.press(key);
+  await page.getByRole("button", { name: "Pay €200", disabled: true }).waitFor();
+  assert.deepEqual(await page.evaluate("asked"), [{ key: "pk_test_stand_in", locale: "en", billing_details: { name: "Ann", email: "ann@example.com" } }]);
+  await page.evaluate("goOn()");
+  await reads(page, "Booking confirmed");
 });

@@ -8,6 +8,7 @@ use minijinja::{Value, context};
 
 use super::access_codes::find_access;
 use super::contact::{save_checkout, show_details};
+use super::payment_progress::link_to_outcome;
 use super::seal::write_seal;
 use super::share::link_with_choice;
 use crate::access::{find_order_of_hold, open_hold};
@@ -63,9 +64,25 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
         !kind.box_office_only && (kind.grades.is_empty() || kind.grades.contains(&access.grade))
     });
     let alias = visit.choose_alias(buyer);
-    let uses_toss_window = !shop.uses_stripe && !shop.is_simulated && shop.takes_online(currency);
+    let account = shop.choose_account(&visit.path);
+    let needs_key = quote.payable_minor > 0
+        && (account.takes_online(currency)
+            || quote.payment_provider == "stripe" && !shop.settings.organisers.is_empty());
+    if let Some(setting) = shop.find_missing_key(&account, &quote).filter(|_| needs_key) {
+        tracing::error!(
+            "{} cannot be paid: the node's account needs {setting} as the only key for it",
+            performance.name
+        );
+        metrics::counter!("earlybird_shop_missing_keys_total").increment(1);
+        return visit.tell(
+            StatusCode::SERVICE_UNAVAILABLE,
+            "payment_unavailable",
+            context! { note => "failures.PAYMENT_SET_UP" },
+        );
+    }
+    let uses_toss_window = !account.uses_stripe && !shop.is_simulated && account.takes_online(currency);
     let toss = uses_toss_window.then(|| {
-        context! { client_key => shop.settings.toss_client_key.as_str(), order_id => format!("{}{}", performance.payment_order_id_prefix, id_of(&hold.name)) }
+        context! { client_key => account.keys.toss_client_key.as_str(), order_id => format!("{}{}", performance.payment_order_id_prefix, id_of(&hold.name)) }
     });
     let values = context! {
         event => event.show(),
@@ -132,18 +149,25 @@ pub(super) fn return_to_checkout(visit: &Visit, coupon: &str, failure: &str) -> 
 
 /// The page for a hold that cannot be paid any more. After the back button or in a second tab, that is its order.
 pub(super) async fn leave_hold(visit: &Visit) -> Outcome<Answer> {
-    match find_order_of_hold(visit).await?.filter(|order| order.state() != order::State::Declined) {
-        Some(order) => Ok(Answer::go_to(&format!("/{}", order.name))),
-        None if is_booked(visit).await.unwrap_or(false) => {
+    match find_order_of_hold(visit).await? { // A payment may have been declined just now, which leaves its hold.
+Some(order) if order.state() != order::State::Declined || is_active(visit, &order).await => Ok(Answer::go_to(&link_to_outcome(&order))), _ if is_booked(visit).await.unwrap_or(false) => {
             let values = context! { note => "find_booking", sign_in => visit.offer_sign_in("/orders") };
             visit.tell(StatusCode::OK, "paid_elsewhere", values)
         }
-        None => visit.tell(
+        declined if visit.shop.catalogue.read_performance(performance_of(visit.name())).await?.cancellation.is_some() => {
+visit.tell(StatusCode::OK, "failures.PERFORMANCE_CANCELLED", context! { note => declined.map(|_| "payment_failed") })
+}
+declined => visit.tell(
             StatusCode::OK,
             "failures.HOLD_EXPIRED",
-            context! { back => format!("/{}", performance_of(visit.name())) },
+            context! { note => declined.map(|_| "payment_failed"), back => format!("/{}", performance_of(visit.name())) },
         ),
     }
+}
+
+async fn is_active(visit: &Visit, order: &v1::Order) -> bool {
+    let request = v1::GetHoldRequest { name: order.hold.clone(), buyer_id: order.buyer_id.clone() };
+    visit.shop.node.call(request).await.is_ok_and(|hold| hold.state() == hold::State::Active)
 }
 
 /// Whether the hold in the path has become an order, whoever may open that.

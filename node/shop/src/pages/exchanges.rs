@@ -27,7 +27,7 @@ pub(crate) async fn show_exchange(visit: &Visit) -> Outcome<Answer> {
     if count_exchanges_left(&order, &event.performance) == 0 {
         return Ok(return_to_order(visit, ""));
     }
-    let (mut old_seats, mut new_seats) = (order.seats_left.clone(), visit.form.seats("new"));
+    let (mut old_seats, mut new_seats) = (super::orders::list_own_seats(&order), visit.form.seats("new"));
     if old_seats.len() > 1 {
         let chosen = visit.form.seats("old");
         old_seats.retain(|seat| chosen.contains(seat));

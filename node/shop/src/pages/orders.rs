@@ -4,6 +4,7 @@ use earlybird_proto::time::duration_ms;
 use earlybird_proto::v1::{self, SalesChannel, order::State};
 use minijinja::{Value, context};
 
+use super::payment_progress::{is_at_provider, link_to_outcome};
 use crate::access::{OpenedOrder, list_orders, open_order};
 use crate::answer::Answer;
 use crate::catalogue::{Event, list_coming_phases, performance_of};
@@ -13,6 +14,8 @@ use crate::visit::Visit;
 
 /// An event stays among the coming ones this long after its start.
 const RUNNING_MS: u64 = 12 * 3_600_000;
+/// A page reloads this long for a refund. One that takes longer may take days.
+const REFUND_WATCH_MS: u64 = 30_000;
 
 pub(crate) async fn show_orders(visit: &Visit) -> Outcome<Answer> {
     let catalogue = &visit.shop.catalogue;
@@ -70,6 +73,9 @@ pub(crate) async fn show_order(visit: &Visit) -> Outcome<Answer> {
         return Ok(Answer::go_to(&format!("/received/{}", visit.name())));
     }
     let (order, event) = OpenedOrder::load(visit, access).await?;
+    if order.may_refund && is_at_provider(&order) {
+        return Ok(Answer::go_to(&link_to_outcome(&order)));
+    }
     let mut offered_seats = Vec::new();
     if event.performance.transfer_policy.is_some() && !order.seats_left.is_empty() {
         let open = visit.shop.node.call(v1::ListTransfersRequest { order: order.name.clone() }).await?;
@@ -92,8 +98,7 @@ pub(crate) async fn show_order(visit: &Visit) -> Outcome<Answer> {
 /// The values that all pages of an order have.
 pub(super) fn describe_order(order: &OpenedOrder, event: &Event) -> Value {
     let performance = &event.performance;
-    let (is_paid, is_on) =
-        (matches!(order.state(), State::Paid | State::PartiallyRefunded), performance.cancellation.is_none());
+    let (is_paid, is_on) = (is_paid(order), performance.cancellation.is_none());
     let bought_for =
         performance.former_starts.iter().find(|former| to_ms(former.change_time) >= to_ms(order.create_time));
     let later = performance
@@ -108,8 +113,9 @@ pub(super) fn describe_order(order: &OpenedOrder, event: &Event) -> Value {
     let is_simulated = ["https://receipts.example/", "https://receipts.stripe-sim.invalid/"]
         .iter()
         .any(|host| order.receipt_url.starts_with(host));
-    let own_seats: Vec<u32> =
-        order.seats_left.iter().copied().filter(|seat| !order.transferred_seats.contains(seat)).collect();
+    let own_seats = list_own_seats(order);
+    let is_at_counter = matches!(order.channel(), SalesChannel::BoxOfficeCash | SalesChannel::BoxOfficeCard);
+    let is_recent = to_ms(order.update_time).is_some_and(|ms| now_ms() < ms + REFUND_WATCH_MS);
     let is_open = |before_start: Option<prost_types::Duration>| {
         let before_ms = duration_ms(&before_start.unwrap_or_default()).unsigned_abs();
         is_paid
@@ -126,19 +132,33 @@ pub(super) fn describe_order(order: &OpenedOrder, event: &Event) -> Value {
         order => show("Order", &v1::Order { buyer_id: order.alias.clone(), ..v1::Order::clone(order) }),
         event => event.show(),
         former_start => bought_for.filter(|former| former.start_time != performance.start_time).and_then(|former| to_ms(former.start_time)),
-        has_tickets => is_on && !own_seats.is_empty() && (is_paid || order.state() == State::Refunding),
+        has_tickets => is_on && !own_seats.is_empty() && is_paid,
+        is_changing => matches!(order.state(), State::Paying | State::AwaitingDeposit) || order.state() == State::Refunding && is_recent && !is_at_counter,
         full_refund_close => to_ms(full_refund_close).filter(|_| is_paid && has_full_refund),
         can_refund => order.may_refund && is_paid && is_on && (has_full_refund || event.is_refundable()) && order.channel() == SalesChannel::Online,
         exchanges_left => if own_seats.is_empty() { 0 } else { count_exchanges_left(order, performance) },
         receipt_url => (!is_simulated).then_some(order.receipt_url.as_str()),
+        is_at_counter,
         is_paid,
     }
 }
 
+fn is_paid(order: &v1::Order) -> bool {
+    matches!(order.state(), State::Paid | State::PartiallyRefunded)
+        || order.state() == State::Refunding && !order.seats_left.is_empty()
+}
+
+/// The seats that are neither transferred nor being refunded.
+pub(super) fn list_own_seats(order: &v1::Order) -> Vec<u32> {
+    let pending = order.refunds.iter().filter(|refund| {
+        matches!(refund.state(), v1::refund::State::Pending | v1::refund::State::AwaitingAccount)
+    });
+    let gone: Vec<&u32> = pending.flat_map(|refund| &refund.seats).chain(&order.transferred_seats).collect();
+    order.seats_left.iter().copied().filter(|seat| !gone.contains(&seat)).collect()
+}
+
 pub(super) fn count_exchanges_left(order: &v1::Order, performance: &v1::Performance) -> usize {
-    if !matches!(order.state(), State::Paid | State::PartiallyRefunded)
-        || list_coming_phases(performance).is_empty()
-    {
+    if !is_paid(order) || list_coming_phases(performance).is_empty() {
         return 0;
     }
     (performance.exchanges_max as usize)

@@ -1,4 +1,4 @@
-//! Pays a hold, and takes the buyer back from the provider.
+//! Begins the payment of a hold.
 
 use std::time::Duration;
 
@@ -11,9 +11,10 @@ use minijinja::context;
 use super::access_codes::find_access;
 use super::checkout::{choose, leave_hold, return_to_checkout};
 use super::contact::{save_checkout, store_for_hold};
+use super::payment_progress::{link_to_attempt, link_to_outcome};
 use super::seal::{Seal, read_seal};
 use super::share::{claim_share, link_to_remedy};
-use crate::access::{find_order_of_hold, read_order_as_payer};
+use crate::access::find_order_of_hold;
 use crate::answer::Answer;
 use crate::catalogue::performance_of;
 use crate::cookies::derive_uuid;
@@ -21,7 +22,7 @@ use crate::node::Outcome;
 use crate::settings::SignInRule;
 use crate::visit::Visit;
 
-/// Buyers wait no longer for their bank. The payment goes on, and its order tells the end.
+/// Buyers wait no longer for their bank. The payment goes on, and its page tells the end.
 const PAYMENT_TIME_MAX: Duration = Duration::from_secs(3);
 
 /// Takes the form of the checkout, or the link by which Toss's window returns.
@@ -61,40 +62,24 @@ pub(crate) async fn pay(visit: &Visit) -> Outcome<Answer> {
             point_to_own_browser(visit, "states.PAID")
         }
         _ if !is_own_browser => point_to_own_browser(visit, "return_to_browser"),
-        Ok(order) if order.state() == State::Declined => {
-            Ok(return_to_checkout(visit, coupon, "PAYMENT_DECLINED"))
-        }
-        Ok(order) => Ok(Answer::go_to(&format!("/{}", order.name))),
-        // Nobody knows yet whether it was paid. The list of orders will say so.
+        Ok(order) => Ok(Answer::go_to(&link_to_outcome(&order))),
         Err(error) if error.is_outcome_unknown() || error.reason == Reason::PaymentInProgress => {
-            Ok(Answer::go_to("/orders"))
+            Ok(Answer::go_to(&link_to_attempt(visit)))
         }
         Err(error) if error.reason == Reason::HoldNotFound => leave_hold(visit).await,
+        // The order has the cause.
+        Err(error)
+            if error.reason == Reason::PaymentDeclined
+                && let Ok(Some(order)) = find_order_of_hold(visit).await =>
+        {
+            Ok(Answer::go_to(&link_to_outcome(&order)))
+        }
         Err(error) => Ok(return_to_checkout(visit, coupon, &error.reason)),
     }
 }
 
-/// The `return_url` of a Stripe payment. It names the hold, because the order has no name yet when it is sent.
-pub(crate) async fn return_from_bank(visit: &Visit) -> Outcome<Answer> {
-    match find_order_of_hold(visit).await? {
-        Some(order) => Ok(Answer::go_to(&format!("/{}", order.name))),
-        None => point_to_own_browser(visit, "return_to_browser"),
-    }
-}
-
-pub(crate) async fn cancel_payment(visit: &Visit) -> Outcome<Answer> {
-    let name = read_order_as_payer(visit).await?.0.into_order().name;
-    // The buyer may have completed the action in another tab.
-    let order = visit.shop.node.call(v1::CancelPaymentRequest { name }).await?;
-    Ok(Answer::go_to(&if order.state() == State::Declined {
-        format!("/pay/{}", order.hold)
-    } else {
-        format!("/{}", order.name)
-    }))
-}
-
 /// For a visitor who may not see the order: this is another browser, or the session has ended.
-fn point_to_own_browser(visit: &Visit, heading: &str) -> Outcome<Answer> {
+pub(super) fn point_to_own_browser(visit: &Visit, heading: &str) -> Outcome<Answer> {
     let may_sign_in = visit.account.is_none() && visit.shop.settings.sign_in != SignInRule::Off;
     visit.tell(
         StatusCode::OK,
@@ -162,9 +147,13 @@ async fn begin_payment(
         find_access(visit, &buyer_id, performance).await.code
     };
     let request_id = derive_uuid(&format!("{buyer_id}{hold}{payment_key}"));
-    let order = if shop.takes_online(&performance.currency_code) {
-        let return_url =
-            if shop.uses_stripe { format!("{}/returned/{hold}", shop.settings.url) } else { String::new() };
+    let account = shop.choose_account(&visit.path);
+    let order = if account.takes_online(&performance.currency_code) {
+        let return_url = if account.uses_stripe {
+            format!("{}/returned/{hold}", shop.settings.url)
+        } else {
+            String::new()
+        };
         let request = v1::PayHoldRequest {
             hold,
             buyer_id,

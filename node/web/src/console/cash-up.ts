@@ -56,16 +56,17 @@ export async function openCashUp(api: ConsoleApi, { head, main }: Page, signal: 
 function tabulate({ lines }: CashUp): SheetTable[] {
   const row = (names: string[], { currencyCode: currency, sums }: CashUpLine & { sums: SalesSums }): SheetRow =>
     ({ currency, cells: [...names, sums.seatsSold, sums.seatsReturned, { minor: sums.keptMinor + sums.refundedMinor }, { minor: sums.refundedMinor }, { minor: sums.keptMinor }] });
+  const nameLine = (line: CashUpLine): string => (line.paidOutside ? text.paidOutside : nameChannel(line.channel));
   const figures = [text.ticketsSold, counterWords.returned, text.taken, text.refunded, text.net];
   return [{
     title: text.byChannel,
     heads: [counterWords.channel, ...figures],
-    rows: sumBy(lines, line => [line.currencyCode, line.channel]).map(line => row([nameChannel(line.channel)], line)),
+    rows: sumBy(lines, line => [line.currencyCode, line.channel, String(line.paidOutside)]).map(line => row([nameLine(line)], line)),
     totals: sumBy(lines, line => [line.currencyCode]).map(line => row([counterWords.total], line)),
   }, {
     title: text.byCashier,
     heads: [text.day, text.cashier, counterWords.channel, ...figures],
-    rows: sumBy(lines, line => [line.day, line.cashier, line.currencyCode, line.channel]).map(line => row([line.day, line.cashierName || line.cashier, nameChannel(line.channel)], line)),
+    rows: sumBy(lines, line => [line.day, line.cashier, line.currencyCode, line.channel, String(line.paidOutside)]).map(line => row([line.day, line.cashierName || line.cashier, nameLine(line)], line)),
     totals: [],
   }];
 }

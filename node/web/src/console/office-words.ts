@@ -35,7 +35,7 @@ const en = {
 
   cashUp: "Cash-up", firstDay: "First day", lastDay: "Last day", timeZone: "Time zone", csv: "Download CSV", refresh: "Refresh", noPeriod: "Choose a first day that is not after the last day.",
   cashUpOf: (from: string, to: string, timeZone: string) => `Cash-up for ${from === to ? from : `${from} to ${to}`} (${timeZone})`,
-  cashUpHint: "All performances count. A refund at the counter counts when the money is handed back.", byChannel: "By channel", byCashier: "By day and cashier",
+  cashUpHint: "All performances count. A refund at the counter counts when the money is handed back.", byChannel: "By channel", paidOutside: "Online, refunded by hand", byCashier: "By day and cashier",
   day: "Day", cashier: "Cashier", currency: "Currency", ticketsSold: "Sold", taken: "Taken", refunded: "Refunded", net: "Net", nothingSold: "Nothing was sold.",
   damaged: (orders: string) => `The sums lack these orders, whose records are damaged: ${orders}`,
 
@@ -78,7 +78,7 @@ const ko: typeof en = {
 
   cashUp: "시재 마감", firstDay: "시작일", lastDay: "종료일", timeZone: "시간대", csv: "CSV 내려받기", refresh: "새로고침", noPeriod: "시작일은 종료일보다 늦을 수 없습니다.",
   cashUpOf: (from, to, timeZone) => `${from === to ? from : `${from}~${to}`} 시재 마감(${timeZone})`,
-  cashUpHint: "모든 공연의 합계입니다. 현장 환불은 환불금을 지급한 때에 반영됩니다.", byChannel: "판매 경로별", byCashier: "일자·매표원별",
+  cashUpHint: "모든 공연의 합계입니다. 현장 환불은 환불금을 지급한 때에 반영됩니다.", byChannel: "판매 경로별", paidOutside: "온라인 예매 직접 환불", byCashier: "일자·매표원별",
   day: "일자", cashier: "매표원", currency: "통화", ticketsSold: "판매", taken: "수납액", refunded: "환불액", net: "순매출", nothingSold: "판매 내역이 없습니다.",
   damaged: orders => `기록이 손상된 다음 주문은 합계에서 빠졌습니다: ${orders}`,
 

@@ -1,0 +1,63 @@
+// src/checkout/pay-form.ts
+var PayForm = class {
+	element = document.getElementById("pay");
+	button = this.element.querySelector("button.main");
+	field(name) {
+		return this.element.querySelector(`[name=${name}]`);
+	}
+	text(name) {
+		return this.field(name)?.value.trim() ?? "";
+	}
+	/** In major units. */
+	get amount() {
+		return Number(this.text("amount"));
+	}
+	get appliedCoupon() {
+		return this.element.querySelector("[name=coupon] option[selected]")?.value ?? "";
+	}
+	get hasUnappliedCoupon() {
+		return this.element.querySelector("select[name=coupon]") !== null && this.text("coupon") !== this.appliedCoupon;
+	}
+	/** All fields, or those with these names. */
+	encode(...names) {
+		const fields = [...new FormData(this.element)].filter(([name]) => !names.length || names.includes(name));
+		return new URLSearchParams(fields.map(([name, value]) => [name, String(value)]));
+	}
+	/** The button works only while the shown price is right, and no payment is under way. */
+	mark(state, isOn) {
+		this.element.toggleAttribute(`data-${state}`, isOn);
+		this.updateButton();
+	}
+	updateButton() {
+		const isBusy = this.element.matches("[data-paying], [data-pricing]");
+		this.button.ariaBusy = String(isBusy);
+		this.button.disabled = isBusy || this.hasUnappliedCoupon;
+	}
+	/** `pay` leaves the page, or fails. */
+	payWith(pay) {
+		this.element.addEventListener("submit", async (event) => {
+			if (event.submitter?.hasAttribute("formaction") || this.text("promo")) return;
+			event.preventDefault();
+			if (this.button.disabled) return;
+			this.mark("paying", true);
+			document.getElementById("problem")?.toggleAttribute("hidden", true);
+			try {
+				await pay();
+			} catch (error) {
+				this.mark("paying", false);
+				showProblem(error);
+			}
+		});
+		addEventListener("pageshow", (event) => event.persisted && this.mark("paying", false));
+	}
+};
+/** An error with a code has words for buyers. For others, the page has its own. */
+function showProblem(error) {
+	const { code, message } = error ?? {};
+	const problem = document.getElementById("problem");
+	if (!problem) return;
+	problem.dataset.general ??= problem.textContent ?? "";
+	problem.textContent = code && message || problem.dataset.general;
+	problem.hidden = code === "USER_CANCEL";
+}
+export { showProblem as n, PayForm as t };

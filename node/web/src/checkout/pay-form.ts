@@ -1,0 +1,75 @@
+// The checkout's form. Its state is kept in the page, because a venue may have replaced one of the two scripts that share it.
+
+export class PayForm {
+  readonly element = document.getElementById("pay") as HTMLFormElement;
+  readonly button = this.element.querySelector("button.main") as HTMLButtonElement;
+
+  field(name: string): HTMLInputElement | null {
+    return this.element.querySelector(`[name=${name}]`);
+  }
+
+  text(name: string): string {
+    return this.field(name)?.value.trim() ?? "";
+  }
+
+  /** In major units. */
+  get amount(): number {
+    return Number(this.text("amount"));
+  }
+
+  get appliedCoupon(): string {
+    return this.element.querySelector<HTMLOptionElement>("[name=coupon] option[selected]")?.value ?? "";
+  }
+
+  get hasUnappliedCoupon(): boolean {
+    return this.element.querySelector("select[name=coupon]") !== null && this.text("coupon") !== this.appliedCoupon;
+  }
+
+  /** All fields, or those with these names. */
+  encode(...names: string[]): URLSearchParams {
+    const fields = [...new FormData(this.element)].filter(([name]) => !names.length || names.includes(name));
+    return new URLSearchParams(fields.map(([name, value]) => [name, String(value)]));
+  }
+
+  /** The button works only while the shown price is right, and no payment is under way. */
+  mark(state: "paying" | "pricing", isOn: boolean): void {
+    this.element.toggleAttribute(`data-${state}`, isOn);
+    this.updateButton();
+  }
+
+  updateButton(): void {
+    const isBusy = this.element.matches("[data-paying], [data-pricing]");
+    this.button.ariaBusy = String(isBusy);
+    this.button.disabled = isBusy || this.hasUnappliedCoupon;
+  }
+
+  /** `pay` leaves the page, or fails. */
+  payWith(pay: () => Promise<void> | void): void {
+    this.element.addEventListener("submit", async (event: SubmitEvent): Promise<void> => {
+      // The shop applies a coupon or a promo code first, and shows the new total.
+      if (event.submitter?.hasAttribute("formaction") || this.text("promo")) return;
+      event.preventDefault();
+      if (this.button.disabled) return;
+      this.mark("paying", true);
+      document.getElementById("problem")?.toggleAttribute("hidden", true);
+      try {
+        await pay();
+      } catch (error) {
+        this.mark("paying", false);
+        showProblem(error);
+      }
+    });
+    addEventListener("pageshow", (event: PageTransitionEvent) => event.persisted && this.mark("paying", false));
+  }
+}
+
+/** An error with a code has words for buyers. For others, the page has its own. */
+export function showProblem(error?: unknown): void {
+  const { code, message } = (error ?? {}) as { code?: string; message?: string };
+  const problem = document.getElementById("problem");
+  if (!problem) return;
+  problem.dataset.general ??= problem.textContent ?? "";
+  problem.textContent = (code && message) || problem.dataset.general;
+  // A buyer who has closed Toss's window knows it.
+  problem.hidden = code === "USER_CANCEL";
+}
