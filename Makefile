@@ -196,6 +196,10 @@ test-openapi: ## Validate proto/openapi.json, and check a node's answers to rand
 	python=$$(scripts/ensure-venv.sh schemathesis node/tests/openapi/requirements.txt); export PROGRAMS="$${PROGRAMS:-$(TARGET)/programs}"; \
 	HYPOTHESIS_STORAGE_DIRECTORY=target/hypothesis scripts/in-memory.sh "$$python" -B -m pytest -q -p no:cacheprovider node/tests/openapi
 
+.PHONY: test-postfix
+test-postfix: programs ## Mail and `doctor` against Debian's Postfix on loopback (needs root)
+	scripts/test-postfix.sh "$(TARGET)/programs"
+
 .PHONY: test-stripe-sim
 test-stripe-sim: ## stripe-sim against Stripe's Python library
 	python=$$(scripts/ensure-venv.sh stripe-library benches/stripe-sim/tests/requirements.txt); \
