@@ -129,6 +129,10 @@ impl SaleModel {
             | Event::ScannerCreated { .. }
             | Event::ScannerRevoked { .. } => self.apply_at_door(entry, event, request)?,
             Event::RequestsForgotten | Event::RequestRecorded | Event::PerformanceDeleted => {}
+            Event::SeatsExchanged { old_seats, .. } if entry.form < earlybird_engine::Form::V10 => {
+                old_seats.iter().for_each(|seat| self.forget_passages(seat.0));
+                self.apply_to_order(outside, at, event, request)?;
+            }
             _ => self.apply_to_order(outside, at, event, request)?,
         }
         self.has_withheld_offers |=

@@ -56,7 +56,10 @@ impl Ledger {
         };
         let (mut spent_minor, mut keeps_discount) = (0_i128, false);
         for (position, (seat, charge)) in (0..).zip(order.seats.iter().zip(&order.charges)) {
-            if order.seats_left.contains(seat) && !refunded.contains(seat) {
+            if order.seats_left.contains(seat)
+                && !refunded.contains(seat)
+                && !order.refunding_seats.contains(seat)
+            {
                 spent_minor +=
                     i128::from(charge.price_minor) * i128::from(minimum.counted.contains(&position));
                 keeps_discount |= charge.discount_minor > 0 || minimum.discounted.contains(&position);
