@@ -9,7 +9,6 @@ use crate::pages::{
     account, ballots, checkout, contact, correction, entrance, event, exchanges, listing, orders, payment,
     payment_progress, refunds, resale, seats, share, sign_in, tickets, transfers, waitlist,
 };
-use crate::payment_keys;
 use crate::visit::Visit;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -63,7 +62,7 @@ pub(crate) const ROUTES: &[Route] = define_routes! {
     GET "/returned/performances/{performance}/holds/{hold}" Anybody payment_progress::return_from_bank,
     GET "/payment/performances/{performance}/holds/{hold}" Anybody payment_progress::show_payment,
     POST "/cancel-payment/performances/{performance}/orders/{order}" Anybody payment_progress::cancel_payment,
-    GET "/payment-keys" Public payment_keys::send_keys,
+    GET "/payment-keys" Public payment::send_keys,
     GET "/orders" Anybody orders::show_orders,
     GET "/performances/{performance}/orders/{order}" Anybody orders::show_order,
     GET "/address/performances/{performance}/orders/{order}" Anybody correction::show_form,

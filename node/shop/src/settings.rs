@@ -251,10 +251,14 @@ impl Settings {
         Ok(self)
     }
 
+    pub(crate) fn house_keys(&self) -> PaymentKeys {
+        PaymentKeys { stripe_key: self.stripe_key.clone(), toss_client_key: self.toss_client_key.clone() }
+    }
+
     fn check_payments(&self, simulator: Option<Simulator>) -> anyhow::Result<()> {
         // A venue's own script may open another window of Toss than the widget.
         let uses_widget = self.files_dir.as_ref().is_none_or(|folder| !folder.join("public/pay.js").exists());
-        let house = PaymentKeys::of_house(self);
+        let house = self.house_keys();
         house.check(["STRIPE_KEY", "TOSS_CLIENT_KEY"], uses_widget)?;
         for (name, keys) in &self.organisers {
             ensure!(

@@ -4,7 +4,8 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use anyhow::ensure;
-use earlybird_proto::v1::CheckSessionResponse;
+use earlybird_proto::names::organiser_of;
+use earlybird_proto::v1::{self, CheckSessionResponse};
 use earlybird_templates::Texts;
 
 use crate::answer::Answer;
@@ -17,7 +18,7 @@ use crate::clients::TrustedProxies;
 use crate::cookies::Signer;
 use crate::node::NodeClient;
 use crate::openid::IdentityProvider;
-use crate::payment_keys::PaymentKeys;
+use crate::payment_keys::{PaymentAccount, PaymentKeys};
 use crate::settings::{Settings, SignInRule, Simulator, read_secret};
 use crate::texts::BUILT_IN_TEXTS;
 
@@ -64,7 +65,7 @@ impl Shop {
         let cache_age_max = Duration::from_millis(settings.cache_ms.into());
         let proxies = settings.trusted_proxies.as_deref().map(TrustedProxies::parse).transpose()?;
         Ok(Self {
-            house_keys: PaymentKeys::of_house(&settings),
+            house_keys: settings.house_keys(),
             simulates_stripe: simulator == Some(Simulator::Stripe),
             is_simulated: simulator.is_some(),
             catalogue: Catalogue::new(node.clone(), cache_age_max, settings.time_zone.clone()),
@@ -87,6 +88,33 @@ impl Shop {
             node,
             settings,
         })
+    }
+
+    /// The account of the performance in a path, or else the house's.
+    pub(crate) fn choose_account(&self, path: &str) -> PaymentAccount<'_> {
+        let id = path.split_once("/performances/").and_then(|(_, rest)| rest.split('/').next());
+        let own = id.and_then(organiser_of).and_then(|name| self.settings.organisers.get_key_value(name));
+        let (organiser, keys) = own.map_or(("", &self.house_keys), |(name, keys)| (name.as_str(), keys));
+        PaymentAccount { organiser, keys, uses_stripe: self.simulates_stripe || !keys.stripe_key.is_empty() }
+    }
+
+    /// The setting that the node's account needs, if the shop would use another. Every payment would fail then.
+    pub(crate) fn find_missing_key(
+        &self,
+        account: &PaymentAccount<'_>,
+        quote: &v1::PriceQuote,
+    ) -> Option<String> {
+        let needs_stripe = quote.payment_provider == "stripe";
+        // A shop without tables may be one organiser's own.
+        let is_same_owner =
+            account.organiser == quote.payment_organiser || self.settings.organisers.is_empty();
+        let fits = is_same_owner && account.uses_stripe == needs_stripe && !account.keys.is_empty();
+        let key = if needs_stripe { "stripe_key" } else { "toss_client_key" };
+        match quote.payment_organiser.as_str() {
+            _ if fits || self.is_simulated || quote.payment_provider.is_empty() => None,
+            "" => Some(key.to_owned()),
+            organiser => Some(format!("organisers.{organiser}.{key}")),
+        }
     }
 
     /// The address of a poster, if the pages may load it.

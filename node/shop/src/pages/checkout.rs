@@ -8,7 +8,7 @@ use minijinja::{Value, context};
 
 use super::access_codes::find_access;
 use super::contact::{save_checkout, show_details};
-use super::payment_progress::link_to_outcome;
+use super::payment_links::link_to_outcome;
 use super::seal::write_seal;
 use super::share::link_with_choice;
 use crate::access::{find_order_of_hold, open_hold};

@@ -14,6 +14,7 @@ pub(crate) mod exchanges;
 pub(crate) mod listing;
 pub(crate) mod orders;
 pub(crate) mod payment;
+mod payment_links;
 pub(crate) mod payment_progress;
 pub(crate) mod refunds;
 pub(crate) mod resale;

@@ -4,7 +4,7 @@ use earlybird_proto::time::duration_ms;
 use earlybird_proto::v1::{self, SalesChannel, order::State};
 use minijinja::{Value, context};
 
-use super::payment_progress::{is_at_provider, link_to_outcome};
+use super::payment_links::{is_at_provider, link_to_outcome};
 use crate::access::{OpenedOrder, list_orders, open_order};
 use crate::answer::Answer;
 use crate::catalogue::{Event, list_coming_phases, performance_of};

@@ -11,7 +11,7 @@ use minijinja::context;
 use super::access_codes::find_access;
 use super::checkout::{choose, leave_hold, return_to_checkout};
 use super::contact::{save_checkout, store_for_hold};
-use super::payment_progress::{link_to_attempt, link_to_outcome};
+use super::payment_links::{link_to_attempt, link_to_outcome};
 use super::seal::{Seal, read_seal};
 use super::share::{claim_share, link_to_remedy};
 use crate::access::find_order_of_hold;
@@ -185,4 +185,11 @@ async fn begin_payment(
         Some(bank) => bank.settle(order).await,
         None => order,
     })
+}
+
+/// `earlybird doctor` compares these with the node's keys. The house has an empty name.
+pub(crate) async fn send_keys(visit: &Visit) -> Outcome<Answer> {
+    let mut keys = visit.shop.settings.organisers.clone();
+    keys.insert(String::new(), visit.shop.house_keys.clone());
+    Ok(Answer::json(&serde_json::json!((!visit.shop.is_simulated).then_some(keys))))
 }

@@ -1,24 +1,20 @@
 //! The page of a payment until it ends: the wait, or the step at the bank. Its address names the hold, because the shop may not have
 //! learnt the order's name.
 
-use earlybird_proto::v1::order::{DeclineCause, State};
+use earlybird_proto::v1::order::State;
 use earlybird_proto::{Reason, v1};
 use minijinja::context;
 
 use super::checkout::return_to_checkout;
 use super::payment::point_to_own_browser;
-use super::share::link_with_choice;
+use super::payment_links::{is_at_provider, link_to_outcome, link_to_retry};
 use crate::access::{find_order_of_hold, read_order_as_payer};
 use crate::answer::Answer;
 use crate::catalogue::performance_of;
 use crate::cookies::derive_uuid;
-use crate::form::add_query;
 use crate::node::Outcome;
 use crate::values::{now_ms, show};
 use crate::visit::Visit;
-
-/// A call that has timed out may reach the node this much later.
-const ARRIVAL_MS_MAX: u64 = 5_000;
 
 pub(crate) async fn show_payment(visit: &Visit) -> Outcome<Answer> {
     let attempt = visit.form.find("attempt");
@@ -59,35 +55,4 @@ pub(crate) async fn cancel_payment(visit: &Visit) -> Outcome<Answer> {
         State::Declined => link_to_retry(&order, ""),
         _ => format!("/payment/{}?back=1", order.hold),
     }))
-}
-
-pub(super) fn is_at_provider(order: &v1::Order) -> bool {
-    order.state() == State::Paying && order.settle_deadline.is_none()
-}
-
-/// The page of the form's payment, which the node has not answered. It must not take an earlier decline for that answer.
-pub(super) fn link_to_attempt(visit: &Visit) -> String {
-    let page = link_with_choice(visit, "payment", visit.form.text("coupon"), "");
-    let (attempt, until) = (derive_uuid(visit.form.text("paymentKey")), now_ms() + ARRIVAL_MS_MAX);
-    format!("{page}{}attempt={attempt}&until={until}", if page.contains('?') { '&' } else { '?' })
-}
-
-pub(super) fn link_to_outcome(order: &v1::Order) -> String {
-    match (order.state(), order.decline_cause()) {
-        (State::Declined, DeclineCause::Unspecified | DeclineCause::Other) => {
-            link_to_retry(order, "PAYMENT_DECLINED")
-        }
-        (State::Declined, cause) => link_to_retry(order, &format!("PAYMENT_{}", cause.as_str_name())),
-        _ if is_at_provider(order) => format!("/payment/{}", order.hold),
-        _ => format!("/{}", order.name),
-    }
-}
-
-/// The checkout with the coupon and the ticket types of a declined order.
-fn link_to_retry(order: &v1::Order, failure: &str) -> String {
-    let typed = order.charges.iter().filter(|charge| !charge.ticket_type.is_empty());
-    let tickets: Vec<_> = typed.map(|charge| format!("{}:{}", charge.seat, charge.ticket_type)).collect();
-    let mut fields = vec![("coupon", order.coupon.as_str()), ("failure", failure)];
-    fields.extend(tickets.iter().map(|ticket| ("ticket", ticket.as_str())));
-    add_query(&format!("/pay/{}", order.hold), &fields)
 }
