@@ -83,7 +83,10 @@ pub(crate) async fn buy(endpoint: String) -> anyhow::Result<(v1::Order, v1::Orde
         ..Default::default()
     };
     patiently(refund, async |refund| orders.refund_order(refund).await).await?;
-    let order = orders.get_order(v1::GetOrderRequest { name: paid.name.clone() }).await?.into_inner();
+    let order = orders
+        .get_order(v1::GetOrderRequest { name: paid.name.clone(), with_actions: false })
+        .await?
+        .into_inner();
     println!("{} is {:?}: {} went back", order.name, order.state(), order.refunded_minor);
     Ok((paid, order))
 }

@@ -239,7 +239,10 @@ mod tests {
     fn any_body_gets_the_response_that_tonic_gives() {
         let mut random = StdRng::seed_from_u64(1);
         for _ in 0..5_000 {
-            let message = GetOrderRequest { name: "n".repeat(random.random_range(0..BYTES_MAX + 4)) };
+            let message = GetOrderRequest {
+                name: "n".repeat(random.random_range(0..BYTES_MAX + 4)),
+                with_actions: false,
+            };
             let mut bytes = encode_message(&message).unwrap().to_vec();
             let place = random.random_range(0..bytes.len());
             let fault = random.random_range(0..8);

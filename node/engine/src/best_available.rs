@@ -19,6 +19,9 @@
 //! **Fewest groups**: while seats are missing, a group as long as the longest that is left; of those the one in the zone of
 //! the first group and nearest to its row, then the one with the fewest orphans and the best score.
 //!
+//! **Large parties**, of more than eight: the longest rows are often at the back. So the party is also split evenly, and also within the zone
+//! of the best seat, into at most twice the fewest groups. The split with the best score wins.
+//!
 //! **Bound**: blocks are kept in the order of their best seat, so the search stops at the first block that cannot beat what
 //! was found. A block that is passed over costs one look at its bits (a word for every 64 seats), whatever is free in it.
 //! At worst a search looks at every block once, and at each free seat of the blocks that have enough seats side by side;
@@ -28,6 +31,9 @@ use smallvec::SmallVec;
 
 use crate::state::free_map::{Block, FreeMap, longest_run, runs};
 use crate::{CategoryIndex, Layout, RowIndex, SeatIndex, SeatPlace, Seats, StandingArea, State, ZoneIndex};
+
+/// A larger party that must be split gets central seats rather than the longest rows.
+const SMALL_PARTY_MAX: u32 = 8;
 
 /// What a buyer asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -103,6 +109,8 @@ struct Search<'s> {
     avoided: &'s [SeatIndex],
 }
 
+type SeatGroups = SmallVec<[SeatGroup; 8]>;
+
 /// Bits of a block: enough for every block that is not a whole stand.
 type Words = SmallVec<[u64; 4]>;
 
@@ -139,18 +147,38 @@ impl Search<'_> {
         (split.len() == count).then_some(Choice { seats: split, together: false })
     }
 
-    /// The best seats in as few groups as can be: the longest first, since fewer seats could not do with fewer groups.
     fn split(&self) -> Option<Seats> {
-        let mut groups: SmallVec<[SeatGroup; 8]> = SmallVec::new();
-        let mut seats = Seats::new();
-        while let Some(missing) =
-            self.wish.count.checked_sub(seats.len() as u32).filter(|&missing| missing > 0)
-        {
-            let group = self.best_place(self.longest(missing, &groups), &groups)?;
-            seats.extend_from_slice(self.seats_of(&group));
-            groups.push(group);
+        let mut groups = self.split_longest_first(self.wish.count)?;
+        if self.wish.count > SMALL_PARTY_MAX {
+            groups = self.move_to_centre(groups)?;
         }
-        Some(seats)
+        Some(groups.iter().flat_map(|group| self.seats_of(group)).copied().collect())
+    }
+
+    /// The best seats in as few groups as can be: the longest first, since fewer seats could not do with fewer groups.
+    fn split_longest_first(&self, length_max: u32) -> Option<SeatGroups> {
+        let (mut groups, mut missing) = (SeatGroups::new(), self.wish.count);
+        while missing > 0 {
+            let length = Some(self.longest(missing.min(length_max), &groups)).filter(|length| *length > 0)?;
+            groups.push(self.best_place(length, &groups)?);
+            missing -= length;
+        }
+        Some(groups)
+    }
+
+    #[cold]
+    fn move_to_centre(&self, fewest: SeatGroups) -> Option<SeatGroups> {
+        let zone = Some(self.map.blocks()[self.best_place(1, &[])?.block].zone);
+        let central = Search { wish: &Wish { zone, ..*self.wish }, ..*self };
+        let in_zone =
+            central.split_longest_first(self.wish.count).filter(|groups| groups.len() <= 2 * fewest.len());
+        let mut splits = Vec::new();
+        for (search, groups) in [(self, fewest)].into_iter().chain(in_zone.map(|groups| (&central, groups))) {
+            let even = search.split_longest_first(self.wish.count.div_ceil(groups.len() as u32));
+            splits.extend(even.filter(|even| even.len() == groups.len()));
+            splits.push(groups);
+        }
+        splits.into_iter().min_by_key(|groups| groups.iter().map(|group| group.score).sum::<u64>())
     }
 
     /// The most seats side by side that are left beside the groups, but no more than `missing`.

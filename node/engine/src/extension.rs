@@ -209,6 +209,26 @@ pub struct TermsExtension {
     #[prost(bool, tag = "47")]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub sign_in_required: bool,
+    /// From format 11 on.
+    #[prost(bool, tag = "48")]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_draft: bool,
+    /// Only the API reads them. Decisions use the absolute times, so a replay needs no calendar. From format 11 on.
+    #[prost(message, repeated, tag = "49")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub relative_times: Vec<RelativeTime>,
+}
+
+/// A time of the terms that follows the start.
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
+pub struct RelativeTime {
+    /// The path of the time in the API's `Performance`.
+    #[prost(string, tag = "1")]
+    pub field: String,
+    #[prost(sint32, tag = "2")]
+    pub days: i32,
+    #[prost(sint64, tag = "3")]
+    pub offset_ms: i64,
 }
 
 /// Lets an offer last one hour for each day until the start.

@@ -79,8 +79,8 @@ pub use door_views::{DoorCounts, TicketView};
 pub use event::*;
 pub use evolve::evolve;
 pub use extension::{
-    EntryExtension, FormerStart, LongOffers, Postponement, SnapshotAdmission, SnapshotExtension,
-    SnapshotGroup, SnapshotGroups, SnapshotHolder, TermsExtension,
+    EntryExtension, FormerStart, LongOffers, Postponement, RelativeTime, SnapshotAdmission,
+    SnapshotExtension, SnapshotGroup, SnapshotGroups, SnapshotHolder, TermsExtension,
 };
 pub use form::Form;
 pub use groups::{GROUPS_MAX, GroupView};

@@ -17,7 +17,7 @@ use crate::{
     Form, LimitKind, OrderId, OrderStateName, RefundBy, RefundFee, RefundPolicy, RefundReason, RefundState,
     RefundStep, ResaleStage,
 };
-use crate::{FormerStart, Rejection, SeatCharge, SeatIndex, SeatList, Seats, Settings, State, Timestamp};
+use crate::{Rejection, SeatCharge, SeatIndex, SeatList, Seats, Settings, State, Timestamp};
 
 /// What a refund would give back.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -171,11 +171,7 @@ impl State {
         if begins_at.is_some_and(|begins_at| begins_at <= now) {
             return present;
         }
-        let opens_full_refund = |former: &FormerStart| {
-            let is_open = former.postponement.as_ref().is_some_and(|it| now.0 < it.full_refunds_until_ms);
-            is_open && order.began_at.0 <= former.changed_at_ms
-        };
-        if self.settings().former_starts().iter().any(opens_full_refund) {
+        if self.full_refunds_until(now, order.began_at).is_some() {
             return Ok(0);
         }
         match (fee_by(self.terms_in_force.promised_to(id)), present) {
@@ -183,6 +179,32 @@ impl State {
             (Ok(promised), Err(_)) => Ok(promised),
             (Err(_), present) => present,
         }
+    }
+
+    /// The end of the full refunds that postponements have opened for an order of this time; none if they are not open.
+    pub(crate) fn full_refunds_until(&self, now: Timestamp, began_at: Timestamp) -> Option<Timestamp> {
+        let later =
+            self.settings().former_starts().iter().filter(|former| began_at.0 <= former.changed_at_ms);
+        let until = later
+            .filter_map(|former| former.postponement.as_ref())
+            .map(|it| Timestamp(it.full_refunds_until_ms))
+            .max()?;
+        Some(self.terms().and_then(|terms| terms.start_time).map_or(until, |start| start.min(until)))
+            .filter(|until| now < *until)
+    }
+
+    /// The first moment at which [`Self::policy_fee`] refuses an order that it accepts now.
+    pub(crate) fn refunds_until(&self, now: Timestamp, id: OrderId, began_at: Timestamp) -> Timestamp {
+        let never = Timestamp(u64::MAX);
+        let close_of = |Settings { refunds, .. }: &Settings| {
+            if refunds.buyers_may_refund { refunds.closes_at.unwrap_or(never) } else { now }
+        };
+        let promised = close_of(self.terms_in_force.promised_to(id))
+            .min(self.terms().and_then(|terms| terms.start_time).unwrap_or(never));
+        let by_terms = close_of(self.settings())
+            .max(promised)
+            .max(self.full_refunds_until(now, began_at).unwrap_or(now));
+        if self.cancelled_at.is_some() { never } else { by_terms }
     }
 
     /// A buyer cannot make an order grow without end by refunds that the provider refuses.

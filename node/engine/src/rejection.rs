@@ -196,6 +196,9 @@ pub enum Rejection {
     /// The performance is gone.
     #[error("the performance was deleted")]
     PerformanceDeleted,
+    /// The performance is not published yet.
+    #[error("the performance is a draft")]
+    Draft,
     /// Somebody has held seats of the performance that was to be deleted.
     #[error("somebody has held seats of the performance")]
     PerformanceInUse,
@@ -285,6 +288,7 @@ impl Rejection {
             | Self::DepositAwaited { .. }
             | Self::PerformanceCancelled
             | Self::PerformanceDeleted
+            | Self::Draft
             | Self::PerformanceInUse
             | Self::OrderState(_)
             | Self::SeatNotInOrder(_)

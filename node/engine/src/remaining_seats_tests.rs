@@ -178,3 +178,16 @@ fn companion_seat_is_bought_only_beside_a_place_that_stays_paid() {
     stage.must(Action::FailRefund { refund: RefundId(1), reason: "no".into() });
     stage.must(pay(companion));
 }
+
+#[test]
+fn offered_action_names_the_seats_that_must_go_with_it() {
+    let mut stage = stage(terms(true));
+    buy_with(&mut stage, coupon("c", 10), &[8, 9], 190);
+    let lines = stage.state.list_actions(stage.now, ORDER).unwrap().lines;
+    for (line, together) in lines.into_iter().zip([&[8][..], &[9, 8]]) {
+        assert_eq!(
+            [line.refund, line.exchange].map(|action| action.unwrap().seats),
+            [seats(together), seats(together)]
+        );
+    }
+}

@@ -111,7 +111,9 @@ impl State {
         grades: &[String],
         choosing_span: Millis,
     ) -> RoomFigures {
-        let phases = || self.settings().phases_of_room(room).filter(|_| !self.is_deleted);
+        let phases = || {
+            self.settings().phases_of_room(room).filter(|_| !self.is_deleted && !self.settings().is_draft())
+        };
         let is_running = self.cancelled_at.is_none() && !self.has_withheld_offers;
         let phase = phases().find(|phase| is_running && true_time < phase.closes_at);
         let seats =

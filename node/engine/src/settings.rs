@@ -169,19 +169,25 @@ impl Settings {
     #[must_use]
     pub fn form_of_extension(&self) -> Option<Form> {
         let extension = self.extension.as_ref()?;
-        Some(if extension.long_offers.is_some() || extension.sign_in_required {
-            Form::V11
-        } else if extension.remaining_seats_must_qualify
-            || extension.tax.is_some()
-            || !extension.former_starts.is_empty()
-            || !extension.refund_step_hours.is_empty()
-            || extension.transfer_policy.is_some()
-            || extension.resale_policy.is_some()
-        {
-            Form::V10
-        } else {
-            Form::V9
-        })
+        Some(
+            if extension.long_offers.is_some()
+                || extension.sign_in_required
+                || extension.is_draft
+                || !extension.relative_times.is_empty()
+            {
+                Form::V11
+            } else if extension.remaining_seats_must_qualify
+                || extension.tax.is_some()
+                || !extension.former_starts.is_empty()
+                || !extension.refund_step_hours.is_empty()
+                || extension.transfer_policy.is_some()
+                || extension.resale_policy.is_some()
+            {
+                Form::V10
+            } else {
+                Form::V9
+            },
+        )
     }
 
     #[must_use]
@@ -192,6 +198,12 @@ impl Settings {
     #[must_use]
     pub fn requires_sign_in(&self) -> bool {
         self.extension.as_ref().is_some_and(|extension| extension.sign_in_required)
+    }
+
+    #[inline]
+    #[must_use]
+    pub fn is_draft(&self) -> bool {
+        self.extension.as_ref().is_some_and(|extension| extension.is_draft)
     }
 
     /// The life of an offer that is made at `now`.

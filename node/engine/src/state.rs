@@ -246,6 +246,7 @@ impl State {
     #[inline(always)]
     pub(crate) fn require_running_sale(&self) -> Result<(), Rejection> {
         match (self.cancelled_at, &self.pause) {
+            _ if self.settings().is_draft() => Err(Rejection::Draft),
             (Some(_), _) => Err(Rejection::PerformanceCancelled),
             (None, Some(pause)) => Err(Rejection::SalePaused { reason: pause.reason.clone() }),
             // A clock that is set back must not reopen the sale: a buyer could take a free seat ahead of its waiters.

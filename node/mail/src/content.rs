@@ -7,6 +7,7 @@ use earlybird_core::mail::{Letter, LetterLine, LetterOrder, LetterPerformance, L
 use earlybird_print::TicketPage;
 use earlybird_proto::v1::mail_message::Kind;
 use earlybird_templates::{Language, fill_in};
+use earlybird_text::colours::{choose_text_colour, parse_colour};
 use minijinja::value::Serde;
 use minijinja::{Error, Value, context};
 use serde::Serialize;
@@ -19,10 +20,16 @@ pub(crate) struct MailContent {
     pub(crate) html: String,
 }
 
-#[derive(Serialize)]
+#[derive(Default, Serialize)]
 struct TableRow {
+    /// The key of its label, such as `total`; `line` for a seat with its price.
+    name: &'static str,
     label: String,
     value: String,
+    /// The parts of a seat, each with its label.
+    place: Vec<(String, String)>,
+    /// The category and the ticket type of a line.
+    ticket: String,
 }
 
 struct LetterWriter<'l> {
@@ -47,11 +54,16 @@ pub(crate) fn write_content(
         .map(|lines| lines.join("\n"))
         .collect();
     let link = writer.write_link(sender)?;
-    let tables: Vec<_> = [writer.list_payment()?, writer.list_booking()?, writer.list_receipt()?]
-        .into_iter()
-        .filter(|rows| !rows.is_empty())
-        .collect();
+    let tables: Vec<_> =
+        [writer.list_payment()?, writer.list_booking()?, writer.list_receipt()?, writer.list_seller()?]
+            .into_iter()
+            .filter(|rows| !rows.is_empty())
+            .collect();
+    let [logo, poster] = list_pictures(letter).map(|(id, jpeg)| jpeg.map(|_| format!("cid:{id}")));
     let values = context! {
+        logo,
+        poster,
+        text_colour => parse_colour(&letter.seller.colour).map(choose_text_colour),
         language => language.tag.as_str(),
         subject => subject.as_str(),
         paragraphs => Serde(paragraphs),
@@ -63,26 +75,57 @@ pub(crate) fn write_content(
     Ok(MailContent { subject, text, html: fill_in(&language.templates, "layout.html", values)? })
 }
 
+/// The logo and the poster, each with its `Content-ID`.
+pub(crate) fn list_pictures(letter: &Letter) -> [(&'static str, Option<&Vec<u8>>); 2] {
+    [
+        ("logo@earlybird", letter.seller.logo.as_deref()),
+        (
+            "poster@earlybird",
+            letter.performance.as_ref().and_then(|performance| performance.poster.as_deref()),
+        ),
+    ]
+}
+
+/// The lines of a calendar entry.
+pub(crate) fn summarize_booking(language: &Language, letter: &Letter) -> Result<String, Error> {
+    let writer = LetterWriter::new(language, letter);
+    let reference =
+        letter.order.iter().map(|order| writer.row("booking_reference", order.booking_reference.clone()));
+    let rows = reference
+        .chain(letter.tickets.iter().map(|ticket| writer.describe_line(&ticket.line)))
+        .collect::<Result<Vec<_>, _>>()?;
+    Ok(Vec::from_iter(
+        rows.iter().chain(&writer.list_seller()?).map(|row| format!("{}: {}", row.label, row.value)),
+    )
+    .join("\n"))
+}
+
 pub(crate) fn write_ticket_pages(language: &Language, letter: &Letter) -> Result<Vec<TicketPage>, Error> {
     let writer = LetterWriter::new(language, letter);
     let reference = letter.order.as_ref().map(|order| order.booking_reference.clone()).unwrap_or_default();
     let write_page = |line: &LetterLine, code: &str| {
+        let TableRow { value: price, place, ticket, .. } = writer.describe_line(line)?;
         let facts = [
-            writer.row("name", letter.name.clone())?,
+            writer.row("ticket", ticket)?,
+            writer.row("price", price)?,
             writer.row("booking_reference", reference.clone())?,
-            writer.row("price", add_ticket_type(writer.money(line.price_minor)?, line))?,
+            writer.row("name", letter.name.clone())?,
         ];
+        let seller = writer.list_seller()?.into_iter().map(|row| format!("{}: {}", row.label, row.value));
         Ok(TicketPage {
             title: writer.performance.title.clone(),
             subtitles: vec![writer.time(writer.performance.start)?, writer.performance.venue.clone()],
-            seat: writer.seat(&line.seat)?,
+            place,
             code: code.to_owned(),
             facts: facts
                 .into_iter()
                 .filter(|row| !row.value.is_empty())
                 .map(|row| (row.label, row.value))
                 .collect(),
-            note: writer.text("labels.ticket_note")?,
+            notes: [writer.seat(&line.seat)?, writer.text("labels.ticket_note")?]
+                .into_iter()
+                .chain(seller)
+                .collect(),
         })
     };
     letter.tickets.iter().map(|ticket| write_page(&ticket.line, &ticket.code)).collect()
@@ -138,7 +181,11 @@ impl<'l> LetterWriter<'l> {
                 ("open_ballot", ballot_url.replace("{ballot}", &self.letter.ballot.id))
             }
             (Kind::Invitation, _) => ("open_console", self.letter.console_url.clone()),
-            (Kind::Postponed | Kind::DepositExpired, _) => ("open_event", of_performance()),
+            (Kind::Postponed | Kind::DepositExpired, link)
+                if link.is_none() || order_url.is_empty() || self.letter.kind != Kind::Postponed =>
+            {
+                ("open_event", of_performance())
+            }
             (
                 Kind::Confirmation
                 | Kind::Deposit
@@ -147,6 +194,7 @@ impl<'l> LetterWriter<'l> {
                 | Kind::Listed
                 | Kind::RefundOwed
                 | Kind::TransferReceived
+                | Kind::Postponed
                 | Kind::OrderLink,
                 Some(link),
             ) => {
@@ -198,12 +246,15 @@ impl<'l> LetterWriter<'l> {
                 | Kind::TransferReturned
                 | Kind::ListingEnded
                 | Kind::RefundFailed
+                | Kind::Postponed
         );
-        for seat in seats.iter().chain(tickets.iter().filter(|_| has_tickets).map(|ticket| &ticket.line.seat))
-        {
-            rows.push(self.row("seat", self.seat(seat)?)?);
+        for seat in seats {
+            rows.push(TableRow { place: self.split_seat(seat)?, ..self.row("seat", self.seat(seat)?)? });
         }
-        if matches!(kind, Kind::Offer | Kind::BallotWon | Kind::BallotReminder) {
+        for ticket in tickets.iter().filter(|_| has_tickets) {
+            rows.push(self.describe_line(&ticket.line)?);
+        }
+        if matches!(kind, Kind::Offer | Kind::BallotWon | Kind::BallotReminder | Kind::Reservation) {
             rows.extend([
                 self.row("price", self.money(self.letter.amount_minor)?)?,
                 self.row("deadline", self.time(self.letter.deadline)?)?,
@@ -216,36 +267,84 @@ impl<'l> LetterWriter<'l> {
         let (Some(order), Kind::Confirmation | Kind::Deposit) = (&self.letter.order, self.letter.kind) else {
             return Ok(Vec::new());
         };
-        let LetterOrder { lines, booking_fees_minor, discount_minor, total_minor, taxes, .. } = order;
-        let mut rows = Vec::new();
-        for line in lines {
-            rows.push(TableRow {
-                label: add_ticket_type(self.seat(&line.seat)?, line),
-                value: self.money(line.price_minor)?,
-            });
-        }
-        for (label, minor) in [("booking_fees", *booking_fees_minor), ("discount", -discount_minor)] {
+        let LetterOrder { lines, booking_fees_minor, discount_minor, total_minor, refunded_minor, .. } =
+            order;
+        let mut rows = lines.iter().map(|line| self.describe_line(line)).collect::<Result<Vec<_>, _>>()?;
+        rows.push(self.row("total", self.money(*total_minor)?)?);
+        for (label, minor) in [("booking_fees", *booking_fees_minor), ("discount", *discount_minor)] {
             if minor != 0 {
                 rows.push(self.row(label, self.money(minor)?)?);
             }
         }
-        rows.push(self.row("total", self.money(*total_minor)?)?);
-        for &(basis_points, tax_minor) in taxes {
+        for (&(basis_points, tax_minor), rate) in order.taxes.iter().zip(&order.tax_names) {
             let percent = (f64::from(basis_points) / 100.0).to_string();
-            rows.push(TableRow {
-                label: fill_in(&self.language.templates, "formats.tax", context! { percent })?,
-                value: self.money(tax_minor)?,
-            });
+            let label = fill_in(
+                &self.language.templates,
+                "formats.tax",
+                context! { percent, rate => rate.as_str() },
+            )?;
+            rows.push(TableRow { name: "tax", label, value: self.money(tax_minor)?, ..TableRow::default() });
+        }
+        if order.paid_at.is_some() {
+            rows.push(self.row("paid_on", self.time(order.paid_at)?)?);
+        }
+        if *refunded_minor != 0 {
+            rows.push(self.row("refunded", self.money(*refunded_minor)?)?);
         }
         Ok(rows)
+    }
+
+    fn list_seller(&self) -> Result<Vec<TableRow>, Error> {
+        let seller = &self.letter.seller;
+        let name_and_address = format!("{}\n{}", seller.name, seller.address);
+        let facts = [
+            ("seller", name_and_address.trim()),
+            ("contact", &seller.contact),
+            ("tax_number", &seller.tax_number),
+        ];
+        facts
+            .into_iter()
+            .filter(|(_, text)| !text.is_empty())
+            .map(|(label, text)| self.row(label, text.replace('\n', ", ")))
+            .collect()
+    }
+
+    /// The one description of a ticket, for the message, the PDF file and the calendar entry.
+    fn describe_line(&self, line: &LetterLine) -> Result<TableRow, Error> {
+        let refunded = if line.is_refunded { self.text("labels.refunded")? } else { String::new() };
+        let join =
+            |texts: &[&str]| Vec::from_iter(texts.iter().copied().filter(|text| !text.is_empty())).join(", ");
+        let (seat, remarks) = (self.seat(&line.seat)?, join(&[&line.ticket_type, &refunded]));
+        Ok(TableRow {
+            name: "line",
+            ticket: join(&[&line.category, &remarks]),
+            label: if remarks.is_empty() { seat } else { format!("{seat} ({remarks})") },
+            value: self.money(line.paid_minor)?,
+            place: self.split_seat(&line.seat)?,
+        })
+    }
+
+    fn split_seat(&self, seat: &LetterSeat) -> Result<Vec<(String, String)>, Error> {
+        let labels =
+            if seat.is_standing { ["area", "row", "entry_number"] } else { ["block", "row", "seat"] };
+        let parts = labels
+            .into_iter()
+            .zip([&seat.zone, &seat.row, &seat.number])
+            .filter(|(_, part)| !part.is_empty());
+        parts.map(|(label, part)| Ok((self.text(&format!("labels.{label}"))?, part.clone()))).collect()
     }
 
     fn text(&self, name: &str) -> Result<String, Error> {
         fill_in(&self.language.templates, name, self.values.clone())
     }
 
-    fn row(&self, label: &str, value: String) -> Result<TableRow, Error> {
-        Ok(TableRow { label: self.text(&format!("labels.{label}"))?, value })
+    fn row(&self, label: &'static str, value: String) -> Result<TableRow, Error> {
+        Ok(TableRow {
+            name: label,
+            label: self.text(&format!("labels.{label}"))?,
+            value,
+            ..TableRow::default()
+        })
     }
 
     fn time(&self, at_ms: Option<u64>) -> Result<String, Error> {
@@ -270,10 +369,6 @@ fn add_query(url: &str, fields: &str) -> String {
     } else {
         format!("{page}{}{fields}{fragment}", if page.contains('?') { '&' } else { '?' })
     }
-}
-
-fn add_ticket_type(text: String, line: &LetterLine) -> String {
-    if line.ticket_type.is_empty() { text } else { format!("{text} ({})", line.ticket_type) }
 }
 
 /// Keeps a right-to-left name from reordering the words around it.

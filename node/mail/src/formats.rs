@@ -1,12 +1,14 @@
 //! Times, amounts and seats as each language writes them. The templates of `[formats]` get the parts.
 
-use earlybird_templates::{fill_in, group_digits, split_time, to_zoned};
-use earlybird_text::money::format_amount;
+use earlybird_templates::{fill_in, split_money, split_time, to_zoned};
+
 use minijinja::{Environment, Error, State, Value, context};
 
 pub(crate) fn add_filters(templates: &mut Environment<'static>) {
     let read = |state: &State<'_, '_>, field: &str| {
-        let value = state.lookup("performance").and_then(|performance| performance.get_attr(field).ok());
+        let value = ["performance", "seller"]
+            .into_iter()
+            .find_map(|owner| state.lookup(owner)?.get_attr(field).ok().filter(Value::is_true));
         value.as_ref().and_then(Value::as_str).unwrap_or_default().to_owned()
     };
     templates.add_filter("time", move |state: &State<'_, '_>, at_ms: Option<u64>| {
@@ -29,8 +31,6 @@ pub(crate) fn write_time(
     fill_in(templates, "formats.time", split_time(&to_zoned(at_ms, time_zone)))
 }
 
-/// The template gets the amount as `1,234.50`.
 pub(crate) fn write_money(templates: &Environment<'_>, minor: i64, currency: &str) -> Result<String, Error> {
-    let amount = group_digits(format_amount(minor, currency));
-    fill_in(templates, "formats.money", context! { amount, currency })
+    fill_in(templates, "formats.money", split_money(minor, currency))
 }

@@ -13,9 +13,10 @@ use anyhow::Context as _;
 use async_trait::async_trait;
 use earlybird_core::config::MailConfig;
 use earlybird_core::mail::{Letter, Mailer, RenderedMail, SmtpAnswer, SmtpOutcome};
-use earlybird_print::Fonts;
+use earlybird_print::{Fonts, TicketBrand};
 use earlybird_proto::v1::{MailPreview, TicketsPdf};
 use earlybird_templates::{BuiltInTexts, Language, Texts};
+use earlybird_text::colours::parse_colour;
 
 use content::{MailContent, write_content, write_ticket_pages};
 use smtp::SmtpClient;
@@ -105,7 +106,16 @@ impl SmtpMailer {
 
     fn write_pdf(&self, letter: &Letter) -> anyhow::Result<TicketsPdf> {
         let pages = self.write(letter, |language| write_ticket_pages(language, letter))?;
-        let file = earlybird_print::print_tickets(self.fonts.get_or_init(|| Fonts::find(None)), &pages)?;
+        let (seller, poster) =
+            (&letter.seller, letter.performance.as_ref().and_then(|performance| performance.poster.clone()));
+        let brand = TicketBrand {
+            seller: seller.name.clone(),
+            colour: parse_colour(&seller.colour),
+            logo: seller.logo.clone(),
+            poster,
+        };
+        let file =
+            earlybird_print::print_tickets(self.fonts.get_or_init(|| Fonts::find(None)), &brand, &pages)?;
         let missing_scripts: Vec<String> = file.missing_scripts.into_iter().map(String::from).collect();
         if !missing_scripts.is_empty() {
             warn(&format!("a ticket lacks characters: install a font for {}", missing_scripts.join(" and ")));
@@ -117,6 +127,12 @@ impl SmtpMailer {
         })
     }
 
+    fn write_entry(&self, letter: &Letter) -> anyhow::Result<String> {
+        let booking = self.write(letter, |language| content::summarize_booking(language, letter))?;
+        calendar::write_calendar(letter, &self.config.sender_of(&letter.organiser), &booking)
+            .context("the performance has no start")
+    }
+
     fn write_mail(&self, letter: &Letter) -> anyhow::Result<RenderedMail> {
         let tickets = name_pdf(letter).map(|_| self.write_pdf(letter)).transpose()?;
         mime::write_message(
@@ -124,6 +140,7 @@ impl SmtpMailer {
             &self.config.sender_of(&letter.organiser),
             self.write_content(letter)?,
             tickets,
+            calendar::is_attached(letter).then(|| self.write_entry(letter)).transpose()?,
         )
     }
 }
@@ -137,9 +154,13 @@ impl Mailer for SmtpMailer {
     fn preview(&self, letter: &Letter) -> Result<MailPreview, String> {
         let MailContent { subject, text, html } =
             self.write_content(letter).map_err(|error| format!("{error:#}"))?;
-        let calendar = calendar::write_calendar(letter, "").map(|_| calendar::FILE_NAME.to_owned());
+        let calendar = calendar::is_attached(letter).then(|| calendar::FILE_NAME.to_owned());
         let attachments = name_pdf(letter).into_iter().chain(calendar).collect();
         Ok(MailPreview { email: letter.email.clone(), subject, text, html, attachments })
+    }
+
+    fn write_calendar(&self, letter: &Letter) -> Result<String, String> {
+        self.write_entry(letter).map_err(|error| format!("{error:#}"))
     }
 
     fn render(&self, letter: &Letter) -> Result<RenderedMail, String> {

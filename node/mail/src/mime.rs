@@ -10,23 +10,27 @@ use earlybird_text::contacts::email_for_smtp;
 use lettre::Message;
 use lettre::address::Envelope;
 use lettre::message::header::{ContentType, HeaderName, HeaderValue};
-use lettre::message::{Attachment, Mailbox, MultiPart};
+use lettre::message::{Attachment, Mailbox, MultiPart, SinglePart};
 
 use crate::calendar;
-use crate::content::MailContent;
+use crate::content::{MailContent, list_pictures};
 
 pub(crate) fn write_message(
     letter: &Letter,
     sender: &MailSender,
     content: MailContent,
     tickets: Option<TicketsPdf>,
+    calendar_entry: Option<String>,
 ) -> anyhow::Result<RenderedMail> {
     let read_setting = |text: &str| {
         parse_mailbox(text)
             .context("a sender is not an address")
             .and_then(|(name, email)| make_mailbox(&name, &email))
     };
-    let (from, to) = (read_setting(&sender.from)?, make_mailbox(&letter.name, &letter.email)?);
+    let (mut from, to) = (read_setting(&sender.from)?, make_mailbox(&letter.name, &letter.email)?);
+    from.name = from
+        .name
+        .or_else(|| (!letter.seller.name.is_empty()).then(|| break_encoded_words(&letter.seller.name)));
     let (from_address, to_address) = (from.email.clone(), to.email.clone());
     let mut message = Message::builder()
         .envelope(Envelope::new(Some(from_address.clone()), vec![to_address.clone()])?)
@@ -49,13 +53,28 @@ pub(crate) fn write_message(
             Attachment::new(tickets.file_name).body(tickets.content, ContentType::parse("application/pdf")?),
         );
     }
-    if let Some(entry) = calendar::write_calendar(letter, from_address.domain()) {
+    if let Some(entry) = calendar_entry {
         files.push(
             Attachment::new(calendar::FILE_NAME.to_owned())
                 .body(entry, ContentType::parse("text/calendar; charset=utf-8")?),
         );
     }
-    let mut body = MultiPart::alternative_plain_html(content.text, content.html);
+    let mut pictures = Vec::new();
+    for (id, jpeg) in
+        list_pictures(letter).into_iter().filter(|(id, _)| content.html.contains(&format!("cid:{id}")))
+    {
+        let media_type = ContentType::parse("image/jpeg")?;
+        pictures
+            .extend(jpeg.map(|jpeg| Attachment::new_inline(id.to_owned()).body(jpeg.to_vec(), media_type)));
+    }
+    let mut body = if pictures.is_empty() {
+        MultiPart::alternative_plain_html(content.text, content.html)
+    } else {
+        let html = MultiPart::related().singlepart(SinglePart::html(content.html));
+        MultiPart::alternative()
+            .singlepart(SinglePart::plain(content.text))
+            .multipart(pictures.into_iter().fold(html, MultiPart::singlepart))
+    };
     if !files.is_empty() {
         body = files.into_iter().fold(MultiPart::mixed().multipart(body), MultiPart::singlepart);
     }

@@ -43,7 +43,7 @@ fn title_stays_text_in_html_headers_and_the_calendar() {
     let preview = mailer.preview(&letter).unwrap();
     assert_eq!(preview.subject, "Your booking TEST-1: <script>a,b; Bcc: eve");
     assert!(!preview.html.contains("<script>") && preview.html.contains("&lt;script&gt;"));
-    let entry = calendar::write_calendar(&letter, "hall.example").unwrap();
+    let entry = mailer.write_calendar(&letter).unwrap();
     assert!(entry.contains(r"SUMMARY:<script>a\,b\;") && !entry.contains("\nBcc"), "{entry}");
 }
 
@@ -55,7 +55,7 @@ fn files_as_editors_save_them_replace_single_texts_and_add_a_language() {
         let (mailer, faults) = open_mailer(&[("fr.toml", content), ("._fr.toml", b"\0")]);
         assert_eq!(faults, [""; 0]);
         let preview = mailer.preview(&sample_in("fr-CA", Kind::Confirmation)).unwrap();
-        assert_eq!(preview.subject, "Billets TEST-1 à KRW 50,000");
+        assert_eq!(preview.subject, "Billets TEST-1 à ₩50,000");
         assert!(preview.text.contains("Your booking is confirmed"));
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use earlybird_text::names::is_invisible;
 use krilla::text::{GlyphId, KrillaGlyph};
 use rustybuzz::{Direction, UnicodeBuffer};
 use unicode_bidi::BidiInfo;
@@ -34,7 +35,7 @@ impl<'f> Typesetter<'f> {
 
     /// Breaks a text at spaces, or within a word that is wider than a line.
     pub(crate) fn set_text(&mut self, text: &str, is_bold: bool, width_max: f32) -> Vec<TextLine<'f>> {
-        let printable: String = text.nfc().filter(|&sign| self.keep_sign(sign, is_bold)).collect();
+        let printable: String = text.nfc().filter_map(|sign| self.find_printable(sign, is_bold)).collect();
         let printable = printable.split_whitespace().collect::<Vec<_>>().join(" ");
         let (mut rest, mut lines) = (printable.as_str(), Vec::new());
         while !rest.is_empty() {
@@ -54,17 +55,18 @@ impl<'f> Typesetter<'f> {
         lines
     }
 
-    /// Records the script of a character without a font.
-    fn keep_sign(&mut self, sign: char, is_bold: bool) -> bool {
+    /// A character without a font leaves a visible gap, and its script is recorded.
+    fn find_printable(&mut self, sign: char, is_bold: bool) -> Option<char> {
         if sign.is_whitespace() || self.fonts.choose_font(sign, is_bold).is_some() {
-            return true;
+            return Some(sign);
         }
         match sign.script() {
-            Script::Inherited => {}
+            _ if is_invisible(sign) => return None,
+            Script::Inherited => return None,
             Script::Common | Script::Unknown => drop(self.missing_scripts.insert("Symbols")),
             script => drop(self.missing_scripts.insert(script.full_name())),
         }
-        false
+        ['□', '?'].into_iter().find(|&gap| self.fonts.choose_font(gap, is_bold).is_some())
     }
 
     fn shape_line(&self, text: &str, is_bold: bool) -> TextLine<'f> {

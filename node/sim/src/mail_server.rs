@@ -64,6 +64,10 @@ impl Mailer for MailServer {
         Err("the simulation has no templates".into())
     }
 
+    fn write_calendar(&self, _: &Letter) -> Result<String, String> {
+        Err("the simulation has no templates".into())
+    }
+
     fn render(&self, letter: &Letter) -> Result<RenderedMail, String> {
         let facts = SentLetter {
             to: letter.email.clone(),

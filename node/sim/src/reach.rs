@@ -5,12 +5,13 @@ use std::collections::BTreeSet;
 use earlybird_proto::methods::METHODS;
 
 /// Each with the reason why no client calls it.
-const UNCALLED_METHODS: [(&str, &str); 23] = [
+const UNCALLED_METHODS: [(&str, &str); 24] = [
     (
         "Browsers/CreateBrowserSession",
         "it stores nothing, and its token is for the port for browsers, which is not simulated",
     ),
     ("ApiKeys/CreateApiKey", OUTSIDE_THE_SALE),
+    ("Catalog/UploadPicture", OUTSIDE_THE_SALE),
     ("ApiKeys/RevokeApiKey", OUTSIDE_THE_SALE),
     ("Staff/InviteStaff", NEEDS_MAIL),
     ("Staff/RemoveStaff", OUTSIDE_THE_SALE),

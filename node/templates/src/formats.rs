@@ -1,5 +1,6 @@
 //! Splits times and amounts into the parts that the templates of `[formats]` put together.
 
+use earlybird_text::money::format_amount;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
 use minijinja::{Environment, Error, Value, context};
@@ -28,6 +29,36 @@ pub fn split_time(at: &Zoned) -> Value {
         minute => format!("{:02}", at.minute()),
         zone => at.strftime("%Z").to_string(),
     }
+}
+
+/// The parts of an amount: `amount` as `1,234.00`, `short_amount` without decimals if it is whole, `currency` and `symbol`.
+#[must_use]
+pub fn split_money(minor: i64, currency: &str) -> Value {
+    let amount = group_digits(format_amount(minor, currency));
+    let whole = amount.split_once('.').filter(|(_, fraction)| fraction.bytes().all(|digit| digit == b'0'));
+    let symbol = match currency {
+        "KRW" => "₩",
+        "USD" => "$",
+        "EUR" => "€",
+        "GBP" => "£",
+        "JPY" => "¥",
+        "IDR" => "Rp\u{a0}",
+        "AUD" => "A$",
+        "BRL" => "R$",
+        "CAD" => "CA$",
+        "CNY" => "CN¥",
+        "HKD" => "HK$",
+        "ILS" => "₪",
+        "INR" => "₹",
+        "MXN" => "MX$",
+        "NZD" => "NZ$",
+        "PHP" => "₱",
+        "THB" => "฿",
+        "TWD" => "NT$",
+        "VND" => "₫",
+        _ => &format!("{currency}\u{a0}"),
+    };
+    context! { short_amount => whole.map_or(&*amount, |(whole, _)| whole), amount => amount.as_str(), currency, symbol }
 }
 
 /// Turns `-1234.50` into `-1,234.50`.

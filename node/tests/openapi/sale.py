@@ -18,6 +18,7 @@ PLAN = {
     "zones": [{"name": "Floor", "position": {"x": 0, "y": 0}, "rows": [{"row_number": "A", "seats": SEATS}]}],
 }
 PRICE = "50000"
+PICTURE = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAAAAAA6fptVAAAACklEQVR4nGNgAAAAAgABSK+kcQAAAABJRU5ErkJggg=="
 ANNOUNCEMENT = {"subject": "Doors", "text": "They open at six."}
 CONTACT = {"buyerId": "ann", "name": "Ann", "email": "ann@example.com"}
 VISITOR = {"accountId": "ann"}
@@ -221,6 +222,25 @@ class Sale:
             case "GetCashUp":
                 assert self.order
                 return {"fromTime": in_days(-1), "toTime": in_days(1), "timeZone": "Asia/Seoul"}
+            case "CopyPerformance":
+                return {"startTime": in_days(41)}
+            case "UpdateSeller":
+                return {"seller": {"displayName": "Opera"}, "updateMask": "displayName"}
+            case "UploadPicture" | "ValidatePicture":
+                return {"content": PICTURE}
+            case "GetPicture":
+                return {"name": self.server.call("Catalog/UploadPicture", content=PICTURE)["name"]}
+            case "GetSettlementSheet":
+                assert self.order
+                return {"name": self.performance}
+            case "ValidateCampaign":
+                return {"campaign": self.describe_campaign() | {"name": f"campaigns/{new_id()}"}}
+            case "ValidateAccessCodes":
+                return {"creation": {"parent": self.set, "grade": "fan", "count": 2}}
+            case "FindPromoCode":
+                campaign = {"name": self.campaign, "claimable": True, "promoCode": new_id()}
+                self.server.call("Coupons/UpdateCampaign", campaign=campaign, updateMask="claimable,promoCode")
+                return {"promoCode": campaign["promoCode"]}
             case "PostponePerformance":
                 return {"startTime": in_days(40), "reason": "A storm"}
             case "CreateBallot":
@@ -338,7 +358,7 @@ class Sale:
                 self.server.call("Contacts/UpdateContact", contact=CONTACT)
             case "ListBuyerClaims" | "ExportBuyer":
                 assert self.hold and self.order
-            case "GetTicketsPdf":
+            case "GetTicketsPdf" | "GetCalendarEntry":
                 return {"order": self.order}
             case "SendAnnouncement":
                 return ANNOUNCEMENT

@@ -48,6 +48,12 @@ fn is_hyphen(character: char) -> bool {
     matches!(character, '-' | '\u{2010}'..='\u{2015}' | '\u{2212}' | '\u{30fc}')
 }
 
+/// Equal for two spellings that a node takes for one code.
+#[must_use]
+pub fn folded_key(code: &str) -> String {
+    fold_code_key(&code_key(code))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -2,6 +2,7 @@
 
 pub mod buyers;
 pub mod codes;
+pub mod colours;
 pub mod contacts;
 pub mod encoding;
 pub mod file;

@@ -142,6 +142,16 @@ pub enum AccessCodeVerdict {
 
 #[async_trait]
 pub trait AccessCodeStore: Debug + Send + Sync {
+    /// The stored codes that are spellings of these keys.
+    async fn find_access_codes(&self, keys: &[AccessCodeKey]) -> Result<Vec<AccessCodeRow>, StoreError>;
+
+    /// Adds a performance to all codes that name each of `covered`. It does nothing if `covered` is empty.
+    async fn extend_access_codes(
+        &self,
+        covered: &[PerformanceId],
+        added: &PerformanceId,
+    ) -> Result<(), StoreError>;
+
     /// Adds codes to a set, all or none. A code that the set already has stays as it is.
     ///
     /// # Errors

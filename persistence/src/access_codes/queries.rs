@@ -203,6 +203,37 @@ macro_rules! access_code_queries {
             Ok(spellings)
         }
 
+        pub(crate) async fn find_access_codes(
+            connection: &mut $connection,
+            keys: &[AccessCodeKey],
+        ) -> Result<Vec<AccessCodeRow>, StoreError> {
+            let spellings = find_spellings(connection, keys.iter().collect()).await?;
+            let keys: Vec<String> = keys.iter().map(|key| spellings.resolve_key(key).0.to_string()).collect();
+            let sql = include_str!(concat!("../../sql/", $dialect, "/access_codes_by_key.sql"));
+            let found = sqlx::query_as(sql).bind(to_json(&keys)).fetch_all(&mut *connection).await;
+            read_rows(connection, found).await
+        }
+
+        pub(crate) async fn extend_access_codes(
+            connection: &mut $connection,
+            covered: &[PerformanceId],
+            added: &PerformanceId,
+        ) -> Result<(), StoreError> {
+            // An id has no character that JSON or LIKE treats specially.
+            let quote = |id: &PerformanceId| to_json(&id.as_str());
+            let Some(first) = covered.first() else { return Ok(()) };
+            let sql = "SELECT batch_id, performances FROM access_code_batch WHERE performances LIKE $1";
+            let query = sqlx::query_as::<_, (String, String)>(sql).bind(format!("%{}%", quote(first)));
+            for (batch, named) in query.fetch_all(&mut *connection).await.map_err(store_error)? {
+                if covered.iter().all(|id| named.contains(&quote(id))) {
+                    let query = sqlx::query(include_str!("../../sql/shared/extend_access_codes.sql"));
+                    let query = query.bind(batch).bind(quote(added));
+                    query.execute(&mut *connection).await.map_err(store_error)?;
+                }
+            }
+            Ok(())
+        }
+
         /// The fingerprint and the column `known_codes` of a request that has added codes.
         pub(crate) async fn find_request(
             connection: &mut $connection,

@@ -93,7 +93,8 @@ macro_rules! additions {
             "staff",
             "ballots",
             "order_contacts",
-            "mailboxes"
+            "mailboxes",
+            "sellers"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -15,7 +15,7 @@ use crate::access_codes::{
 use crate::admin_changes::{ChangeOutcome, ChangeRequest};
 use crate::base::columns::PAGE_ROWS_MAX;
 use crate::base::error::StoreError;
-use crate::base::ids::{AccessCodeSetId, BuyerId, UnixMillis};
+use crate::base::ids::{AccessCodeSetId, BuyerId, PerformanceId, UnixMillis};
 use crate::base::requests::{Fingerprint, RequestId};
 
 use super::MemoryStore;
@@ -139,6 +139,33 @@ impl CodeTables {
 impl AccessCodeStore for MemoryStore {
     async fn create_access_codes(&self, new: &NewAccessCodes) -> Result<AccessCodesOutcome, StoreError> {
         self.write("create_access_codes", |tables, _| Ok(tables.codes.create(new))).await
+    }
+
+    async fn find_access_codes(&self, keys: &[AccessCodeKey]) -> Result<Vec<AccessCodeRow>, StoreError> {
+        self.read("find_access_codes", |tables, _| {
+            let spellings = tables.codes.list_spellings();
+            Ok(keys
+                .iter()
+                .filter_map(|key| tables.codes.rows.get(&spellings.resolve_key(key)).cloned())
+                .collect())
+        })
+        .await
+    }
+
+    async fn extend_access_codes(
+        &self,
+        covered: &[PerformanceId],
+        added: &PerformanceId,
+    ) -> Result<(), StoreError> {
+        self.change("extend_access_codes", |tables| {
+            for row in tables.codes.rows.values_mut().filter(|_| !covered.is_empty()) {
+                let named = &row.terms.performances;
+                if !named.contains(added) && covered.iter().all(|id| named.contains(id)) {
+                    Arc::make_mut(&mut row.terms).performances.push(added.clone());
+                }
+            }
+        })
+        .await
     }
 
     async fn has_access_code_request(&self, request: RequestId) -> Result<bool, StoreError> {

@@ -42,7 +42,7 @@ impl ChangeRequests {
         Ok(ChangeOutcome::Made)
     }
 
-    fn keep_answer(&mut self, request: RequestId, answer: &[u8]) {
+    pub(super) fn keep_answer(&mut self, request: RequestId, answer: &[u8]) {
         if let Some((_, kept)) = self.0.get_mut(&request.0) {
             kept.get_or_insert_with(|| answer.to_vec());
         }

@@ -36,6 +36,7 @@ mod pages;
 mod payments;
 mod receivers;
 mod seals;
+mod sellers;
 mod shows;
 mod snapshots;
 mod staff;
@@ -62,6 +63,7 @@ use crate::jobs::JobRow;
 use crate::members::MemberRow;
 use crate::orders::OrderRow;
 use crate::seals::{JournalHead, Seal};
+use crate::sellers::{PictureRow, SellerRow};
 use crate::staff::StaffRow;
 use crate::store::Store;
 use crate::ticket_keys::TicketKeyRow;
@@ -97,6 +99,8 @@ struct Tables {
     shows: shows::ShowTables,
     api_keys: BTreeMap<String, ApiKeyRow>,
     staff: BTreeMap<String, StaffRow>,
+    sellers: BTreeMap<String, SellerRow>,
+    pictures: BTreeMap<String, PictureRow>,
     ballots: ballots::BallotTables,
     contacts: contacts::ContactTables,
     mail: mail::MailTables,

@@ -9,7 +9,7 @@ use crate::access_codes::{
 };
 use crate::admin_changes::ChangeRequest;
 use crate::base::error::StoreError;
-use crate::base::ids::{AccessCodeSetId, UnixMillis};
+use crate::base::ids::{AccessCodeSetId, PerformanceId, UnixMillis};
 use crate::base::requests::RequestId;
 
 for_both_stores!(
@@ -17,6 +17,18 @@ for_both_stores!(
     impl AccessCodeStore for SqlStore {
         async fn create_access_codes(&self, new: &NewAccessCodes) -> Result<AccessCodesOutcome, StoreError> {
             on!(self.workers, |connection| queries::create_access_codes(connection, new))
+        }
+
+        async fn find_access_codes(&self, keys: &[AccessCodeKey]) -> Result<Vec<AccessCodeRow>, StoreError> {
+            on!(self.readers, |connection| queries::find_access_codes(connection, keys))
+        }
+
+        async fn extend_access_codes(
+            &self,
+            covered: &[PerformanceId],
+            added: &PerformanceId,
+        ) -> Result<(), StoreError> {
+            on!(self.workers, |connection| queries::extend_access_codes(connection, covered, added))
         }
 
         async fn has_access_code_request(&self, request: RequestId) -> Result<bool, StoreError> {

@@ -67,6 +67,7 @@ mod payments;
 mod receivers;
 mod replays;
 mod seals;
+mod sellers;
 mod shows;
 mod sign_ins;
 mod staff;

@@ -184,3 +184,20 @@ pub(crate) async fn spellings_with_one_folded_form_are_one_access_code(fixture: 
     let revoked = store.revoke_access_code(&"fans".into(), &key(&plain), UnixMillis(9)).await.unwrap();
     assert_eq!(revoked.map(|row| row.key), Some(key(&letters)));
 }
+
+pub(crate) async fn only_codes_for_all_covered_dates_get_the_added_date(fixture: &Fixture) {
+    create(fixture, &new_codes(1, "fans", 1, &["one"])).await;
+    for (covered, added) in
+        [(&["aida", "carmen"][..], "car"), (&["aida"], "car"), (&["aida", "carm"], "tosca"), (&[], "norma")]
+    {
+        fixture
+            .store
+            .extend_access_codes(&Vec::from_iter(covered.iter().map(|id| (*id).into())), &added.into())
+            .await
+            .unwrap();
+    }
+    let found = fixture.store.find_access_codes(&[key("one"), key("two")]).await.unwrap();
+    let named: Vec<&str> =
+        found.iter().flat_map(|row| &row.terms.performances).map(|id| id.as_str()).collect();
+    assert_eq!(named, ["carmen", "aida", "car"]);
+}

@@ -40,6 +40,7 @@ mod receivers;
 mod rest;
 mod seals;
 mod seats;
+mod sellers;
 mod shows;
 mod sign_ins;
 mod snapshots;
@@ -84,6 +85,7 @@ conformance! {
     every_store {
         access_codes::{
             access_codes_are_added_all_or_none,
+            only_codes_for_all_covered_dates_get_the_added_date,
             retry_returns_the_access_codes_that_were_generated_first,
             access_code_is_bound_to_its_first_buyers,
             racing_batches_keep_to_buyers_max,
@@ -100,6 +102,10 @@ conformance! {
         ballots::{
             list_has_exactly_the_applications_that_were_accepted_around_the_close,
             wins_stay_when_erasure_unlinks_the_buyer_of_a_finished_ballot,
+        },
+        sellers::{
+            profile_changes_once_and_only_onto_its_last_revision,
+            first_picture_of_an_id_stays,
         },
         staff::{
             address_has_one_account_and_is_free_after_its_removal,

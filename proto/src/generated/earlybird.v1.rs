@@ -25,6 +25,99 @@ pub struct TaxAmount {
     #[prost(int64, tag = "4")]
     pub tax_minor: i64,
 }
+/// The profile of the house or of an organiser, as the shop, mail, tickets and calendar entries show it. Every field may be empty.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Seller {
+    /// The organiser's name in ids; empty for the house.
+    #[prost(string, tag = "1")]
+    pub organiser: ::prost::alloc::string::String,
+    /// The name for buyers; at most 200 characters.
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+    /// The postal address; at most 500 characters, in one or more lines.
+    #[prost(string, tag = "3")]
+    pub address: ::prost::alloc::string::String,
+    /// How buyers reach the seller, such as an e-mail address and a phone number; at most 500 characters.
+    #[prost(string, tag = "4")]
+    pub contact: ::prost::alloc::string::String,
+    /// The tax number on receipts; at most 200 characters.
+    #[prost(string, tag = "5")]
+    pub tax_number: ::prost::alloc::string::String,
+    /// `pictures/{picture}` of `UploadPicture`.
+    #[prost(string, tag = "6")]
+    pub logo: ::prost::alloc::string::String,
+    /// The colour of main buttons and tickets, such as `#7a1f3d`.
+    #[prost(string, tag = "7")]
+    pub colour: ::prost::alloc::string::String,
+    /// The IANA name of the time zone of reports, and of venues that have none.
+    #[prost(string, tag = "8")]
+    pub time_zone: ::prost::alloc::string::String,
+    /// The currency of a new performance that names none.
+    #[prost(string, tag = "9")]
+    pub currency_code: ::prost::alloc::string::String,
+    /// The tax rate of a new performance that names neither a currency nor tax rates.
+    #[prost(message, optional, tag = "10")]
+    pub tax_rate: ::core::option::Option<TaxRate>,
+    /// The terms that buyers accept at the checkout, as Markdown; at most 50,000 characters.
+    #[prost(string, tag = "11")]
+    pub terms: ::prost::alloc::string::String,
+    /// Whether a member gets a mail with each birthday coupon of this seller's campaigns.
+    #[prost(bool, tag = "12")]
+    pub birthday_mail: bool,
+    /// Changes with each `UpdateSeller`; `0` before the first. Set by the server.
+    #[prost(string, tag = "13")]
+    pub etag: ::prost::alloc::string::String,
+}
+/// Request of `GetSeller`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetSellerRequest {
+    /// Empty for the token's organiser, or else the house.
+    #[prost(string, tag = "1")]
+    pub organiser: ::prost::alloc::string::String,
+    /// Returns the profile that buyers see: the house's, if the organiser's has no `display_name`.
+    #[prost(bool, tag = "2")]
+    pub as_shown: bool,
+}
+/// Request of `UpdateSeller`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateSellerRequest {
+    /// `organiser` says which profile, as in `GetSeller`. If `etag` is set, it must be the present one.
+    #[prost(message, optional, tag = "1")]
+    pub seller: ::core::option::Option<Seller>,
+    /// The fields to replace: any but `organiser` and `etag`.
+    #[prost(message, optional, tag = "2")]
+    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// A logo or a poster. It is public, and never changes.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Picture {
+    /// `pictures/{picture}`. It follows from the uploaded file.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// `image/jpeg` or `image/png`.
+    #[prost(string, tag = "2")]
+    pub media_type: ::prost::alloc::string::String,
+    /// Upright, without metadata, and at most 1,200 pixels on each side. Only `GetPicture` sets it.
+    #[prost(bytes = "vec", tag = "3")]
+    pub content: ::prost::alloc::vec::Vec<u8>,
+}
+/// Request of `UploadPicture` and `ValidatePicture`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UploadPictureRequest {
+    /// A JPEG, PNG or WebP file of at most 10 MiB and 50 million pixels.
+    #[prost(bytes = "vec", tag = "1")]
+    pub content: ::prost::alloc::vec::Vec<u8>,
+}
+/// Request of `GetPicture`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetPictureRequest {
+    /// `pictures/{picture}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
 /// A layout: zones, rows, seats, each seat in a category.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Venue {
@@ -343,7 +436,7 @@ pub struct Performance {
     /// When the curtain rises. Information for people; sales are governed by `phases`.
     #[prost(message, optional, tag = "4")]
     pub start_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// ISO 4217 code of all amounts, such as `KRW`.
+    /// ISO 4217 code of all amounts, such as `KRW`. If it is empty, that of the `Seller` is used.
     #[prost(string, tag = "5")]
     pub currency_code: ::prost::alloc::string::String,
     /// One price for each category of the venue: that of an ordinary ticket.
@@ -420,7 +513,8 @@ pub struct Performance {
     /// The name of the rate of booking fees; empty for the rate of each fee's ticket.
     #[prost(string, tag = "30")]
     pub fee_tax_rate: ::prost::alloc::string::String,
-    /// The last ten values that `start_time` had before, the oldest first. Recorded from format version 10 on. Set by the server.
+    /// The last ten values that `start_time` had before, the oldest first. An update adds none while no seat is held or sold.
+    /// Recorded from format version 10 on. Set by the server.
     #[prost(message, repeated, tag = "31")]
     pub former_starts: ::prost::alloc::vec::Vec<FormerStart>,
     /// Lets buyers give tickets to other buyers; not set for no transfers. Needs format version 10.
@@ -437,6 +531,28 @@ pub struct Performance {
     /// performance can join a waiting room only if the room's other dates have the same value. Needs format version 11.
     #[prost(bool, tag = "35")]
     pub sign_in_required: bool,
+    /// A draft takes no holds, and is `PERFORMANCE_NOT_FOUND` for all but administrators and cashiers. An update to false publishes it,
+    /// which is final. Needs format version 11.
+    #[prost(bool, tag = "36")]
+    pub draft: bool,
+    /// The times that follow `start_time` through updates, postponements and copies. The server fills in each of them that is not set. A time
+    /// that a request sets to another value becomes fixed, and loses its entry. Stored from format version 11 on.
+    #[prost(message, repeated, tag = "37")]
+    pub relative_times: ::prost::alloc::vec::Vec<RelativeTime>,
+}
+/// A time of a performance, as its start plus `days` plus `offset`. Negative values are before the start.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RelativeTime {
+    /// `phases\[N\].open_time`, `phases\[N\].close_time`, `allotments\[N\].open_time`, `allotments\[N\].release_time`, `companion_release_time` or
+    /// `refund_policy.close_time`. N counts from 0.
+    #[prost(string, tag = "1")]
+    pub field: ::prost::alloc::string::String,
+    /// Calendar days at the venue, which keep the time of day across a change of clocks.
+    #[prost(int32, tag = "2")]
+    pub days: i32,
+    /// Elapsed time.
+    #[prost(message, optional, tag = "3")]
+    pub offset: ::core::option::Option<::prost_types::Duration>,
 }
 /// A start that `UpdatePerformance` or `PostponePerformance` has replaced.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1157,6 +1273,55 @@ pub mod catalog_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/ValidatePerformance", request);
             crate::unary_client::decode_reply(reply.await)
         }
+        /// Returns a seller's profile. Before its first update, the profile is empty.
+        pub async fn get_seller(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetSellerRequest>,
+        ) -> std::result::Result<tonic::Response<super::Seller>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/GetSeller", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Changes fields of a seller's profile. Needs format version 11.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the fields; `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        pub async fn update_seller(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateSellerRequest>,
+        ) -> std::result::Result<tonic::Response<super::Seller>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/UpdateSeller", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Stores a logo or a poster. The same file gets the same name, so a retry is harmless. Needs format version 11.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the cause; `FAILED_PRECONDITION` (`OLDER_NODES`).
+        pub async fn upload_picture(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UploadPictureRequest>,
+        ) -> std::result::Result<tonic::Response<super::Picture>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/UploadPicture", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Answers as `UploadPicture` does, and stores nothing.
+        pub async fn validate_picture(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UploadPictureRequest>,
+        ) -> std::result::Result<tonic::Response<super::Picture>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/ValidatePicture", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Returns a picture. `INVALID_ARGUMENT` (`INVALID_FIELD`) if there is none of that name.
+        pub async fn get_picture(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetPictureRequest>,
+        ) -> std::result::Result<tonic::Response<super::Picture>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/GetPicture", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
     }
 }
 /// A show.
@@ -1196,6 +1361,12 @@ pub struct Show {
     /// Changes with each `UpdateShow`. Set by the server.
     #[prost(string, tag = "11")]
     pub etag: ::prost::alloc::string::String,
+    /// Plain text for buyers, in which an empty line starts a paragraph; at most 5,000 characters. Needs format version 11.
+    #[prost(string, tag = "12")]
+    pub description: ::prost::alloc::string::String,
+    /// `pictures/{picture}` of `UploadPicture`. Needs format version 11.
+    #[prost(string, tag = "13")]
+    pub poster: ::prost::alloc::string::String,
 }
 /// A performance of a show, as lists have it.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1232,6 +1403,9 @@ pub struct ShowDate {
     /// Whether it will not take place.
     #[prost(bool, tag = "10")]
     pub cancelled: bool,
+    /// Only administrators and cashiers get drafts.
+    #[prost(bool, tag = "11")]
+    pub draft: bool,
 }
 /// Request of `CreateShow`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1259,8 +1433,8 @@ pub struct UpdateShowRequest {
     /// `name` says which show. If `etag` is set, it must be the present one.
     #[prost(message, optional, tag = "1")]
     pub show: ::core::option::Option<Show>,
-    /// Which fields to change: `title`, `artist`, `genre`, `poster_url`, `running_time`, `age_min`, `organiser`, `dates`. Each is replaced as a
-    /// whole.
+    /// Which fields to change: `title`, `artist`, `genre`, `poster_url`, `running_time`, `age_min`, `organiser`, `dates`, `description`,
+    /// `poster`. Each is replaced as a whole.
     #[prost(message, optional, tag = "2")]
     pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
     /// Makes a retry harmless; a UUID.
@@ -2056,6 +2230,9 @@ pub struct Order {
     /// The kind of `decline_reason`. Choose the words for the buyer by it.
     #[prost(enumeration = "order::DeclineCause", tag = "40")]
     pub decline_cause: i32,
+    /// Set by `GetOrder` with `with_actions`, and by `OpenOrder`.
+    #[prost(message, optional, tag = "41")]
+    pub actions: ::core::option::Option<OrderActions>,
 }
 /// Nested message and enum types in `Order`.
 pub mod order {
@@ -2270,7 +2447,7 @@ pub struct Refund {
     /// What goes back, in minor units.
     #[prost(int64, tag = "2")]
     pub amount_minor: i64,
-    /// What is kept of what was paid for the seats, in minor units. It is negative in a refund without seats that books kept fees as lost.
+    /// The fee that the seller keeps, in minor units. A refund without seats has a negative fee, which books earlier fees as lost.
     #[prost(int64, tag = "3")]
     pub fee_minor: i64,
     /// Why.
@@ -2583,6 +2760,9 @@ pub struct GetOrderRequest {
     /// `performances/{performance}/orders/{order}`.
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
+    /// Whether to set `Order.actions`.
+    #[prost(bool, tag = "2")]
+    pub with_actions: bool,
 }
 /// Request of `ListOrders`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2839,6 +3019,60 @@ pub struct WithdrawFromResaleRequest {
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "4")]
     pub request_id: ::prost::alloc::string::String,
+}
+/// The actions that are open to an order's buyer now, by the checks of the methods themselves.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct OrderActions {
+    /// One for each of `Order.seats`.
+    #[prost(message, repeated, tag = "1")]
+    pub lines: ::prost::alloc::vec::Vec<LineActions>,
+    /// How many more exchanges the buyer may make.
+    #[prost(uint32, tag = "2")]
+    pub exchanges_left: u32,
+    /// Set while a postponement gives the buyer a full refund.
+    #[prost(message, optional, tag = "3")]
+    pub full_refund_close_time: ::core::option::Option<::prost_types::Timestamp>,
+}
+/// The actions for one seat of an order.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LineActions {
+    /// The seat's index.
+    #[prost(uint32, tag = "1")]
+    pub seat: u32,
+    /// `RefundOrder`.
+    #[prost(message, optional, tag = "2")]
+    pub refund: ::core::option::Option<OrderAction>,
+    /// `ExchangeSeats`. It needs a free seat of the same price. In a presale, the buyer is taken to have its grade.
+    #[prost(message, optional, tag = "3")]
+    pub exchange: ::core::option::Option<OrderAction>,
+    /// `TransferTicket`.
+    #[prost(message, optional, tag = "4")]
+    pub transfer: ::core::option::Option<OrderAction>,
+    /// `ListForResale`. The payment provider is asked only by that call, and can still refuse an old or disputed payment.
+    #[prost(message, optional, tag = "5")]
+    pub resale: ::core::option::Option<OrderAction>,
+}
+/// An action with its deadline, or the reason against it.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct OrderAction {
+    /// Whether the call would be accepted now.
+    #[prost(bool, tag = "1")]
+    pub allowed: bool,
+    /// When an allowed action ends; not set for never.
+    #[prost(message, optional, tag = "2")]
+    pub close_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Other seats of the order that the call must name too, such as a companion seat.
+    #[prost(uint32, repeated, tag = "3")]
+    pub with_seats: ::prost::alloc::vec::Vec<u32>,
+    /// The refund or the payout for the seat and `with_seats`, in minor units.
+    #[prost(int64, tag = "4")]
+    pub amount_minor: i64,
+    /// The reason with which the call would fail, such as `REFUND_DEADLINE_PASSED`.
+    #[prost(string, tag = "5")]
+    pub reason: ::prost::alloc::string::String,
+    /// The metadata `cause` of that error, if it has one.
+    #[prost(string, tag = "6")]
+    pub cause: ::prost::alloc::string::String,
 }
 /// How an order was sold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -4190,7 +4424,7 @@ pub struct UpdatePerformanceRequest {
     /// Which fields to change: `display_name`, `start_time`, `prices`, `ticket_types`, `seat_prices`, `booking_fee_minor`, `phases`, `limits`,
     /// `refund_policy`, `return_policy`, `deposit_ttl`, `allotments`, `companion_release_time`, `exchanges_max`, `reveal_before_start`,
     /// `tax_rates`, `default_tax_rate`, `fee_tax_rate`, `transfer_policy`, `resale_policy`,
-    /// `offer_ttl_max`, `sign_in_required`. Each is replaced as a whole; what is not set in it gets its default.
+    /// `offer_ttl_max`, `sign_in_required`, `draft`, `relative_times`. Each is replaced as a whole; what is not set in it gets its default.
     #[prost(message, optional, tag = "2")]
     pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
     /// Makes a retry harmless; a UUID.
@@ -4209,8 +4443,8 @@ pub struct PostponePerformanceRequest {
     /// Why, in words for buyers; at most 200 characters.
     #[prost(string, tag = "3")]
     pub reason: ::prost::alloc::string::String,
-    /// The end of the full refunds: in the future, and at most the new start. The default is 14 days from now, or the new start if that is
-    /// earlier.
+    /// Until then, earlier orders are refunded in full. By default it is the end of the 14th day from now at the venue, or the new start if
+    /// that is earlier.
     #[prost(message, optional, tag = "4")]
     pub full_refund_close_time: ::core::option::Option<::prost_types::Timestamp>,
     /// If it is set, nothing is changed unless it is still the `etag` of the performance.
@@ -4331,6 +4565,25 @@ pub struct AdminCall {
     /// `OK`, or the reason why it was refused.
     #[prost(string, tag = "6")]
     pub outcome: ::prost::alloc::string::String,
+}
+/// Request of `CopyPerformance`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CopyPerformanceRequest {
+    /// `performances/{performance}` of the original.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The start of the copy, in the future.
+    #[prost(message, optional, tag = "2")]
+    pub start_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The id of the copy. By default it is the original's with the new day and time, such as `carmen-20270501-1930`.
+    #[prost(string, tag = "3")]
+    pub performance_id: ::prost::alloc::string::String,
+    /// Whether the copy is a draft. The copy of a draft always is.
+    #[prost(bool, tag = "4")]
+    pub draft: bool,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "5")]
+    pub request_id: ::prost::alloc::string::String,
 }
 /// Generated client implementations.
 pub mod admin_client {
@@ -4583,6 +4836,18 @@ pub mod admin_client {
         ) -> std::result::Result<tonic::Response<super::SaleFigures>, tonic::Status> {
             let request = crate::unary_client::encode_request(request.into_request());
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Admin/GetSaleFigures", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Creates a further date with the present terms of a performance. Its times move as in a postponement. The copy joins the original's
+        /// shows, and the campaigns and access codes that name all dates of such a show. After an unknown outcome, a retry completes these steps.
+        ///
+        /// Errors: those of `CreatePerformance`; `INVALID_ARGUMENT` (`INVALID_FIELD`) if the original has no start.
+        pub async fn copy_performance(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CopyPerformanceRequest>,
+        ) -> std::result::Result<tonic::Response<super::Performance>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Admin/CopyPerformance", request);
             crate::unary_client::decode_reply(reply.await)
         }
     }
@@ -5588,6 +5853,35 @@ pub struct PriceQuote {
     #[prost(string, tag = "10")]
     pub payment_organiser: ::prost::alloc::string::String,
 }
+/// Request of `ValidateCampaign`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ValidateCampaignRequest {
+    /// The campaign, with its `name`.
+    #[prost(message, optional, tag = "1")]
+    pub campaign: ::core::option::Option<Campaign>,
+    /// The fields to change, as in `UpdateCampaign`. Not set for a new campaign.
+    #[prost(message, optional, tag = "2")]
+    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
+    /// Campaigns that will be stored before this one. Only `name` and `promo_code` are read.
+    #[prost(message, repeated, tag = "3")]
+    pub planned_campaigns: ::prost::alloc::vec::Vec<Campaign>,
+}
+/// Response of `ValidateCampaign`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ValidateCampaignResponse {}
+/// Request of `FindPromoCode`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FindPromoCodeRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The buyer who has typed the code.
+    #[prost(string, tag = "2")]
+    pub member_id: ::prost::alloc::string::String,
+    /// The code as it was typed.
+    #[prost(string, tag = "3")]
+    pub promo_code: ::prost::alloc::string::String,
+}
 /// Generated client implementations.
 pub mod coupons_client {
     #![allow(
@@ -5826,6 +6120,29 @@ pub mod coupons_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/QuotePrice", request);
             crate::unary_client::decode_reply(reply.await)
         }
+        /// Checks a new or changed campaign, and changes nothing.
+        ///
+        /// Errors: those of `CreateCampaign` for a new campaign, and of `UpdateCampaign` for an existing one.
+        pub async fn validate_campaign(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ValidateCampaignRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ValidateCampaignResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/ValidateCampaign", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Returns the campaign of a promo code, and takes no coupon. Wrong codes are limited as in `ClaimCoupon`, and have its errors.
+        pub async fn find_promo_code(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FindPromoCodeRequest>,
+        ) -> std::result::Result<tonic::Response<super::Campaign>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/FindPromoCode", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
     }
 }
 /// Request of `GetReport`.
@@ -6026,6 +6343,15 @@ pub struct Settlement {
     /// As in `Report`.
     #[prost(string, repeated, tag = "7")]
     pub damaged_orders: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The sum of `lines`.
+    #[prost(message, optional, tag = "8")]
+    pub total: ::core::option::Option<SalesSums>,
+    /// The tickets that were sold and have not come back, without complimentary ones.
+    #[prost(uint64, tag = "9")]
+    pub paid_tickets: u64,
+    /// The complimentary tickets that have not come back.
+    #[prost(uint64, tag = "10")]
+    pub complimentary_tickets: u64,
 }
 /// The tickets of one category and type that were sold at one price.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6336,6 +6662,23 @@ pub struct ReconcileSummary {
     #[prost(string, repeated, tag = "12")]
     pub refused_accounts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
+/// Request of `GetSettlementSheet`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetSettlementSheetRequest {
+    /// `shows/{show}` or `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Response of `GetSettlementSheet`. It is read from the store, so `attendance` is not set.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SettlementSheet {
+    /// One for each performance.
+    #[prost(message, repeated, tag = "1")]
+    pub dates: ::prost::alloc::vec::Vec<Settlement>,
+    /// The sums of `dates` for each currency, without `performance`.
+    #[prost(message, repeated, tag = "2")]
+    pub totals: ::prost::alloc::vec::Vec<Settlement>,
+}
 /// Generated client implementations.
 pub mod payments_client {
     #![allow(
@@ -6511,6 +6854,18 @@ pub mod payments_client {
         > {
             let request = crate::unary_client::encode_request(request.into_request());
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Payments/CloseDifference", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Returns the settlement of a show or of one performance, with its totals. `NOT_FOUND` (`SHOW_NOT_FOUND`).
+        pub async fn get_settlement_sheet(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetSettlementSheetRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SettlementSheet>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Payments/GetSettlementSheet", request);
             crate::unary_client::decode_reply(reply.await)
         }
     }
@@ -7425,6 +7780,9 @@ pub struct IssuedTicket {
     /// Whether `buyer_id` has received it by a transfer.
     #[prost(bool, tag = "14")]
     pub transferred: bool,
+    /// The price on the ticket, in minor units: with its booking fee, and after its discount. Set with `with_prices`.
+    #[prost(int64, tag = "15")]
+    pub paid_minor: i64,
 }
 /// Nested message and enum types in `IssuedTicket`.
 pub mod issued_ticket {
@@ -7510,6 +7868,9 @@ pub struct ListTicketsRequest {
     /// Whether to set `buyer_name`.
     #[prost(bool, tag = "6")]
     pub with_names: bool,
+    /// Whether to set `paid_minor`.
+    #[prost(bool, tag = "7")]
+    pub with_prices: bool,
 }
 /// Response of `ListTickets`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -7690,6 +8051,32 @@ pub struct ReturnTicketRequest {
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "4")]
     pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `GetCalendarEntry`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetCalendarEntryRequest {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub order: ::prost::alloc::string::String,
+    /// As in `GetTicketsPdf`.
+    #[prost(string, tag = "2")]
+    pub language: ::prost::alloc::string::String,
+    /// The holder of the tickets; empty for the payer.
+    #[prost(string, tag = "3")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The page with the tickets. By default it is `mail.order_url`, without a secret.
+    #[prost(string, tag = "4")]
+    pub url: ::prost::alloc::string::String,
+    /// Replaces the entry's description, unless it is empty.
+    #[prost(string, tag = "5")]
+    pub description: ::prost::alloc::string::String,
+}
+/// Response of `GetCalendarEntry`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CalendarEntry {
+    /// An iCalendar file with one event.
+    #[prost(string, tag = "1")]
+    pub content: ::prost::alloc::string::String,
 }
 /// Generated client implementations.
 pub mod tickets_client {
@@ -7921,6 +8308,17 @@ pub mod tickets_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Tickets/RotateTicketKey", request);
             crate::unary_client::decode_reply(reply.await)
         }
+        /// Returns the calendar entry that mail attaches. It has no ticket codes.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`; `TICKET_NOT_FOUND` without a valid ticket or a start).
+        pub async fn get_calendar_entry(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetCalendarEntryRequest>,
+        ) -> std::result::Result<tonic::Response<super::CalendarEntry>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Tickets/GetCalendarEntry", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
     }
 }
 /// One reading of a code, or a check-in by hand.
@@ -8009,7 +8407,7 @@ pub mod scan {
         AlreadyInside = 2,
         /// An exit of a ticket that is not inside.
         NotInside = 3,
-        /// The ticket was refunded, exchanged or reissued, or the performance is cancelled.
+        /// The ticket was refunded, transferred, listed, exchanged or reissued, or the performance is cancelled.
         Void = 4,
         /// The ticket is for another performance.
         OtherPerformance = 5,
@@ -9854,6 +10252,19 @@ pub struct FreeAccessCodeRequest {
     #[prost(string, tag = "3")]
     pub request_id: ::prost::alloc::string::String,
 }
+/// Request of `ValidateAccessCodes`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ValidateAccessCodesRequest {
+    /// Its `request_id` is ignored.
+    #[prost(message, optional, tag = "1")]
+    pub creation: ::core::option::Option<CreateAccessCodesRequest>,
+    /// Codes that other sets of the organiser will get before these.
+    #[prost(string, repeated, tag = "2")]
+    pub planned_codes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Response of `ValidateAccessCodes`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ValidateAccessCodesResponse {}
 /// Generated client implementations.
 pub mod access_codes_client {
     #![allow(
@@ -10017,6 +10428,18 @@ pub mod access_codes_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/FreeAccessCode", request);
             crate::unary_client::decode_reply(reply.await)
         }
+        /// Checks codes as `CreateAccessCodes` does, with its errors, and stores nothing. Their performances do not have to exist yet.
+        pub async fn validate_access_codes(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ValidateAccessCodesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ValidateAccessCodesResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/ValidateAccessCodes", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
     }
 }
 /// Request of `SellHold`.
@@ -10164,9 +10587,15 @@ pub struct GetCashUpRequest {
     /// The first moment after it, at most 366 days later. Required.
     #[prost(message, optional, tag = "2")]
     pub to_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// The IANA time zone whose calendar days the lines have, such as `Asia/Seoul`. Required.
+    /// The IANA time zone whose calendar days the lines have, such as `Asia/Seoul`. Required, unless the `Seller` has one.
     #[prost(string, tag = "3")]
     pub time_zone: ::prost::alloc::string::String,
+    /// Instead of `from_time`: the period's first day in `time_zone`, such as `2027-05-01`.
+    #[prost(string, tag = "4")]
+    pub first_day: ::prost::alloc::string::String,
+    /// Instead of `to_time`: its last day.
+    #[prost(string, tag = "5")]
+    pub last_day: ::prost::alloc::string::String,
 }
 /// The takings of a period. Money counts when it moves: a refund of a counter sale when it is handed back.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -10177,6 +10606,18 @@ pub struct CashUp {
     /// As in `Report`.
     #[prost(string, repeated, tag = "2")]
     pub damaged_orders: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The sums of `lines` for each currency, channel and `paid_outside`.
+    #[prost(message, repeated, tag = "3")]
+    pub channel_totals: ::prost::alloc::vec::Vec<CashUpLine>,
+    /// The sums of `lines` for each currency.
+    #[prost(message, repeated, tag = "4")]
+    pub totals: ::prost::alloc::vec::Vec<CashUpLine>,
+    /// The period's tax for each currency and rate, without `performance`. Only for administrators.
+    #[prost(message, repeated, tag = "5")]
+    pub taxes: ::prost::alloc::vec::Vec<ReportTax>,
+    /// The time zone of the days.
+    #[prost(string, tag = "6")]
+    pub time_zone: ::prost::alloc::string::String,
 }
 /// The money that one cashier has moved on one day in one channel.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -12687,6 +13128,10 @@ pub mod mail_message {
         RefundOwed = 28,
         /// A refund that had waited has failed, so its tickets are valid again.
         RefundFailed = 29,
+        /// The box office keeps seats until a deadline.
+        Reservation = 30,
+        /// A member has got a birthday coupon.
+        Birthday = 31,
     }
     impl Kind {
         /// String value of the enum field names used in the ProtoBuf definition.
@@ -12725,6 +13170,8 @@ pub mod mail_message {
                 Self::OrderLink => "ORDER_LINK",
                 Self::RefundOwed => "REFUND_OWED",
                 Self::RefundFailed => "REFUND_FAILED",
+                Self::Reservation => "RESERVATION",
+                Self::Birthday => "BIRTHDAY",
             }
         }
         /// Creates an enum from field names used in the ProtoBuf definition.
@@ -12760,6 +13207,8 @@ pub mod mail_message {
                 "ORDER_LINK" => Some(Self::OrderLink),
                 "REFUND_OWED" => Some(Self::RefundOwed),
                 "REFUND_FAILED" => Some(Self::RefundFailed),
+                "RESERVATION" => Some(Self::Reservation),
+                "BIRTHDAY" => Some(Self::Birthday),
                 _ => None,
             }
         }

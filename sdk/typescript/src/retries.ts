@@ -5,6 +5,7 @@ import { Code } from "@connectrpc/connect";
 import type { EarlybirdError, ReasonName } from "./errors.js";
 import { AccessCodes } from "./generated/earlybird/v1/access_codes_pb.js";
 import { ApiKeys } from "./generated/earlybird/v1/api_keys_pb.js";
+import { Catalog } from "./generated/earlybird/v1/catalog_pb.js";
 import { CheckIns } from "./generated/earlybird/v1/check_ins_pb.js";
 import { Contacts } from "./generated/earlybird/v1/contacts_pb.js";
 import { rules } from "./generated/earlybird/v1/options_pb.js";
@@ -79,6 +80,7 @@ const REPEATABLE: readonly DescMethod[] = [
   Ballots.method.cancelBallot,
   Ballots.method.apply,
   Ballots.method.withdrawApplication,
+  Catalog.method.uploadPicture,
   Staff.method.inviteStaff,
   Staff.method.removeStaff,
   WaitingRooms.method.createWaitingRoom,

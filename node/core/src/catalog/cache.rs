@@ -19,6 +19,7 @@ use tokio::time::Instant;
 use super::body::{BodyError, decode_extended, encode_extended};
 use super::changes::PerformanceChanges;
 use super::info::PerformanceInfo;
+use super::sellers::Sellers;
 use super::spec::PerformanceSpec;
 use super::venue::VenueBytes as _;
 use crate::runtime::machine::Machine;
@@ -145,6 +146,9 @@ pub struct ListedPerformance {
 /// Reads and creates venues and performances.
 #[derive(Debug)]
 pub struct Catalog {
+    pub sellers: Sellers,
+    /// Former drafts. Publishing is final, so no entry becomes stale.
+    published: Cache<PerformanceId, ()>,
     store: Arc<dyn CatalogCacheStore>,
     machine: Arc<dyn Machine>,
     performances: Cache<PerformanceId, Arc<PerformanceInfo>>,
@@ -204,6 +208,8 @@ impl Catalog {
     #[must_use]
     pub fn new(store: Arc<dyn CatalogCacheStore>, machine: Arc<dyn Machine>) -> Self {
         Self {
+            sellers: Sellers::new(store.clone()),
+            published: Cache::new(PERFORMANCES_CACHED_MAX),
             store,
             machine,
             performances: Cache::new(PERFORMANCES_CACHED_MAX),
@@ -220,6 +226,24 @@ impl Catalog {
     /// The store does not answer, or what it holds is corrupt.
     pub async fn performance(&self, id: &PerformanceId) -> Result<Option<Arc<PerformanceInfo>>, StoreError> {
         none_if_missing(self.performances.get_or_insert_async(id, self.load_performance(id)).await)
+    }
+
+    /// Whether a performance is a draft, on any node.
+    ///
+    /// # Errors
+    /// As [`Catalog::performance`].
+    pub async fn is_draft(&self, id: &PerformanceId) -> Result<bool, StoreError> {
+        if self.published.get(id).is_some()
+            || !self.performance(id).await?.is_some_and(|info| info.settings.is_draft())
+        {
+            return Ok(false);
+        }
+        let terms = self.changes(id, id).await?.pop().and_then(|(_, changes)| changes.terms);
+        let is_draft = terms.is_none_or(|terms| terms.settings.is_draft());
+        if !is_draft {
+            self.published.insert(id.clone(), ());
+        }
+        Ok(is_draft)
     }
 
     /// Whether a performance is known to exist without asking the store.

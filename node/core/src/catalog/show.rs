@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use earlybird_engine::{Layout, Millis, SeatIndex, Sequence, Settings, State, Timestamp};
+use prost::Message;
 use serde::{Deserialize, Serialize};
 
-use super::body::{BodyError, decode_body, encode_body};
+use super::body::{BodyError, decode_extended, encode_extended};
 use super::spec::PerformanceSpec;
 
 /// First byte of a stored show.
@@ -25,6 +26,30 @@ pub struct ShowSpec {
     /// Who is younger may not come in; 0 lets in everybody.
     pub age_min: u32,
     pub dates: Vec<ShowDate>,
+    #[serde(skip)]
+    pub description: String,
+    /// The name of a picture, or empty.
+    #[serde(skip)]
+    pub poster: String,
+}
+
+/// The fields of a show from format 11 on.
+#[derive(Clone, PartialEq, Message)]
+struct ShowExtension {
+    #[prost(string, tag = "1")]
+    description: String,
+    #[prost(string, tag = "2")]
+    poster: String,
+    /// Positions in `dates`, ascending.
+    #[prost(uint32, repeated, tag = "3")]
+    drafts: Vec<u32>,
+}
+
+/// The fields of a listed sale from format 11 on.
+#[derive(Clone, PartialEq, Message)]
+struct ListedSaleExtension {
+    #[prost(bool, tag = "1")]
+    is_draft: bool,
 }
 
 /// A performance of a show, as it was when it came to the show.
@@ -54,6 +79,8 @@ pub struct ListedSale {
     pub free_seats: u32,
     pub is_cancelled: bool,
     pub is_deleted: bool,
+    #[serde(skip)]
+    pub is_draft: bool,
 }
 
 /// The seats of a venue, counted by category.
@@ -98,7 +125,14 @@ impl ShowSpec {
     /// # Errors
     /// None that a checked show can cause.
     pub fn encode(&self) -> Result<Vec<u8>, BodyError> {
-        encode_body(VERSION, self)
+        let drafts = (0..)
+            .zip(&self.dates)
+            .filter(|(_, date)| date.sale.is_draft)
+            .map(|(position, _)| position)
+            .collect();
+        let extension =
+            ShowExtension { description: self.description.clone(), poster: self.poster.clone(), drafts };
+        encode_extended(VERSION, self, Some(&extension).filter(|set| **set != ShowExtension::default()))
     }
 
     /// The show that was stored as `bytes`.
@@ -106,7 +140,12 @@ impl ShowSpec {
     /// # Errors
     /// The bytes are not a show of a version that is known.
     pub fn decode(bytes: &[u8]) -> Result<Self, BodyError> {
-        decode_body(VERSION, bytes)
+        let (mut show, extension): (Self, _) = decode_extended(VERSION, bytes)?;
+        let ShowExtension { description, poster, drafts } = *extension.unwrap_or_default();
+        for (position, date) in (0..).zip(&mut show.dates) {
+            date.sale.is_draft = drafts.binary_search(&position).is_ok();
+        }
+        Ok(Self { description, poster, ..show })
     }
 }
 
@@ -130,6 +169,7 @@ impl ListedSale {
             free_seats,
             is_cancelled: false,
             is_deleted: false,
+            is_draft: settings.is_draft(),
         }
     }
 
@@ -161,7 +201,7 @@ impl ListedSale {
     /// # Errors
     /// None that the engine's state can cause.
     pub fn encode(&self) -> Result<Vec<u8>, BodyError> {
-        encode_body(SALE_VERSION, self)
+        encode_extended(SALE_VERSION, self, self.is_draft.then_some(&ListedSaleExtension { is_draft: true }))
     }
 
     /// What was stored of a sale as `bytes`.
@@ -169,6 +209,7 @@ impl ListedSale {
     /// # Errors
     /// The bytes are not of a version that is known.
     pub fn decode(bytes: &[u8]) -> Result<Self, BodyError> {
-        decode_body(SALE_VERSION, bytes)
+        let (sale, extension) = decode_extended::<Self, ListedSaleExtension>(SALE_VERSION, bytes)?;
+        Ok(Self { is_draft: extension.is_some_and(|extension| extension.is_draft), ..sale })
     }
 }

@@ -6,7 +6,8 @@
 use async_trait::async_trait;
 use earlybird_engine::Timestamp;
 use earlybird_persistence::{
-    BuyerId, JobId, JobProgress, JobRow, MemberFilter, MonthDay, NewCampaign, StoreError, UnixMillis,
+    BuyerId, CouponRow, JobId, JobProgress, JobRow, MemberFilter, MonthDay, NewCampaign, StoreError,
+    UnixMillis,
 };
 use jiff::ToSpan as _;
 use jiff::civil::Date;
@@ -23,7 +24,15 @@ const CAMPAIGNS_PAGE: usize = 100;
 /// How often the store is asked which campaigns there are.
 const LOOK_EVERY_MS: u64 = 10_000;
 
+/// Tells members of their birthday coupons. A coupon that is passed again is not announced again.
+#[async_trait]
+pub(crate) trait BirthdayAnnouncer: Send + Sync {
+    async fn announce_coupons(&self, campaign: &NewCampaign, coupons: &[CouponRow])
+    -> Result<(), StoreError>;
+}
+
 pub(crate) struct BirthdayJob {
+    pub announcer: Option<std::sync::Arc<dyn BirthdayAnnouncer>>,
     pub issuer: Issuer,
     pub config: CouponsConfig,
     /// When the campaigns were last read from the store.
@@ -88,7 +97,12 @@ impl JobKind for BirthdayJob {
         let occasion = format!("birthday-{}", date.year());
         let campaign = required_argument(arguments, "campaign")?;
         let due_at = due_at(&self.config, date);
-        self.issuer.issue_coupons(job, campaign, &occasion, &members, due_at).await?;
+        let coupons = self.issuer.issue_coupons(job, campaign, &occasion, &members, due_at).await?;
+        if let Some(announcer) = self.announcer.as_ref().filter(|_| !coupons.is_empty())
+            && let Some(row) = self.issuer.store.campaign(&campaign.into()).await?
+        {
+            announcer.announce_coupons(&row.campaign, &coupons).await?;
+        }
         let done = before.done + members.len() as u64;
         let is_day_over = members.len() < chunk_rows;
         let cursor = match members.last() {

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use earlybird_persistence::{
-    BuyerId, CampaignId, IssueBatch, IssueOutcome, IssueWish, JobProgress, JobRow, MemberCouponStore,
-    MemberFilter, MemberRow, UnixMillis,
+    BuyerId, CampaignId, CouponRow, IssueBatch, IssueOutcome, IssueWish, JobProgress, JobRow,
+    MemberCouponStore, MemberFilter, MemberRow, UnixMillis,
 };
 
 use super::Coupons;
@@ -95,15 +95,16 @@ impl Issuer {
         occasion: &str,
         members: &[BuyerId],
         due_at: Option<UnixMillis>,
-    ) -> Result<(), StepError> {
+    ) -> Result<Vec<CouponRow>, StepError> {
         let campaign = CampaignId::from(campaign);
         let terms = self
             .coupons
             .terms(&campaign)
             .await?
             .ok_or_else(|| StepError::Fatal(format!("there is no campaign {campaign}")))?;
+        let mut coupons = Vec::new();
         if members.is_empty() {
-            return Ok(());
+            return Ok(coupons);
         }
         let now = to_store(self.clock.now());
         let due_at = due_at.unwrap_or(now).min(now);
@@ -120,8 +121,10 @@ impl Issuer {
         let refused = |why: &str| Err(StepError::Fatal(format!("campaign {}: {why}", batch.campaign)));
         for outcome in self.store.issue_coupons(&batch).await? {
             match outcome {
+                IssueOutcome::Issued(coupon) | IssueOutcome::Repeated(coupon) => coupons.push(*coupon),
+
                 // A member who has reached the campaign's limit is skipped, and the others get their coupons.
-                IssueOutcome::Issued(_) | IssueOutcome::Repeated(_) | IssueOutcome::LimitReached => {}
+                IssueOutcome::LimitReached => {}
                 IssueOutcome::OutOfStock => return refused("all coupons were issued"),
                 IssueOutcome::NotOpen { .. } => return refused("it has not begun"),
                 IssueOutcome::Ended => return refused("it has ended"),
@@ -130,6 +133,6 @@ impl Issuer {
                 IssueOutcome::NotAllowed => return refused("it does not allow this"),
             }
         }
-        Ok(())
+        Ok(coupons)
     }
 }

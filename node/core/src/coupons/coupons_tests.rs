@@ -67,7 +67,7 @@ impl House {
             store,
             clock,
             config.jobs.clone(),
-            coupons.job_kinds(self.store.clone(), config).into(),
+            coupons.job_kinds(self.store.clone(), None, config).into(),
         );
         People { coupons, jobs }
     }
@@ -352,7 +352,7 @@ impl Dying {
         let (store, clock) = (Arc::clone(&house.store), Arc::clone(&house.clock));
         let coupons = Coupons::new(store.clone(), Arc::clone(&clock), &config);
         let issuer = Issuer { store, coupons, clock, chunk_rows: jobs.chunk_rows };
-        let kind = BirthdayJob { issuer, config, looked_at: Mutex::new(Timestamp(0)) };
+        let kind = BirthdayJob { announcer: None, issuer, config, looked_at: Mutex::new(Timestamp(0)) };
         let dying = Arc::new(Self { kind, steps: AtomicUsize::new(0), dead: Notify::new() });
         let (store, clock) = (Arc::clone(&house.store), Arc::clone(&house.clock));
         let kinds: Vec<Arc<dyn JobKind>> = vec![Arc::clone(&dying) as Arc<dyn JobKind>];

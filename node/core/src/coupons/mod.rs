@@ -30,6 +30,7 @@ use earlybird_persistence::{
 use parking_lot::Mutex;
 use tokio::sync::MutexGuard;
 
+pub(crate) use birthday::BirthdayAnnouncer;
 use birthday::BirthdayJob;
 pub use bulk::{AUDIENCE_EVERYONE, AUDIENCE_GRADE, AUDIENCE_MEMBERS};
 use bulk::{BulkIssueJob, Issuer};
@@ -69,6 +70,7 @@ impl Coupons {
     pub(crate) fn job_kinds(
         self: &Arc<Self>,
         expiry_store: Arc<dyn CouponExpiryStore>,
+        announcer: Option<Arc<dyn BirthdayAnnouncer>>,
         config: &Config,
     ) -> [Arc<dyn JobKind>; 3] {
         let (store, clock) = (|| Arc::clone(&self.store), || Arc::clone(&self.clock));
@@ -76,7 +78,12 @@ impl Coupons {
         let issuer = || Issuer { store: store(), coupons: Arc::clone(self), clock: clock(), chunk_rows };
         [
             Arc::new(BulkIssueJob { issuer: issuer() }),
-            Arc::new(BirthdayJob { issuer: issuer(), config: config(), looked_at: Mutex::new(Timestamp(0)) }),
+            Arc::new(BirthdayJob {
+                announcer,
+                issuer: issuer(),
+                config: config(),
+                looked_at: Mutex::new(Timestamp(0)),
+            }),
             Arc::new(CouponExpiryJob { store: expiry_store, clock: clock(), config: config(), chunk_rows }),
         ]
     }

@@ -9,7 +9,7 @@ use earlybird_proto::v1::mail_message::Kind;
 
 use super::Mail;
 use super::error::MailError;
-use super::letter::{Letter, LetterPerformance, LetterRefund, LetterSeat, MASK};
+use super::letter::{Letter, LetterPerformance, LetterRefund, LetterSeat, LetterSeller, MASK};
 use super::postponement::describe_new_start;
 use super::row::{MailDetails, is_for_all_holders, kind_of};
 use crate::catalog::StoredVenue;
@@ -53,6 +53,7 @@ impl Mail {
             id: row.id.clone(),
             kind,
             organiser: row.organiser.clone(),
+            seller: self.describe_seller(&row.organiser).await?,
             written_at: now.0,
             ..Letter::default()
         };
@@ -104,6 +105,12 @@ impl Mail {
                 });
             }
         }
+        if let MailDetails::Coupon { title, expires_at_ms } = details {
+            if expires_at_ms <= now.0 {
+                return Err(MailError::Outdated("the coupon has expired"));
+            }
+            return Ok(Letter { text: title, deadline: Some(expires_at_ms), ..letter });
+        }
         if let MailDetails::Ballot(news) = &details {
             letter.ballot.clone_from(news);
             if kind == Kind::BallotLost {
@@ -148,6 +155,9 @@ impl Mail {
                 source.shard.read_state(|state| {
                     describe_new_start(state, &row.buyer.as_str().into(), old, &mut letter)
                 });
+                if row.order != 0 {
+                    self.add_present_tickets(&source, row, &mut letter).await?;
+                }
             }
             MailDetails::Announcement { subject, text } => (letter.subject, letter.text) = (subject, text),
             MailDetails::TransferLink { token, .. } => describe_link(&source, token, &mut letter)?,
@@ -160,6 +170,8 @@ impl Mail {
                 }
             }
             _ if kind == Kind::Cancelled => {
+                letter.is_free = !row.buyer.is_empty()
+                    && source.shard.read_state(|state| has_paid_nothing(state, &row.buyer));
                 letter.text = self.read_reason(&source.shard.performance().id, facts_by).await?
             }
             details => self.describe_order(&source, row, &details, &mut letter).await?,
@@ -172,6 +184,22 @@ impl Mail {
         self.parts.directory.get_shard(&row.performance.as_str().into()).await.map_err(MailError::Performance)
     }
 
+    pub(super) async fn describe_seller(&self, organiser: &str) -> Result<LetterSeller, MailError> {
+        let sellers = &self.parts.catalog.sellers;
+        let seller = sellers.find_shown(organiser).await?;
+        Ok(LetterSeller {
+            is_house: seller.organiser.is_empty(),
+            name: seller.display_name.clone(),
+            address: seller.address.clone(),
+            contact: seller.contact.clone(),
+            tax_number: seller.tax_number.clone(),
+            colour: seller.colour.clone(),
+            time_zone: seller.time_zone.clone(),
+            logo: sellers.find_thumbnail(&seller.logo).await?,
+        })
+    }
+
+    /// The letter must have its seller.
     pub(super) async fn describe_performance(
         &self,
         shard: Arc<Shard>,
@@ -187,14 +215,30 @@ impl Mail {
                 state.terms_revision(),
             )
         });
+        let show = self
+            .parts
+            .shows
+            .list_shows_of(&info.id)
+            .await?
+            .into_iter()
+            .next()
+            .map(|show| show.spec)
+            .unwrap_or_default();
         letter.performance = Some(LetterPerformance {
+            created_at: info.spec.created_at.0,
+            end: shard.start_time().zip(show.running_time).map(|(start, length)| start.plus(length).0),
+            poster: catalog.sellers.find_thumbnail(&show.poster).await?,
+            description: show.description,
             id: info.id.to_string(),
             title,
             venue: changes
                 .as_ref()
                 .map_or(&venue.venue.display_name, |changes| &changes.display_name)
                 .to_string(),
-            time_zone: changes.map(|changes| changes.time_zone.to_string()).unwrap_or_default(),
+            time_zone: changes
+                .map(|changes| changes.time_zone.to_string())
+                .filter(|zone| !zone.is_empty())
+                .unwrap_or_else(|| letter.seller.time_zone.clone()),
             start: shard.start_time().map(|at| at.0),
             revision,
             currency: info.settings.currency.to_string(),
@@ -215,6 +259,10 @@ impl Mail {
             found => Ok(found.map(|row| row.reason.into()).unwrap_or_default()),
         }
     }
+}
+
+pub(super) fn has_paid_nothing(state: &State, buyer: &str) -> bool {
+    state.orders_of(&buyer.into()).all(|order| order.amount_minor == 0)
 }
 
 fn describe_offer(source: &LetterSource, hold: HoldId, letter: &mut Letter) -> Result<(), MailError> {

@@ -8,6 +8,7 @@ use earlybird_proto::v1::mail_message::Kind;
 use earlybird_text::contacts::email_key;
 
 use super::Mail;
+use super::compose::has_paid_nothing;
 use super::error::MailError;
 use super::postponement::has_listing;
 use super::row::{Addressee, MailDetails, Urgency, kind_of, new_row, queue_of};
@@ -18,7 +19,8 @@ use crate::sale::shard::Shard;
 const ORDERS_PER_LOCK: usize = 500;
 
 impl Mail {
-    /// Each address gets one copy. Its id follows from its holder, so a repetition adds none.
+    /// Each address gets one copy, or for a new start one for each order, with its tickets.
+    /// Its id follows from its holder, so a repetition adds none.
     pub(super) async fn fan_out(&self, row: &MailRow) -> Result<(), MailError> {
         self.compose(row, ContactReader::House).await?;
         let (shard, at) = (self.find_shard(row).await?, from_store(row.created_at));
@@ -36,7 +38,11 @@ impl Mail {
             self.add_former_recipients(&shard, &mut holders).await?;
         }
         // Only the copy for a payer names the refund, so payers come first.
-        holders.sort_by_key(|holder| holder.received_order.is_some());
+        holders.sort_by_cached_key(|holder| {
+            let is_free = kind_of(row) == Kind::Cancelled
+                && shard.read_state(|state| has_paid_nothing(state, holder.key.buyer.as_str()));
+            (holder.received_order.is_some(), is_free)
+        });
         shard.read_state(|state| {
             let earlier = state.long_holds().filter(|hold| hold.created_at <= at);
             holders.extend(earlier.map(|hold| TicketHolder::of_hold(id, hold.hold, &hold.buyer.0)));
@@ -45,16 +51,24 @@ impl Mail {
         for holders in holders.chunks(ORDERS_PER_LOCK) {
             let mut copies = Vec::new();
             for found in self.parts.contacts.of_holders(holders).await? {
+                let order = if kind_of(row) == Kind::Postponed {
+                    shard.read_state(|state| find_order(state, &found.holder))
+                } else {
+                    None
+                };
                 let account = self.find_other_account(&found).filter(|_| kind_of(row) != Kind::Announcement);
                 for (person, is_account) in
                     [(&found.contact, false)].into_iter().chain(account.map(|account| (account, true)))
                 {
                     // A buyer without an address may still get one.
+                    // Each reservation has a deadline of its own to tell.
+                    let is_own_copy = kind_of(row) == Kind::Postponed && order.is_none();
                     if addresses.insert((
+                        order,
                         email_key(&person.email),
-                        person.email.is_empty().then(|| person.buyer.clone()),
+                        (is_own_copy || person.email.is_empty()).then(|| person.buyer.clone()),
                     )) {
-                        copies.push(self.write_copy(row, &found, is_account));
+                        copies.push(self.write_copy(row, &found, order, is_account));
                     }
                 }
             }
@@ -87,7 +101,13 @@ impl Mail {
         }
     }
 
-    fn write_copy(&self, row: &MailRow, found: &HolderContact, is_account: bool) -> MailRow {
+    fn write_copy(
+        &self,
+        row: &MailRow,
+        found: &HolderContact,
+        order: Option<u64>,
+        is_account: bool,
+    ) -> MailRow {
         let (buyer, hold) = (found.holder.key.buyer.to_string(), found.holder.key.hold.0);
         let (mut cause, mut details) = (format!("{}/{buyer}", row.id), MailDetails::CopyOf(row.id.clone()));
         if found.own.is_some() || is_account {
@@ -96,9 +116,19 @@ impl Mail {
                 MailDetails::For(Addressee { hold, is_account }, Box::new(details)),
             );
         }
+        cause.extend(order.map(|order| format!("/orders/{order}")));
         let copy = new_row(&cause, kind_of(row), &row.performance, &details, self.parts.clock.now());
-        MailRow { buyer, queue: queue_of(Urgency::Bulk, &row.performance), ..copy }
+        MailRow { buyer, order: order.unwrap_or(0), queue: queue_of(Urgency::Bulk, &row.performance), ..copy }
     }
+}
+
+/// None for a reservation.
+fn find_order(state: &State, holder: &TicketHolder) -> Option<u64> {
+    let payer = holder.key.buyer.as_str().into();
+    let own = state
+        .orders_of(&payer)
+        .find(|order| order.hold.0 == holder.key.hold.0 && order.state != OrderStateName::Declined);
+    holder.received_order.map(|order| order.0).or(own.map(|order| order.order.0))
 }
 
 /// Adds the ticket holders of one batch of orders. Returns the first order of the next batch.

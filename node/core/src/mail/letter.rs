@@ -1,5 +1,7 @@
 //! The facts of one message, in no language. Templates get them under these names. Times are milliseconds since 1970.
 
+use std::sync::Arc;
+
 use earlybird_proto::v1::mail_message::Kind;
 use serde::{Deserialize, Serialize};
 
@@ -14,6 +16,7 @@ pub struct Letter {
     #[serde(skip)]
     pub kind: Kind,
     pub organiser: String,
+    pub seller: LetterSeller,
     pub written_at: u64,
     pub name: String,
     pub email: String,
@@ -35,10 +38,14 @@ pub struct Letter {
     pub old_start: Option<u64>,
     /// Set in a message about a new start if the reader has seats on sale.
     pub listing: Option<LetterListing>,
+    /// In a message about a new start: when the reader's first reservation lapses.
+    pub reserved_until: Option<u64>,
+    /// In a message about a cancellation: whether the reader has paid nothing.
+    pub is_free: bool,
     /// The subject of an announcement.
     pub subject: String,
-    /// The text of an announcement, the reason for a cancellation or a postponement, the name of a transfer's sender, or the
-    /// booking reference of an order whose address has changed.
+    /// The text of an announcement, the reason for a cancellation or a postponement, the name of a transfer's sender, the
+    /// booking reference of an order whose address has changed, or the name of a coupon's campaign.
     pub text: String,
     pub sign_in_code: String,
     pub transfer_token: String,
@@ -52,6 +59,25 @@ pub struct Letter {
     /// The order's hold, if the account that paid has another address.
     #[serde(skip)]
     pub account_copy: Option<u64>,
+    /// A shop's own link and description for the calendar entry; each may be empty.
+    #[serde(skip)]
+    pub calendar_texts: [String; 2],
+}
+
+/// Every field may be empty.
+#[derive(Clone, Default, Serialize)]
+pub struct LetterSeller {
+    pub name: String,
+    pub address: String,
+    pub contact: String,
+    pub tax_number: String,
+    pub colour: String,
+    pub time_zone: String,
+    /// An organiser's address is an office, and not the place of the performance.
+    pub is_house: bool,
+    /// A small JPEG.
+    #[serde(skip)]
+    pub logo: Option<Arc<Vec<u8>>>,
 }
 
 /// The parts of the link to an order or an offer.
@@ -76,12 +102,18 @@ pub struct LetterPerformance {
     pub id: String,
     pub title: String,
     pub venue: String,
-    /// Empty if the venue has none.
+    /// That of the venue, or else of the seller; may be empty.
     pub time_zone: String,
     pub start: Option<u64>,
     /// Grows with each update, so that a calendar replaces its entry.
     pub revision: u64,
     pub currency: String,
+    pub created_at: u64,
+    /// The end, the description and the poster are those of its show.
+    pub end: Option<u64>,
+    pub description: String,
+    #[serde(skip)]
+    pub poster: Option<Arc<Vec<u8>>>,
 }
 
 #[derive(Clone, Default, Serialize)]
@@ -95,6 +127,10 @@ pub struct LetterOrder {
     pub total_minor: i64,
     /// Each rate in basis points, with the tax that the total includes.
     pub taxes: Vec<(u32, i64)>,
+    /// The name of each of `taxes`.
+    pub tax_names: Vec<String>,
+    pub paid_at: Option<u64>,
+    pub refunded_minor: i64,
 }
 
 #[derive(Clone, Default, Serialize)]
@@ -102,6 +138,10 @@ pub struct LetterLine {
     pub seat: LetterSeat,
     pub ticket_type: String,
     pub price_minor: i64,
+    pub category: String,
+    /// The price on the ticket: with its booking fee, and after its discount.
+    pub paid_minor: i64,
+    pub is_refunded: bool,
 }
 
 #[derive(Clone, Default, Serialize)]
@@ -150,7 +190,12 @@ impl Letter {
     pub fn sample(kind: Kind, now_ms: u64) -> Self {
         let seat =
             LetterSeat { zone: "Stalls".into(), row: "A".into(), number: "1".into(), is_standing: false };
-        let line = LetterLine { seat: seat.clone(), ticket_type: String::new(), price_minor: 50_000 };
+        let line = LetterLine {
+            seat: seat.clone(),
+            price_minor: 50_000,
+            paid_minor: 50_000,
+            ..LetterLine::default()
+        };
         let performance = LetterPerformance {
             id: "sample".into(),
             title: "Sample: Café Müller 카르멘".into(),
@@ -170,7 +215,7 @@ impl Letter {
             written_at: now_ms,
             performance: (!matches!(
                 kind,
-                Kind::SignIn | Kind::Invitation | Kind::BallotLost | Kind::AddressChanged
+                Kind::SignIn | Kind::Invitation | Kind::BallotLost | Kind::AddressChanged | Kind::Birthday
             ))
             .then_some(performance),
             order: Some(order),

@@ -40,6 +40,10 @@ pub trait Mailer: Send + Sync {
 
     fn preview(&self, letter: &Letter) -> Result<MailPreview, String>;
 
+    /// # Errors
+    /// A built-in template fails.
+    fn write_calendar(&self, letter: &Letter) -> Result<String, String>;
+
     fn render(&self, letter: &Letter) -> Result<RenderedMail, String>;
 
     /// Returns within `mail.timeout`.

@@ -11,6 +11,7 @@
 
 mod addressee;
 mod ballot;
+mod birthday;
 mod compose;
 mod correction;
 mod error;
@@ -24,6 +25,7 @@ mod pace;
 mod postponement;
 mod refund;
 mod requests;
+mod reservation;
 mod row;
 mod sender;
 mod server_health;
@@ -43,7 +45,7 @@ pub use correction::BY_CORRECTION;
 pub use error::MailError;
 pub use letter::{
     BallotNews, Letter, LetterAccount, LetterLine, LetterLink, LetterListing, LetterOrder, LetterPerformance,
-    LetterRefund, LetterSeat, LetterTicket,
+    LetterRefund, LetterSeat, LetterSeller, LetterTicket,
 };
 pub use mailer::{Mailer, RenderedMail, SmtpAnswer, SmtpOutcome};
 pub use row::is_for_order_address;
@@ -58,6 +60,7 @@ use crate::payments::RateQueue;
 use crate::runtime::clock::Clock;
 use crate::sale::directory::Directory;
 use crate::sale::ownership::JournalForm;
+use crate::shows::Shows;
 use crate::tickets::TicketKeys;
 
 pub(crate) struct MailParts {
@@ -66,6 +69,7 @@ pub(crate) struct MailParts {
     pub store: Arc<dyn MailingStore>,
     pub clock: Arc<Clock>,
     pub catalog: Arc<Catalog>,
+    pub shows: Arc<Shows>,
     pub changes: Arc<Changes>,
     pub contacts: Arc<Contacts>,
     pub directory: Arc<Directory>,

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use earlybird_engine::{
-    Millis, OrderId, OrderLine, OrderStateName, OrderView, RefundId, ResaleStage, SeatIndex, State, Timestamp,
+    Millis, OrderId, OrderLine, OrderStateName, OrderView, RefundId, RefundState, ResaleStage, SeatIndex,
+    State, Timestamp,
 };
 use earlybird_persistence as store;
 use earlybird_proto::names;
@@ -37,7 +38,40 @@ impl Mail {
         language: String,
         (is_staff, reader): (bool, ContactReader),
     ) -> Result<TicketsPdf, MailError> {
-        let mut letter = Letter { kind: Kind::Tickets, ..Letter::default() };
+        let reveal_time = shard.future_reveal_time().filter(|_| !is_staff);
+        let letter = self.describe_tickets(shard, (order, buyer), language, reader).await?;
+        if let Some(reveal_time) = reveal_time {
+            return Err(MailError::Unrevealed(reveal_time));
+        }
+        self.render(letter, |mailer, letter| mailer.print_tickets(letter)).await
+    }
+
+    /// The calendar entry for the tickets that a buyer holds of an order. See [`Letter::calendar_texts`].
+    ///
+    /// # Errors
+    /// The order has no valid ticket, or the performance no start, or the store does not answer.
+    pub async fn write_calendar(
+        &self,
+        shard: Arc<Shard>,
+        holder: (OrderId, &str),
+        language: String,
+        calendar_texts: [String; 2],
+    ) -> Result<String, MailError> {
+        shard.start_time().ok_or(MailError::NoTickets)?;
+        let letter = self.describe_tickets(shard, holder, language, ContactReader::Organiser).await?;
+        self.render(Letter { calendar_texts, ..letter }, |mailer, letter| mailer.write_calendar(letter)).await
+    }
+
+    async fn describe_tickets(
+        &self,
+        shard: Arc<Shard>,
+        (order, buyer): (OrderId, &str),
+        language: String,
+        reader: ContactReader,
+    ) -> Result<Letter, MailError> {
+        let organiser = names::organiser_of(shard.performance().id.as_str()).unwrap_or_default().to_owned();
+        let (seller, written_at) = (self.describe_seller(&organiser).await?, self.parts.clock.now().0);
+        let mut letter = Letter { kind: Kind::Tickets, organiser, seller, written_at, ..Letter::default() };
         let source = self.describe_performance(shard, &mut letter).await?;
         let performance = source.shard.performance().id.to_string();
         let row =
@@ -51,11 +85,22 @@ impl Mail {
         if letter.tickets.is_empty() {
             return Err(MailError::NoTickets);
         }
-        if let Some(reveal_time) = source.shard.future_reveal_time().filter(|_| !is_staff) {
-            return Err(MailError::Unrevealed(reveal_time));
-        }
         source.wait_until_durable().await?;
-        self.render(letter, |mailer, letter| mailer.print_tickets(letter)).await
+        Ok(letter)
+    }
+
+    /// Adds the order, and its tickets if they are revealed.
+    pub(super) async fn add_present_tickets(
+        &self,
+        source: &LetterSource,
+        row: &store::MailRow,
+        letter: &mut Letter,
+    ) -> Result<(), MailError> {
+        self.add_receipt(source, OrderId(row.order), &row.buyer, letter).await?;
+        if source.shard.future_reveal_time().is_none() {
+            letter.tickets = self.sign_tickets(source, OrderId(row.order), &row.buyer).await?;
+        }
+        Ok(())
     }
 
     pub(super) async fn describe_order(
@@ -163,7 +208,8 @@ impl Mail {
             let order = state.order(id).ok_or(MailError::Outdated("the order was declined long ago"))?;
             let name = names::of_order(&names::of_performance(&source.shard.performance().id), id.0);
             let name = if *order.buyer.0 == *buyer { name } else { String::new() };
-            letter.order = Some(LetterOrder { name, booking_reference, ..describe_receipt(source, &order) });
+            letter.order =
+                Some(LetterOrder { name, booking_reference, ..describe_receipt(source, state, &order) });
             Ok((
                 order.state,
                 order.lines.sold_seats().iter().any(|&seat| !is_with_other(state, id, seat, buyer)),
@@ -222,24 +268,38 @@ fn describe_listing(
 }
 
 fn describe_line(source: &LetterSource, line: &OrderLine<'_>) -> LetterLine {
+    let layout = &source.shard.performance().layout;
     LetterLine {
+        category: layout.categories[usize::from(layout.seats[line.seat.as_usize()].category.0)].to_string(),
+        paid_minor: line.charge.paid_minor(),
+        is_refunded: false,
         seat: source.describe_seat(line.seat),
         ticket_type: line.ticket_type().to_owned(),
         price_minor: line.charge.price_minor,
     }
 }
 
-fn describe_receipt(source: &LetterSource, order: &OrderView<'_>) -> LetterOrder {
+fn describe_receipt(source: &LetterSource, state: &State, order: &OrderView<'_>) -> LetterOrder {
+    let is_refunded = |seat| {
+        state
+            .refunds_of(order.order)
+            .any(|refund| !matches!(refund.state, RefundState::Failed(_)) && refund.seats.contains(&seat))
+    };
+    let taxes = sum_taxes(&tax_details(order.taxes));
     LetterOrder {
         name: String::new(),
         booking_reference: String::new(),
-        lines: order.lines.iter().map(|line| describe_line(source, &line)).collect(),
+        lines: order
+            .lines
+            .iter()
+            .map(|line| LetterLine { is_refunded: is_refunded(line.seat), ..describe_line(source, &line) })
+            .collect(),
         booking_fees_minor: order.lines.iter().map(|line| line.charge.fee_minor).sum(),
         discount_minor: order.lines.iter().map(|line| line.charge.discount_minor).sum(),
         total_minor: order.amount_minor,
-        taxes: sum_taxes(&tax_details(order.taxes))
-            .iter()
-            .map(|tax| (tax.basis_points, tax.tax_minor))
-            .collect(),
+        paid_at: order.paid_at.map(|at| at.0),
+        refunded_minor: order.refunded_minor,
+        tax_names: taxes.iter().map(|tax| tax.rate.clone()).collect(),
+        taxes: taxes.iter().map(|tax| (tax.basis_points, tax.tax_minor)).collect(),
     }
 }

@@ -36,6 +36,11 @@ pub(super) fn describe_new_start(
         .max();
     let full_refunds_until =
         refunds_until.min(state.start_time().map(|start| start.0)).filter(|until| letter.written_at < *until);
+    letter.reserved_until = state
+        .long_holds()
+        .filter(|hold| hold.buyer == buyer)
+        .filter_map(|hold| Some(state.live_hold(Timestamp(letter.written_at), hold)?.deadline.0))
+        .min();
     let has_tickets = buyer.0.is_empty() || own.iter().any(|order| has_seats(state, order));
     letter.deadline = full_refunds_until.filter(|_| has_tickets);
     letter.listing = own

@@ -84,6 +84,9 @@ pub(super) fn describe_refund(
     letter: &mut Letter,
 ) -> Result<(), MailError> {
     let refund = state.refund(refund).ok_or(MailError::Outdated("the refund is not in the journal"))?;
+    if refund.reason == RefundReason::PerformanceCancelled && refund.amount_minor == 0 {
+        return Err(MailError::Outdated("no money goes back, and the cancellation has its own message"));
+    }
     if refund.fee_minor < 0 {
         return Err(MailError::Outdated("it only books a fee as lost"));
     }

@@ -71,7 +71,14 @@ impl Mail {
     ) -> Result<SmtpAnswer, MailError> {
         let (mailer, clock) = (self.require_mailer()?, &self.parts.clock);
         let id = clock.machine().draw_uuid().simple().to_string();
-        let letter = Letter { id, organiser, email, language, ..Letter::sample(Kind::Test, clock.now().0) };
+        let letter = Letter {
+            seller: self.describe_seller(&organiser).await?,
+            id,
+            organiser,
+            email,
+            language,
+            ..Letter::sample(Kind::Test, clock.now().0)
+        };
         Ok(mailer.send(&self.render(letter, |mailer, letter| mailer.render(letter)).await?).await)
     }
 

@@ -57,6 +57,11 @@ pub(super) enum MailDetails {
     },
     /// From format 11 on.
     For(Addressee, Box<MailDetails>),
+    /// From format 11 on.
+    Coupon {
+        title: String,
+        expires_at_ms: u64,
+    },
 }
 
 /// The contact that the row's buyer has for a hold, or the account that paid it.
@@ -87,7 +92,7 @@ pub(super) fn new_row(
 ) -> MailRow {
     let urgency = match kind {
         Kind::SignIn | Kind::Offer => Urgency::Expiring,
-        Kind::Tickets | Kind::BallotLost | Kind::AddressChanged => Urgency::Bulk,
+        Kind::Tickets | Kind::BallotLost | Kind::AddressChanged | Kind::Birthday => Urgency::Bulk,
         _ => Urgency::Normal,
     };
     MailRow {

@@ -186,6 +186,7 @@ impl Node {
         tasks.spawn(Arc::clone(&retention).keep_reviewing(Arc::clone(&directory)));
         let mail = Mail::new(MailParts {
             config: config.mail.clone(),
+            shows: Arc::clone(&shows),
             mailer,
             store: store.clone(),
             clock: Arc::clone(&clock),
@@ -230,7 +231,7 @@ impl Node {
         let reconciliation = Reconciliation::new(Arc::clone(&payments));
         let mut kinds =
             job_kinds(&store, &directory, &payments, &reconciliation, &cluster, &waiting_rooms, retention);
-        kinds.extend(coupons.job_kinds(store.clone(), config));
+        kinds.extend(coupons.job_kinds(store.clone(), Some(mail.clone()), config));
         let id = NodeId::from(config.node.id.as_str());
         let jobs = Jobs::new(id, store.clone(), Arc::clone(&clock), config.jobs.clone(), kinds);
         tasks.spawn(Arc::clone(&jobs).run());

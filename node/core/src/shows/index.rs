@@ -196,6 +196,16 @@ impl ShowIndex {
         self.performances.contains_key(id)
     }
 
+    /// The shows that have a performance, by id and without their dates.
+    pub(super) fn list_shows_of(&self, id: &PerformanceId) -> Vec<ListedShow> {
+        let named = self.performances.get(id).into_iter().flatten().filter_map(|show| self.shows.get(show));
+        let having =
+            named.filter(|indexed| indexed.dates.iter().any(|one| *one.date.performance == *id.as_str()));
+        let mut shows: Vec<ListedShow> = having.map(|indexed| indexed.show.clone()).collect();
+        shows.sort_by(|one, other| one.id.cmp(&other.id));
+        shows
+    }
+
     pub(super) fn has_performances(&self) -> bool {
         !self.performances.is_empty()
     }

@@ -23,7 +23,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_persistence::{
-    ListedSaleRow, ListingCursor, ListingStore, PAGE_ROWS_MAX, ShowId, ShowRow, StoreError, VenueId,
+    ListedSaleRow, ListingCursor, ListingStore, PAGE_ROWS_MAX, PerformanceId, ShowId, ShowRow, StoreError,
+    VenueId,
 };
 use parking_lot::{RwLock, RwLockReadGuard};
 use tokio::sync::Semaphore;
@@ -104,6 +105,17 @@ impl Shows {
         }
         self.look_at_index().update_show(&mut show);
         Ok(Some(show))
+    }
+
+    /// The shows that have a performance, by id and without their dates.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn list_shows_of(&self, id: &PerformanceId) -> Result<Vec<ListedShow>, StoreError> {
+        if !self.look_at_index().is_read() {
+            self.read_changes().await?;
+        }
+        Ok(self.look_at_index().list_shows_of(id))
     }
 
     /// The index for a short look. It does not wait for who waits to change it until a long search is over.

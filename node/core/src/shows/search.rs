@@ -22,6 +22,7 @@ pub struct ShowQuery {
     pub organiser: String,
     /// How the ids of the shows begin.
     pub id_prefix: String,
+    pub with_drafts: bool,
     pub now: Timestamp,
     /// Dates from then on; from `now` on if there is none.
     pub from: Option<Timestamp>,
@@ -153,7 +154,11 @@ impl<'q> Search<'q> {
                 && sale.price_max_minor >= range.min_minor
                 && sale.price_min_minor <= range.max_minor
         });
-        is_in_time && has_price && !sale.is_cancelled && !sale.is_deleted
+        is_in_time
+            && has_price
+            && !sale.is_cancelled
+            && !sale.is_deleted
+            && (self.query.with_drafts || !sale.is_draft)
     }
 
     /// Whether it asks for something that only a date has.

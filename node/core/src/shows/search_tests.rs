@@ -20,6 +20,7 @@ fn sale(day: Option<u64>, prices_minor: [i64; 2]) -> ListedSale {
         free_seats: 10,
         is_cancelled: false,
         is_deleted: false,
+        is_draft: false,
     }
 }
 

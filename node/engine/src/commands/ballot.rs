@@ -81,6 +81,7 @@ pub(super) fn decide(
             Ok(events)
         }
         _ if state.cancelled_at.is_some() => Err(Rejection::PerformanceCancelled),
+        _ if state.settings().is_draft() => Err(Rejection::Draft),
         _ if state.allotment_released_at(&request.allotment).is_some() => {
             Err(Rejection::AllotmentClosed(AllotmentRefusal::Released))
         }

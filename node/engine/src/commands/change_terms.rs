@@ -26,9 +26,26 @@ pub(super) fn decide(state: &State, now: Timestamp, terms: &Terms) -> Result<Eve
     }
     let mut terms = Box::new(terms.clone());
     let postponed = stamp_postponement(state, now, &mut terms);
+    // Without buyers, a corrected start is no news.
+    if postponed.is_none()
+        && !state.has_buyers()
+        && state.next_form() >= Form::V11
+        && let Some(extension) = &mut terms.settings.extension
+    {
+        extension.former_starts = state.settings().former_starts().to_vec();
+    }
     let mut events = limit_and_offer(state, now, Event::TermsChanged { terms }, settings);
     events.extend(postponed);
     Ok(events)
+}
+
+impl State {
+    /// Whether any seat is held, being paid, sold or listed.
+    #[must_use]
+    pub fn has_buyers(&self) -> bool {
+        let counts = self.counts();
+        counts.held + counts.paying + counts.sold > 0 || self.listed_seats().next().is_some()
+    }
 }
 
 /// Gives a new postponement the time of its entry, so that it covers exactly the orders before that entry. Returns its event.

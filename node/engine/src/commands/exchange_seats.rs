@@ -33,19 +33,52 @@ pub(super) fn decide(
     chance: Chance,
     swap: &SeatSwap,
 ) -> Result<Events, Rejection> {
+    let order = check(state, now, true_time, swap)?;
     let (old_seats, new_seats): (Seats, Seats) = swap.pairs.iter().copied().unzip();
-    shape::check_named(state, &old_seats, BOX_OFFICE_SEATS_MAX)?;
-    shape::check_named(state, &new_seats, BOX_OFFICE_SEATS_MAX)?;
+    let exchanged = Event::SeatsExchanged {
+        order: swap.order,
+        old_seats: old_seats.as_slice().into(),
+        new_seats: new_seats.as_slice().into(),
+        is_box_office: swap.buyer.is_none(),
+    };
+    let mut events = give_back_in_exchange(state, now, chance, exchanged, &old_seats, order.buyer);
+    events.extend(leave_for_seats(state, &state.buyers.get(order.buyer).name, &new_seats));
+    Ok(events)
+}
+
+/// The checks that do not depend on the new seats.
+pub(super) fn check_old_seats<'s>(
+    state: &'s State,
+    now: Timestamp,
+    buyer: Option<&BuyerId>,
+    id: OrderId,
+    seats: &[SeatIndex],
+) -> Result<&'s Order, Rejection> {
     state.require_form(Form::V9)?;
-    let order = find_order_with(state, swap.buyer.as_ref(), swap.order, &old_seats)?;
+    let order = find_order_with(state, buyer, id, seats)?;
     if order.charges.is_empty() {
         return Err(Rejection::ExchangeNotAllowed(ExchangeRefusal::NoCharges));
     }
-    state.require_untransferred(now, (swap.order, order), &old_seats, swap.buyer.is_some())?;
+    state.require_untransferred(now, (id, order), seats, buyer.is_some())?;
+    if buyer.is_some() {
+        state.require_unused_tickets(order, seats)?;
+        require_exchange_left(state, order)?;
+    }
+    Ok(order)
+}
+
+pub(super) fn check<'s>(
+    state: &'s State,
+    now: Timestamp,
+    true_time: Timestamp,
+    swap: &SeatSwap,
+) -> Result<&'s Order, Rejection> {
+    let (old_seats, new_seats): (Seats, Seats) = swap.pairs.iter().copied().unzip();
+    shape::check_named(state, &old_seats, BOX_OFFICE_SEATS_MAX)?;
+    shape::check_named(state, &new_seats, BOX_OFFICE_SEATS_MAX)?;
+    let order = check_old_seats(state, now, swap.buyer.as_ref(), swap.order, &old_seats)?;
     let owner = state.buyers.get(order.buyer);
     if swap.buyer.is_some() {
-        state.require_unused_tickets(order, &old_seats)?;
-        require_exchange_left(state, order)?;
         require_open_sale(state, true_time, swap)?;
         require_available(state, &new_seats, |seat| may_buyer_have(state, swap, seat))?;
         require_same_prices(state, order, swap)?;
@@ -63,15 +96,7 @@ pub(super) fn decide(
     if let Some(&seat) = new_seats.iter().find(|seat| order.seats.contains(seat)) {
         return Err(Rejection::ExchangeNotAllowed(ExchangeRefusal::SeatRefunded(seat)));
     }
-    let exchanged = Event::SeatsExchanged {
-        order: swap.order,
-        old_seats: old_seats.as_slice().into(),
-        new_seats: new_seats.as_slice().into(),
-        is_box_office: swap.buyer.is_none(),
-    };
-    let mut events = give_back_in_exchange(state, now, chance, exchanged, &old_seats, order.buyer);
-    events.extend(leave_for_seats(state, &owner.name, &new_seats));
-    Ok(events)
+    Ok(order)
 }
 
 /// The order, if the caller may change it now and it has the seats. `buyer` is none for the box office.
@@ -100,14 +125,15 @@ pub(super) fn find_order_with<'s>(
     Ok(order)
 }
 
-fn require_exchange_left(state: &State, order: &Order) -> Result<(), Rejection> {
+/// Returns the number of exchanges that are left.
+pub(super) fn require_exchange_left(state: &State, order: &Order) -> Result<u32, Rejection> {
     let made = order.exchanges().iter().filter(|exchange| !exchange.is_box_office).count();
     match state.settings().exchanges_max() {
         0 => Err(Rejection::ExchangeNotAllowed(ExchangeRefusal::Disabled)),
         max if made >= max as usize => {
             Err(Rejection::ExchangeNotAllowed(ExchangeRefusal::LimitReached { max }))
         }
-        _ => Ok(()),
+        max => Ok(max - made as u32),
     }
 }
 

@@ -89,6 +89,9 @@ pub(super) fn choose_for_box_office(
 ) -> Result<(Seats, Option<bool>), Rejection> {
     shape::check_choice(state, choice, BOX_OFFICE_SEATS_MAX)?;
     state.require_form(Form::V9)?;
+    if state.settings().is_draft() {
+        return Err(Rejection::Draft);
+    }
     if state.cancelled_at.is_some() {
         return Err(Rejection::PerformanceCancelled);
     }

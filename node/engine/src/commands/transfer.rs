@@ -63,7 +63,7 @@ pub(super) fn decide(
     }
 }
 
-fn offer(
+pub(super) fn offer(
     state: &State,
     now: Timestamp,
     buyer: &BuyerId,

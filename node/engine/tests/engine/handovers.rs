@@ -76,6 +76,24 @@ fn groups_transfers_and_resale_follow_their_model() {
     }
 }
 
+/// The states of random histories, each with its time.
+pub(crate) fn draw_states(world: u64) -> impl Iterator<Item = (State, Timestamp)> {
+    let mut market = Market::new(StdRng::seed_from_u64(world));
+    (0..STEPS).map(move |_| {
+        market.now = market.now.plus(Millis(market.rng.random_range(0..200)));
+        let mut action = market.draw_action();
+        while let Some(next) = action.take() {
+            market.act(next).expect("the model agrees");
+            action = market
+                .state
+                .next_follow_up(market.now)
+                .filter(|due| *due <= market.now)
+                .map(|_| Action::FollowUp);
+        }
+        (market.state.clone(), market.now)
+    })
+}
+
 fn row_of(seats: u32) -> Arc<Layout> {
     let place = |centre_distance| SeatPlace {
         category: CategoryIndex(0),

@@ -22,3 +22,4 @@ mod model_refunds;
 mod model_returns;
 mod model_standing;
 mod observe;
+mod order_actions;

@@ -138,7 +138,7 @@ fn tells(letter: &SentLetter, status: TicketStatus, seat: &String) -> bool {
         TicketStatus::Valid { .. } => letter.promises_tickets || letter.tickets.contains(seat),
         TicketStatus::Listed => letter.kind() == Kind::Listed && letter.seats.contains(seat),
         TicketStatus::Ended => match letter.kind() {
-            Kind::Offer | Kind::Listed => false,
+            Kind::Offer | Kind::Listed | Kind::Reservation => false,
             _ => letter.seats.contains(seat),
         },
         TicketStatus::Cancelled => {

@@ -56,7 +56,7 @@ impl Client {
         }
         match self.dice.below(4) {
             0 => Err(Gone),
-            1 => self.ask(v1::GetOrderRequest { name: order.name }).await,
+            1 => self.ask(v1::GetOrderRequest { name: order.name, with_actions: false }).await,
             _ => {
                 let answer = self.insist(v1::CancelPaymentRequest { name: order.name }).await?;
                 let is_paid = answer.as_ref().is_ok_and(|order| order.pay_time.is_some());

@@ -261,7 +261,7 @@ impl Client {
                     self.ask(message!(ListTicketsRequest { parent: name, buyer_id })).await?.ok();
                     continue;
                 }
-                _ => self.ask(v1::GetOrderRequest { name }).await?,
+                _ => self.ask(v1::GetOrderRequest { name, with_actions: false }).await?,
             };
             order = changed.unwrap_or(order);
         }

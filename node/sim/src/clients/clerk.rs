@@ -46,7 +46,8 @@ impl Client {
             RefundAsAdmin => drop(self.refund(&order()?, "").await?),
             BookRefund if self.sale.has_newest_format() => self.book_refund(&order()?).await?,
             Settle => {
-                let order = self.obtain(v1::GetOrderRequest { name: order()?.name }).await?;
+                let order =
+                    self.obtain(v1::GetOrderRequest { name: order()?.name, with_actions: false }).await?;
                 drop(if order.refunds.is_empty() {
                     self.settle_payment(&order).await?
                 } else {

@@ -150,7 +150,8 @@ impl Client {
                 .await
                 .map(drop),
             _ => {
-                let order = self.obtain(v1::GetOrderRequest { name: name.clone() }).await?;
+                let order =
+                    self.obtain(v1::GetOrderRequest { name: name.clone(), with_actions: false }).await?;
                 let refund_account = self.draw_refund(&order, "").refund_account;
                 self.insist(message!(ListForResaleRequest {
                     name,

@@ -106,7 +106,11 @@ impl SaleModel {
             Event::SaleResumed => self.resume(at),
             Event::TermsChanged { .. } => {
                 let terms = match request {
-                    Some(Request::UpdatePerformance(sent)) => self.terms.update(sent),
+                    Some(Request::UpdatePerformance(sent)) => {
+                        let has_buyers = !self.sellers.is_empty()
+                            || self.claims.values().any(|claim| !matches!(claim, Claim::Blocked));
+                        self.terms.update(sent, has_buyers || entry.form < earlybird_engine::Form::V11)
+                    }
                     Some(Request::PostponePerformance(sent)) => self.terms.postpone(sent, at),
                     _ => return Err("I8: the terms change without a request".into()),
                 };

@@ -43,7 +43,7 @@ impl SaleTerms {
         Self { wire, limits, revision }
     }
 
-    pub(super) fn update(&self, request: &v1::UpdatePerformanceRequest) -> Self {
+    pub(super) fn update(&self, request: &v1::UpdatePerformanceRequest, tells_new_start: bool) -> Self {
         let (mut wire, sent) = (self.wire.clone(), request.performance.clone().unwrap_or_default());
         let paths = request.update_mask.clone().unwrap_or_default().paths;
         macro_rules! replace {
@@ -79,7 +79,7 @@ impl SaleTerms {
         {
             last.close_time = wire.start_time;
         }
-        if self.wire.start_time.is_some() && wire.start_time != self.wire.start_time {
+        if tells_new_start && self.wire.start_time.is_some() && wire.start_time != self.wire.start_time {
             wire.former_starts
                 .push(v1::FormerStart { start_time: self.wire.start_time, ..Default::default() });
             wire.former_starts.drain(..wire.former_starts.len().saturating_sub(FORMER_STARTS_MAX));
@@ -100,6 +100,14 @@ impl SaleTerms {
             .filter(|it| to_time(it.release_time) > Some(at))
             .for_each(|it| shift(&mut it.release_time));
         shift(&mut wire.companion_release_time);
+        for (allotment, before) in wire.allotments.iter_mut().zip(&self.wire.allotments) {
+            let opens_at = to_time(allotment.open_time);
+            let is_at_door = opens_at > to_time(self.wire.phases[0].open_time)
+                && opens_at >= Some(self.starts_at() - DAY_MS);
+            if is_at_door && to_time(before.release_time).is_none_or(|release| at < release) {
+                shift(&mut allotment.open_time);
+            }
+        }
         wire.former_starts.push(v1::FormerStart {
             start_time: std::mem::replace(&mut wire.start_time, sent.start_time),
             change_time: wire_time(at),

@@ -134,6 +134,10 @@ impl Caller {
         self.identity.as_ref()?.performance.as_deref()
     }
 
+    pub(crate) fn sees_drafts(&self) -> bool {
+        self.require_role(Role::Cashier).is_ok()
+    }
+
     pub(super) fn token(&self) -> Option<&Arc<TokenLife>> {
         self.token.as_ref()
     }

@@ -134,6 +134,7 @@ impl Problem {
             | Rejection::RefundAccountRequired
             | Rejection::PerformanceCancelled
             | Rejection::PerformanceDeleted
+            | Rejection::Draft
             | Rejection::PerformanceInUse
             | Rejection::SaleNotPaused
             | Rejection::TermsChanged
@@ -217,6 +218,7 @@ fn without_facts(rejection: &Rejection) -> Problem {
             (Reason::RefundAccountRequired, "refund_account is required to refund a bank deposit")
         }
         Rejection::PerformanceCancelled => (Reason::PerformanceCancelled, "the performance is cancelled"),
+        Rejection::Draft => (Reason::PerformanceNotFound, "the performance is not published"),
         Rejection::PerformanceDeleted => (Reason::PerformanceNotFound, "the performance was deleted"),
         Rejection::PerformanceInUse => (
             Reason::PerformanceInUse,

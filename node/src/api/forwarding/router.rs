@@ -263,7 +263,7 @@ mod tests {
         };
         let found = routed_id_of(&frame(&hold), field("/earlybird.v1.Seating/HoldSeats"));
         assert_eq!(found.as_deref(), Some("carmen"));
-        let order = v1::GetOrderRequest { name: "performances/aida/orders/7".into() };
+        let order = v1::GetOrderRequest { name: "performances/aida/orders/7".into(), with_actions: false };
         let found = routed_id_of(&frame(&order), field("/earlybird.v1.Orders/GetOrder"));
         assert_eq!(found.as_deref(), Some("aida"));
         let performance = v1::Performance { name: "performances/tosca".into(), ..Default::default() };

@@ -142,6 +142,13 @@ impl Admin for Services {
         self.0.run_mutation(request).await
     }
 
+    async fn copy_performance(
+        &self,
+        request: Request<v1::CopyPerformanceRequest>,
+    ) -> Result<Response<v1::Performance>, Status> {
+        self.0.copy_performance(&Caller::of_request(&request), request.into_inner()).await.map(Response::new)
+    }
+
     async fn postpone_performance(
         &self,
         request: Request<v1::PostponePerformanceRequest>,

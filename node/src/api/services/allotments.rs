@@ -24,6 +24,7 @@ impl Allotments for Services {
             None => caller.require_role(Role::Cashier)?,
         }
         let shard = self.0.find_shard(id).await?;
+        self.0.hide_draft(&caller, id).await?;
         // Every seat map asks, so a performance without allotments for grades must not cost a look-up.
         let has_grades = shard.terms().settings().allotments().iter().any(|one| !one.grades.is_empty());
         let grade = match &buyer {

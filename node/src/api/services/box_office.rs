@@ -49,6 +49,9 @@ impl BoxOffice for Services {
         if let Some(contact) = contact {
             contact.store_for_new_hold(&self.0, &hold.get_ref().name, &hold.get_ref().buyer_id).await?;
         }
+        let v1::Hold { name, buyer_id, .. } = hold.get_ref();
+        let queued = self.0.node.mail.confirm_reservation(names::hold("name", name)?, buyer_id).await;
+        queued.map_err(|error| crate::api::errors::Problem::from(error).after_execution())?;
         Ok(hold)
     }
 

@@ -22,6 +22,7 @@ pub(super) enum ChangeMethod {
     CreateShow,
     UpdateShow,
     DeleteShow,
+    UpdateSeller,
 }
 
 impl ChangeMethod {
@@ -34,6 +35,7 @@ impl ChangeMethod {
             Self::RevokeCoupon => 4,
             Self::EndCampaign => 20,
             Self::FreeAccessCode => 21,
+            Self::UpdateSeller => 22,
         }
     }
 }

@@ -12,6 +12,7 @@ use tokio::time::Instant;
 use tonic::{Request, Response, Status};
 
 use super::order;
+use super::order_actions::read_actions;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::time::wire_time;
@@ -216,7 +217,11 @@ impl Orders for Services {
         let shard = self.0.find_shard(id).await?;
         let message = order::read_durable_order(&self.0.node, &shard, order).await?;
         caller.may_read_orders(&message.buyer_id)?;
-        Ok(Response::new(self.0.refresh_order(&caller, &shard, order, message).await?))
+        let mut message = self.0.refresh_order(&caller, &shard, order, message).await?;
+        if request.with_actions {
+            message.actions = read_actions(&shard, order, true);
+        }
+        Ok(Response::new(message))
     }
 
     async fn list_orders(

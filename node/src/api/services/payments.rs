@@ -175,6 +175,16 @@ impl Payments for Services {
         Ok(Response::new(self.0.get_report(&caller, request.into_inner()).await?))
     }
 
+    async fn get_settlement_sheet(
+        &self,
+        request: Request<v1::GetSettlementSheetRequest>,
+    ) -> Result<Response<v1::SettlementSheet>, Status> {
+        self.0
+            .get_settlement_sheet(&Caller::of_request(&request), &request.get_ref().name)
+            .await
+            .map(Response::new)
+    }
+
     async fn get_settlement(
         &self,
         request: Request<v1::GetSettlementRequest>,

@@ -33,6 +33,7 @@ impl Seating for Services {
         let id = names::performance("performance", &name)?;
         caller.may_see(id)?;
         let shard = self.0.find_shard(id).await?;
+        self.0.hide_draft(&caller, id).await?;
         Ok(Response::new(wire_seat_map(&name, &shard.performance().layout, &shard.seat_map())))
     }
 
@@ -44,6 +45,7 @@ impl Seating for Services {
         let request = request.into_inner();
         let id = PerformanceId::from(names::performance("performance", &request.performance)?);
         origin.caller.may_see(id.as_str())?;
+        self.0.hide_draft(&origin.caller, id.as_str()).await?;
         // Versions count from 1, so 0 is "none yet".
         let resume =
             (request.resume_version > 0).then_some((request.resume_generation, request.resume_version));

@@ -1,18 +1,26 @@
 //! The cash-up and the settlement sheet.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
+use earlybird_core::catalog::PerformanceInfo;
 use earlybird_core::payments::reconciliation::report::{
     CategorySums, TaxLine, TaxSums, cash_up, write_settlement_sheet,
 };
-use earlybird_engine::{Millis, OrderId};
+use earlybird_core::runtime::time::from_calendar;
+use earlybird_engine::{Millis, OrderId, Timestamp};
 use earlybird_persistence::PerformanceId;
 use earlybird_proto::v1::{self, SalesChannel};
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
+use tonic::Status;
 
+use super::catalog::CatalogService;
 use super::order::channel_number;
+use super::totals::{sum_by_channel, sum_by_currency, sum_by_rate, sum_dates, sum_lines};
 use crate::api::Api;
 use crate::api::auth::{Caller, STAFF_PREFIX};
-use crate::api::errors::Problem;
+use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
 use crate::api::wire::time::{parse_time_zone, required_time};
 
@@ -24,14 +32,32 @@ impl Api {
         caller: &Caller,
         request: &v1::GetCashUpRequest,
     ) -> Result<v1::CashUp, Problem> {
-        let (from, to) =
-            (required_time("from_time", request.from_time)?, required_time("to_time", request.to_time)?);
+        let time_zone = match request.time_zone.as_str() {
+            "" => self
+                .node
+                .catalog
+                .sellers
+                .find_shown(caller.organiser().unwrap_or_default())
+                .await?
+                .time_zone
+                .clone(),
+            named => named.to_owned(),
+        };
+        let zone = parse_time_zone(&time_zone).map_err(|what| Problem::invalid_field("time_zone", what))?;
+        let (from, to) = if request.first_day.is_empty() && request.last_day.is_empty() {
+            (required_time("from_time", request.from_time)?, required_time("to_time", request.to_time)?)
+        } else {
+            (
+                bound_day("first_day", &request.first_day, &zone)?.start,
+                bound_day("last_day", &request.last_day, &zone)?.end,
+            )
+        };
         if from >= to || to.since(from) > CASH_UP_PERIOD_MAX {
             return Err(Problem::invalid_field("to_time", "must be after from_time, by at most 366 days"));
         }
-        let zone =
-            parse_time_zone(&request.time_zone).map_err(|what| Problem::invalid_field("time_zone", what))?;
-        let sheet = cash_up(&*self.node.store, from.0..to.0, &zone, |id| caller.sees(id.as_str())).await?;
+
+        let mut sheet =
+            cash_up(&*self.node.store, from.0..to.0, &zone, |id| caller.sees(id.as_str())).await?;
         let staff = self.node.store.staff(true).await?;
         let mut lines = Vec::new();
         for (line, sums) in &sheet.lines {
@@ -48,12 +74,20 @@ impl Api {
             });
         }
         if caller.require_admin().is_err() {
+            sheet.taxes.clear();
             lines.retain(|line| {
                 line.paid_outside
                     || matches!(line.channel(), SalesChannel::BoxOfficeCash | SalesChannel::BoxOfficeCard)
             });
         }
-        Ok(v1::CashUp { lines, damaged_orders: name_orders(&sheet.damaged) })
+        Ok(v1::CashUp {
+            channel_totals: sum_by_channel(&lines),
+            totals: sum_by_currency(&lines),
+            taxes: sum_by_rate(wire_taxes(sheet.taxes)),
+            time_zone,
+            lines,
+            damaged_orders: name_orders(&sheet.damaged),
+        })
     }
 
     pub(super) async fn get_settlement(
@@ -66,6 +100,34 @@ impl Api {
         let shard = self.find_shard(id).await?;
         let (info, door) =
             (shard.performance(), self.read_durably(&shard, |state| state.door_counts()).await?);
+        Ok(v1::Settlement { attendance: door.inside + door.exited, ..self.settle_date(info).await? })
+    }
+
+    pub(super) async fn get_settlement_sheet(
+        &self,
+        caller: &Caller,
+        name: &str,
+    ) -> Result<v1::SettlementSheet, Status> {
+        let mut performances = vec![name.to_owned()];
+        if let Ok(show) = names::show("name", name) {
+            caller.may_see(show)?;
+            let show = CatalogService::new(self.node.clone()).read_show(&show.into()).await?;
+            performances = show.dates.into_iter().map(|date| date.performance).collect();
+        }
+        let mut dates = Vec::new();
+        for name in &performances {
+            let id = names::performance("name", name)?;
+            caller.may_see(id)?;
+            let info = self.node.catalog.performance(&id.into()).await.map_err(Problem::from)?;
+            let info = info.ok_or_else(|| {
+                Problem::new(Reason::PerformanceNotFound, format!("there is no performance named {name}"))
+            })?;
+            dates.push(self.settle_date(&info).await?);
+        }
+        Ok(v1::SettlementSheet { totals: sum_dates(&dates), dates })
+    }
+
+    async fn settle_date(&self, info: &PerformanceInfo) -> Result<v1::Settlement, Problem> {
         let sheet = write_settlement_sheet(&*self.node.store, &info.id).await?;
         let lines = sheet.lines.into_iter().map(|(group, sums)| v1::SettlementLine {
             category: group.category.into(),
@@ -74,16 +136,22 @@ impl Api {
             complimentary: group.is_complimentary,
             sums: Some(wire_sums(&sums)),
         });
-        Ok(v1::Settlement {
-            performance: name.to_owned(),
+        Ok(sum_lines(v1::Settlement {
+            performance: info.name.to_string(),
             currency_code: info.settings.currency.to_string(),
             capacity: info.spec.capacity,
-            attendance: door.inside + door.exited,
             lines: lines.collect(),
             taxes: wire_taxes(sheet.taxes),
             damaged_orders: name_orders(&sheet.damaged),
-        })
+            ..Default::default()
+        }))
     }
+}
+
+fn bound_day(field: &'static str, text: &str, zone: &TimeZone) -> Result<Range<Timestamp>, Problem> {
+    let begin = |day: Date| from_calendar(day.to_zoned(zone.clone()).ok()?.timestamp());
+    let bounds = text.parse().ok().and_then(|day: Date| Some(begin(day)?..begin(day.tomorrow().ok()?)?));
+    bounds.ok_or_else(|| Problem::invalid_field(field, "must be a day such as 2027-05-01"))
 }
 
 /// A sum in the range of the API.

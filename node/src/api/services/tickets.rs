@@ -1,5 +1,6 @@
 //! The `Tickets` service.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_core::contacts::TicketHolder;
@@ -22,6 +23,7 @@ use crate::api::wire::{names, validate};
 use crate::api::{Api, Services};
 
 const TICKETS: Listing = Listing { name: "tickets", size_default: 1_000, size_max: 5_000 };
+const CALENDAR_TEXT_CHARS_MAX: usize = 20_000;
 const START_AFTER_DEFAULT: Millis = Millis(3_600_000);
 const START_AFTER_MAX: Millis = Millis(30 * 86_400_000);
 
@@ -39,13 +41,8 @@ impl Tickets for Services {
         request: Request<v1::GetTicketsPdfRequest>,
     ) -> Result<Response<v1::TicketsPdf>, Status> {
         let (caller, request) = (Caller::of_request(&request), request.into_inner());
-        let ((id, order), language) =
-            (names::order("order", &request.order)?, check_language(&request.language)?);
-        caller.may_see(id)?;
-        let shard = self.0.find_shard(id).await?;
-        let payer = read_durable_order(&self.0.node, &shard, order).await?.buyer_id;
-        let holder = validate::buyer_if_named(request.buyer_id)?.map_or(payer, |buyer| buyer.0.into_string());
-        caller.may_read_orders(&holder)?;
+        let language = check_language(&request.language)?;
+        let (shard, order, holder) = self.0.find_holder(&caller, &request.order, request.buyer_id).await?;
         let is_staff = caller.require_role(Role::Cashier).is_ok();
         Ok(Response::new(
             self.0
@@ -55,6 +52,24 @@ impl Tickets for Services {
                 .await
                 .map_err(Problem::from)?,
         ))
+    }
+
+    async fn get_calendar_entry(
+        &self,
+        request: Request<v1::GetCalendarEntryRequest>,
+    ) -> Result<Response<v1::CalendarEntry>, Status> {
+        let caller = Caller::of_request(&request);
+        let v1::GetCalendarEntryRequest { order, language, buyer_id, url, description } =
+            request.into_inner();
+        let language = check_language(&language)?;
+        validate::lines("description", &description, CALENDAR_TEXT_CHARS_MAX)?;
+        if url.len() > CALENDAR_TEXT_CHARS_MAX || validate::has_control_characters(&url) {
+            return Err(Problem::invalid_field("url", "must be a web address").into());
+        }
+        let (shard, order, holder) = self.0.find_holder(&caller, &order, buyer_id).await?;
+        let written =
+            self.0.node.mail.write_calendar(shard, (order, &holder), language, [url, description]).await;
+        Ok(Response::new(v1::CalendarEntry { content: written.map_err(Problem::from)? }))
     }
 
     async fn reissue_ticket(
@@ -138,13 +153,36 @@ impl Tickets for Services {
 }
 
 impl Api {
+    /// The named holder of an order's tickets, or else its payer, if the caller may read their orders.
+    async fn find_holder(
+        &self,
+        caller: &Caller,
+        order: &str,
+        buyer_id: String,
+    ) -> Result<(Arc<Shard>, OrderId, String), Status> {
+        let (id, order) = names::order("order", order)?;
+        caller.may_see(id)?;
+        let shard = self.find_shard(id).await?;
+        let payer = read_durable_order(&self.node, &shard, order).await?.buyer_id;
+        let holder = validate::buyer_if_named(buyer_id)?.map_or(payer, |buyer| buyer.0.into_string());
+        caller.may_read_orders(&holder)?;
+        Ok((shard, order, holder))
+    }
+
     async fn list_tickets(
         &self,
         caller: &Caller,
         request: v1::ListTicketsRequest,
     ) -> Result<v1::ListTicketsResponse, Status> {
-        let v1::ListTicketsRequest { parent, buyer_id, page_size, page_token, without_codes, with_names } =
-            request;
+        let v1::ListTicketsRequest {
+            parent,
+            buyer_id,
+            page_size,
+            page_token,
+            without_codes,
+            with_names,
+            with_prices,
+        } = request;
         let (id, order) = if parent.contains("/orders/") {
             names::order("parent", &parent).map(|(id, order)| (id, Some(order)))?
         } else {
@@ -177,6 +215,21 @@ impl Api {
             Err(_) => CodeRelease::AfterRevealTime,
         };
         let mut tickets = self.sign_tickets(&shard, tickets, release).await?;
+        for ticket in tickets.iter_mut().filter(|_| with_prices) {
+            let (_, order) = names::order("order", &ticket.order)?;
+            let read_price = |state: &State| {
+                Some(
+                    state
+                        .order(order)?
+                        .lines
+                        .iter()
+                        .find(|line| line.seat.0 == ticket.seat)?
+                        .charge
+                        .paid_minor(),
+                )
+            };
+            ticket.paid_minor = shard.read_state(read_price).unwrap_or(0);
+        }
         let find_holder = |ticket: &v1::IssuedTicket| {
             let (id, (_, order)) = (&shard.performance().id, names::order("order", &ticket.order).ok()?);
             shard.read_state(|state| Some(TicketHolder::of_order(id, &state.order(order)?, &ticket.buyer_id)))

@@ -368,6 +368,20 @@ pub fn optional_text<'t>(field: &'static str, text: &'t str) -> Result<Option<&'
     Ok(Some(text).filter(|text| !text.is_empty()))
 }
 
+/// A text of any number of lines.
+pub(crate) fn lines(field: &'static str, text: &str, chars_max: usize) -> Result<(), Problem> {
+    if text.chars().nth(chars_max).is_some() {
+        return Err(Problem::invalid_field(field, format!("must have at most {chars_max} characters")));
+    }
+    if text.split(['\n', '\r', '\t']).any(has_control_characters) {
+        return Err(Problem::invalid_field(
+            field,
+            "must have no control characters besides line breaks and tabs",
+        ));
+    }
+    Ok(())
+}
+
 /// Checks a period from `from_time` until just before `to_time`, each of which may be left out.
 ///
 /// # Errors

@@ -30,7 +30,7 @@ async fn shown(house: &House) -> [Option<v1::PerformanceCancellation>; 2] {
 }
 
 async fn order(house: &House, number: u64) -> v1::Order {
-    let get = v1::GetOrderRequest { name: format!("{NAME}/orders/{number}") };
+    let get = v1::GetOrderRequest { name: format!("{NAME}/orders/{number}"), with_actions: false };
     house.orders.clone().get_order(get).await.expect("it exists").into_inner()
 }
 
@@ -113,7 +113,7 @@ async fn a_payment_under_way_is_settled_and_goes_back() {
     let mut orders = house.orders.clone();
     let paying = tokio::spawn(async move { orders.pay_hold(pay_request(&hold, &payment_key())).await });
     eventually("the payment begins", async || {
-        let get = v1::GetOrderRequest { name: format!("{NAME}/orders/1") };
+        let get = v1::GetOrderRequest { name: format!("{NAME}/orders/1"), with_actions: false };
         house.orders.clone().get_order(get).await.ok()
     })
     .await;

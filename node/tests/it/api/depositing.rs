@@ -73,7 +73,7 @@ impl Shop {
 
     /// The order as it is; none while the node is away.
     pub(super) async fn get(&self, order: &v1::Order) -> Option<v1::Order> {
-        let get = v1::GetOrderRequest { name: order.name.clone() };
+        let get = v1::GetOrderRequest { name: order.name.clone(), with_actions: false };
         self.house.orders.clone().get_order(get).await.ok().map(tonic::Response::into_inner)
     }
 

@@ -92,7 +92,10 @@ async fn every_method_names_the_field_that_is_wrong() {
     check!("amount_minor", orders.pay_hold(v1::PayHoldRequest { amount_minor: -1, ..pay.clone() }));
     check!("payment_key", orders.pay_hold(v1::PayHoldRequest { payment_key: String::new(), ..pay.clone() }));
     check!("payment_key", orders.pay_hold(v1::PayHoldRequest { payment_key: "k".repeat(201), ..pay }));
-    check!("name", orders.get_order(v1::GetOrderRequest { name: format!("{NAME}/orders/x") }));
+    check!(
+        "name",
+        orders.get_order(v1::GetOrderRequest { name: format!("{NAME}/orders/x"), with_actions: false })
+    );
     check!("parent", orders.list_orders(v1::ListOrdersRequest::default()));
     let list = v1::ListOrdersRequest { parent: "performances/-".into(), ..Default::default() };
     check!("page_size", orders.list_orders(v1::ListOrdersRequest { page_size: -1, ..list.clone() }));

@@ -19,7 +19,7 @@ async fn an_order_is_paid_read_and_refunded_in_parts() {
     assert_eq!((&order.seats, &order.seats_left, &order.hold), (&hold.seats, &hold.seats, &hold.name));
     assert!(order.update_time.is_some() && order.create_time.is_some() && order.decline_reason.is_empty());
 
-    let get = v1::GetOrderRequest { name: order.name.clone() };
+    let get = v1::GetOrderRequest { name: order.name.clone(), with_actions: false };
     assert_eq!(orders.get_order(get.clone()).await.expect("it exists").into_inner(), order);
 
     let part = orders.refund_order(refund(&order, &[10])).await.expect("it is paid").into_inner();
@@ -67,7 +67,7 @@ async fn a_declined_payment_leaves_the_hold() {
     assert!(!told.is_empty());
     // The same request again is the same payment, and so the same answer.
     assert_eq!(failure(orders.pay_hold(declined).await).1, Reason::PaymentDeclined);
-    let first = v1::GetOrderRequest { name: format!("{NAME}/orders/1") };
+    let first = v1::GetOrderRequest { name: format!("{NAME}/orders/1"), with_actions: false };
     let first = orders.get_order(first).await.expect("it exists").into_inner();
     assert_eq!((first.state(), first.decline_reason), (State::Declined, told));
     assert_eq!(house.pay(&hold).await.expect("another card").state(), State::Paid);
@@ -109,7 +109,7 @@ async fn a_payment_is_settled_although_its_caller_is_gone() {
     let hold = house.hold("alice", &[0]).await.expect("a free seat");
     let mut orders = house.orders.clone();
     let call = tokio::spawn(async move { orders.pay_hold(pay_request(&hold, "key")).await });
-    let get = v1::GetOrderRequest { name: format!("{NAME}/orders/1") };
+    let get = v1::GetOrderRequest { name: format!("{NAME}/orders/1"), with_actions: false };
     eventually("the payment begins", async || house.orders.clone().get_order(get.clone()).await.ok()).await;
     call.abort();
     eventually("the order is paid", async || {
@@ -132,7 +132,7 @@ async fn refunds_are_for_the_owner_and_for_seats_of_the_order() {
     let missing = v1::Order { name: format!("{NAME}/orders/99"), ..order.clone() };
     let (status, reason, _) = failure(orders.refund_order(refund(&missing, &[])).await);
     assert_eq!((status.code(), reason), (Code::NotFound, Reason::OrderNotFound));
-    let get = v1::GetOrderRequest { name: missing.name };
+    let get = v1::GetOrderRequest { name: missing.name, with_actions: false };
     assert_eq!(failure(orders.get_order(get).await).1, Reason::OrderNotFound);
     // An administrator names no buyer.
     let by_admin = v1::RefundOrderRequest { buyer_id: String::new(), ..refund(&order, &[]) };

@@ -64,7 +64,7 @@ async fn settle_refund(
 }
 
 async fn until(house: &House, order: &v1::Order, state: State) -> v1::Order {
-    let get = v1::GetOrderRequest { name: order.name.clone() };
+    let get = v1::GetOrderRequest { name: order.name.clone(), with_actions: false };
     eventually(&format!("{} is {state:?}", order.name), async || {
         let order = house.orders.clone().get_order(get.clone()).await.ok()?.into_inner();
         (order.state() == state).then_some(order)

@@ -56,7 +56,7 @@ impl Shop {
 
     /// Waits until an order is in that state.
     pub(super) async fn until(&self, order: u64, state: State) -> v1::Order {
-        let get = v1::GetOrderRequest { name: format!("{NAME}/orders/{order}") };
+        let get = v1::GetOrderRequest { name: format!("{NAME}/orders/{order}"), with_actions: false };
         eventually(&format!("order {order} is {state:?}"), async || {
             let order = self.house.orders.clone().get_order(get.clone()).await.ok()?.into_inner();
             (order.state() == state).then_some(order)

@@ -76,7 +76,7 @@ async fn reference_survives_restarts(plan: Plan) {
 
 async fn assert_found(house: &House, orders: &[v1::Order]) {
     for order in orders {
-        let get = v1::GetOrderRequest { name: order.name.clone() };
+        let get = v1::GetOrderRequest { name: order.name.clone(), with_actions: false };
         let read = eventually("the performance is served", async || {
             house.orders.clone().get_order(get.clone()).await.ok()
         });

@@ -127,8 +127,10 @@ async fn a_sale_goes_well_with_all_settings_at_their_ends() {
         sold.push(sell(&server, end as u32).await);
         // What was sold at the other end is there, too.
         for order in &sold {
-            let (mut orders, get) =
-                (OrdersClient::new(server.channel()), v1::GetOrderRequest { name: order.name.clone() });
+            let (mut orders, get) = (
+                OrdersClient::new(server.channel()),
+                v1::GetOrderRequest { name: order.name.clone(), with_actions: false },
+            );
             let found = answered(async || orders.get_order(get.clone()).await).await;
             assert_eq!((found.state(), &found.seats), (State::Paid, &order.seats), "{settings:?}");
         }

@@ -95,6 +95,7 @@ async fn check_creation(shows: &mut ShowsClient<Channel>) -> v1::Show {
         free_seats: SEATS,
         capacity: SEATS,
         cancelled: false,
+        draft: false,
     };
     assert_eq!((created.name.as_str(), &created.dates), (SHOW, &vec![expected]));
     assert_eq!(shows.create_show(create.clone()).await.expect("the same answer").into_inner(), created);

@@ -167,8 +167,14 @@ async fn an_action_outlives_a_restart_and_its_secret_is_never_stored() {
     assert_eq!(action.redirect_url, format!("{}/sim/actions/{}", stripe.url(), order.payment_intent));
 
     let house = house.kill_and_restart().await;
-    let read =
-        async || house.orders.clone().get_order(v1::GetOrderRequest { name: order.name.clone() }).await.ok();
+    let read = async || {
+        house
+            .orders
+            .clone()
+            .get_order(v1::GetOrderRequest { name: order.name.clone(), with_actions: false })
+            .await
+            .ok()
+    };
     assert_eq!(
         eventually("it has its action", async || read().await?.into_inner().next_action).await,
         action
@@ -251,7 +257,12 @@ async fn no_webhook_is_believed_without_stripe() {
         assert_eq!(shop.post_webhook(&body, &sign_webhook(secret, &body, signed_s)).await, status, "{body}");
     }
     assert!(shop.house.server.log().contains("signature"), "{}", shop.house.server.log());
-    let read = shop.house.orders.clone().get_order(v1::GetOrderRequest { name: order.name }).await;
+    let read = shop
+        .house
+        .orders
+        .clone()
+        .get_order(v1::GetOrderRequest { name: order.name, with_actions: false })
+        .await;
     assert_eq!(read.expect("an order").get_ref().state(), State::Paying);
 }
 

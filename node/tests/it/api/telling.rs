@@ -163,7 +163,7 @@ async fn a_webhook_that_was_taken_survives_a_kill() {
     // A repeat is no news, and a good moment to look at what is still open.
     eventually("the money is found", async || {
         assert_eq!(send(&shop, Some("t-1"), &changed(&reference(&hold), key, "DONE")).await, 200);
-        let get = v1::GetOrderRequest { name: format!("{NAME}/orders/1") };
+        let get = v1::GetOrderRequest { name: format!("{NAME}/orders/1"), with_actions: false };
         let order = shop.house.orders.clone().get_order(get).await.ok()?.into_inner();
         (order.state() == State::Paid).then_some(())
     })

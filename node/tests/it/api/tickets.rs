@@ -89,7 +89,7 @@ async fn each_place_has_the_price_of_its_ticket_and_brings_it_back() {
     let report = admin.audit_performance(audit).await.expect("a report").into_inner();
     assert!(report.clean, "{report:?}");
     let mut orders = v1::orders_client::OrdersClient::new(house.server.channel());
-    let get = v1::GetOrderRequest { name: order.name };
+    let get = v1::GetOrderRequest { name: order.name, with_actions: false };
     assert_eq!(orders.get_order(get).await.expect("it is kept").into_inner().charges, charges);
 }
 

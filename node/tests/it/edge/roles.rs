@@ -45,6 +45,7 @@ const METHODS: [(&str, &[(&str, For)]); 27] = [
         "AccessCodes",
         &[
             ("CreateAccessCodes", Administrators),
+            ("ValidateAccessCodes", Administrators),
             ("FreeAccessCode", Administrators),
             ("ListAccessCodes", Administrators),
             ("RedeemAccessCode", Buyers),
@@ -61,6 +62,7 @@ const METHODS: [(&str, &[(&str, For)]); 27] = [
             ("ResumeSale", Administrators),
             ("UpdatePerformance", Administrators),
             ("PostponePerformance", Administrators),
+            ("CopyPerformance", Administrators),
             ("DeletePerformance", Administrators),
             ("CancelPerformance", Administrators),
             ("EndRefund", Administrators),
@@ -158,6 +160,11 @@ const METHODS: [(&str, &[(&str, For)]); 27] = [
             ("ImportVenue", Administrators),
             ("PreviewVenue", Administrators),
             ("UpdateVenue", Administrators),
+            ("GetSeller", Buyers),
+            ("UpdateSeller", Administrators),
+            ("UploadPicture", Administrators),
+            ("ValidatePicture", Administrators),
+            ("GetPicture", Frontends),
             ("DeleteVenue", Administrators),
             ("GetVenue", Buyers),
             ("ListVenues", Buyers),
@@ -203,6 +210,8 @@ const METHODS: [(&str, &[(&str, For)]); 27] = [
             ("CreateCampaign", Administrators),
             ("GetCampaign", Frontends),
             ("ListCampaigns", Frontends),
+            ("FindPromoCode", Frontends),
+            ("ValidateCampaign", Administrators),
             ("UpdateCampaign", Administrators),
             ("EndCampaign", Administrators),
             ("RevokeCoupon", Administrators),
@@ -258,6 +267,7 @@ const METHODS: [(&str, &[(&str, For)]); 27] = [
             ("Reconcile", Administrators),
             ("GetReport", Administrators),
             ("GetSettlement", Administrators),
+            ("GetSettlementSheet", Administrators),
             ("ListDifferences", Administrators),
             ("CloseDifference", Administrators),
         ],
@@ -293,6 +303,7 @@ const METHODS: [(&str, &[(&str, For)]); 27] = [
         &[
             ("ListTickets", FrontendsAndCashiers),
             ("GetTicketsPdf", Buyers),
+            ("GetCalendarEntry", Buyers),
             ("ReissueTicket", Cashiers),
             ("TransferTicket", Buyers),
             ("GetTransfer", Buyers),
@@ -491,7 +502,7 @@ fn body(method: &str) -> Vec<u8> {
 }
 
 /// Methods that a token for one organiser opens whatever it asks for: lists have what is its own, and a member belongs to all.
-const OPEN_TO_ORGANISERS: [&str; 34] = [
+const OPEN_TO_ORGANISERS: [&str; 39] = [
     "ListVisitorOrders",
     "CheckSession",
     "EndSessions",
@@ -503,6 +514,11 @@ const OPEN_TO_ORGANISERS: [&str; 34] = [
     "CompleteStaffSignIn",
     "GetCashUp",
     "PreviewVenue",
+    "GetSeller",
+    "UpdateSeller",
+    "UploadPicture",
+    "ValidatePicture",
+    "GetPicture",
     "CreateApiKey",
     "ListApiKeys",
     "UpdateContact",
@@ -551,21 +567,22 @@ const FOR_ONE_BUYER: [&str; 15] = [
 fn house_body(method: &str) -> Vec<u8> {
     let name = match method {
         "GetVenue" | "UpdateVenue" | "DeleteVenue" | "ListSeats" | "ValidateVenue" => "venues/club",
-        "CreateAccessCodes" | "FreeAccessCode" | "ListAccessCodes" | "RevokeAccessCode" => {
-            "accessCodeSets/fans"
-        }
+        "ValidateAccessCodes"
+        | "CreateAccessCodes"
+        | "FreeAccessCode"
+        | "ListAccessCodes"
+        | "RevokeAccessCode" => "accessCodeSets/fans",
         "GetShow" | "UpdateShow" | "DeleteShow" | "ValidateShow" => "shows/carmen",
-        "GetCampaign" | "UpdateCampaign" | "EndCampaign" | "IssueCoupon" | "IssueCoupons" | "ClaimCoupon" => {
-            "campaigns/summer"
-        }
+        "ValidateCampaign" | "GetCampaign" | "UpdateCampaign" | "EndCampaign" | "IssueCoupon"
+        | "IssueCoupons" | "ClaimCoupon" => "campaigns/summer",
         "OpenHold" | "ClaimShare" => "performances/night/holds/1",
         "OpenOrder" | "SendOrderLink" => "performances/night/orders/1",
         "RevokeApiKey" => "apiKeys/shop",
         "RemoveStaff" => "staff/ann",
         _ if method.contains("Ballot") => "ballots/fans",
         "PreviewMail" | "ResendMail" => "performances/night/mail/0123456789abcdef0123456789abcdef",
-        "GetOrder" | "ListTransfers" | "GetTicketsPdf" | "CancelPayment" | "EndRefund" | "SettlePayment"
-        | "SettleRefund" => "performances/night/orders/1",
+        "GetOrder" | "ListTransfers" | "GetTicketsPdf" | "GetCalendarEntry" | "CancelPayment"
+        | "EndRefund" | "SettlePayment" | "SettleRefund" => "performances/night/orders/1",
         "TakeTurn" | "AdmitBuyer" | "DrawLocally" => "waitingRooms/lobby",
         _ if method.contains("WaitingRoom") => "waitingRooms/lobby",
         _ => "performances/night",
@@ -575,6 +592,8 @@ fn house_body(method: &str) -> Vec<u8> {
     match method {
         "UpdateVenue" | "UpdateShow" | "UpdateCampaign" => first(&first(name.as_bytes())),
         "ValidateVenue" | "ValidatePerformance" | "ValidateShow" => first(&first(name.as_bytes())),
+        "ValidateCampaign" | "ValidateAccessCodes" => first(&first(name.as_bytes())),
+        "FindPromoCode" => [first(name.as_bytes()), b"\x12\x03ann".to_vec()].concat(),
         _ => first(name.as_bytes()),
     }
 }

@@ -147,7 +147,7 @@ async fn a_session_that_ends_answers_the_commands_that_it_has() {
     };
     assert!(send(2, Command::PayHold(pay)).await);
     eventually("the payment begins", async || {
-        let get = v1::GetOrderRequest { name: "performances/night/orders/1".into() };
+        let get = v1::GetOrderRequest { name: "performances/night/orders/1".into(), with_actions: false };
         OrdersClient::new(server.channel()).get_order(with(&web, get)).await.ok()
     })
     .await;

@@ -36,6 +36,11 @@ def describe_message(envelope: Envelope) -> dict[str, Any]:
         "headers": {name.lower(): str(value) for name, value in message.items()},
         "text": parts["plain"].get_content().replace("\r\n", "\n"),
         "html": parts["html"].get_content(),
+        "pictures": {
+            part["content-id"]: base64.b64encode(part.get_content()).decode()
+            for part in message.walk()
+            if part["content-id"]
+        },
         "files": {name: base64.b64encode(content).decode() for name, content in files.items()},
     }
 

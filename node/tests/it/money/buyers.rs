@@ -128,7 +128,7 @@ impl Buyer {
 
     /// Waits until an order is in that state.
     pub(super) async fn until(&self, order: &Order, state: State) -> Order {
-        let request = GetOrderRequest { name: order.name.clone() };
+        let request = GetOrderRequest { name: order.name.clone(), with_actions: false };
         let began = Instant::now();
         loop {
             let call = || {

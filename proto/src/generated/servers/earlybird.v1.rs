@@ -115,6 +115,35 @@ pub mod catalog_server {
             tonic::Response<crate::v1::ValidatePerformanceResponse>,
             tonic::Status,
         >> + Send;
+        /// Returns a seller's profile. Before its first update, the profile is empty.
+        fn get_seller(
+            &self,
+            request: tonic::Request<crate::v1::GetSellerRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Seller>, tonic::Status>> + Send;
+        /// Changes fields of a seller's profile. Needs format version 11.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the fields; `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        fn update_seller(
+            &self,
+            request: tonic::Request<crate::v1::UpdateSellerRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Seller>, tonic::Status>> + Send;
+        /// Stores a logo or a poster. The same file gets the same name, so a retry is harmless. Needs format version 11.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the cause; `FAILED_PRECONDITION` (`OLDER_NODES`).
+        fn upload_picture(
+            &self,
+            request: tonic::Request<crate::v1::UploadPictureRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Picture>, tonic::Status>> + Send;
+        /// Answers as `UploadPicture` does, and stores nothing.
+        fn validate_picture(
+            &self,
+            request: tonic::Request<crate::v1::UploadPictureRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Picture>, tonic::Status>> + Send;
+        /// Returns a picture. `INVALID_ARGUMENT` (`INVALID_FIELD`) if there is none of that name.
+        fn get_picture(
+            &self,
+            request: tonic::Request<crate::v1::GetPictureRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Picture>, tonic::Status>> + Send;
     }
     /// Venues and performances. Mutations need the role `admin`.
     #[derive(Debug)]
@@ -263,6 +292,36 @@ pub mod catalog_server {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
                         crate::unary::encode_reply(<T as Catalog>::validate_performance(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Catalog/GetSeller" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::get_seller(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Catalog/UpdateSeller" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::update_seller(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Catalog/UploadPicture" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::upload_picture(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Catalog/ValidatePicture" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::validate_picture(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Catalog/GetPicture" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Catalog>::get_picture(inner, request).await)
                     }))
                 }
                 _ => {
@@ -1590,6 +1649,14 @@ pub mod admin_server {
             &self,
             request: tonic::Request<crate::v1::GetSaleFiguresRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::SaleFigures>, tonic::Status>> + Send;
+        /// Creates a further date with the present terms of a performance. Its times move as in a postponement. The copy joins the original's
+        /// shows, and the campaigns and access codes that name all dates of such a show. After an unknown outcome, a retry completes these steps.
+        ///
+        /// Errors: those of `CreatePerformance`; `INVALID_ARGUMENT` (`INVALID_FIELD`) if the original has no start.
+        fn copy_performance(
+            &self,
+            request: tonic::Request<crate::v1::CopyPerformanceRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Performance>, tonic::Status>> + Send;
     }
     /// What operators do. Needs the role `admin`.
     #[derive(Debug)]
@@ -1738,6 +1805,12 @@ pub mod admin_server {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
                         crate::unary::encode_reply(<T as Admin>::get_sale_figures(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Admin/CopyPerformance" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Admin>::copy_performance(inner, request).await)
                     }))
                 }
                 _ => {
@@ -2307,6 +2380,21 @@ pub mod coupons_server {
             &self,
             request: tonic::Request<crate::v1::QuotePriceRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::PriceQuote>, tonic::Status>> + Send;
+        /// Checks a new or changed campaign, and changes nothing.
+        ///
+        /// Errors: those of `CreateCampaign` for a new campaign, and of `UpdateCampaign` for an existing one.
+        fn validate_campaign(
+            &self,
+            request: tonic::Request<crate::v1::ValidateCampaignRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ValidateCampaignResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Returns the campaign of a promo code, and takes no coupon. Wrong codes are limited as in `ClaimCoupon`, and have its errors.
+        fn find_promo_code(
+            &self,
+            request: tonic::Request<crate::v1::FindPromoCodeRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>> + Send;
     }
     /// Coupons, and the campaigns that they come from. One coupon may be used with an order: it is named in `PayHold`, taken for
     /// the payment, used up when the order is paid, and free again when the payment is declined.
@@ -2461,6 +2549,18 @@ pub mod coupons_server {
                         crate::unary::encode_reply(<T as Coupons>::quote_price(inner, request).await)
                     }))
                 }
+                "/earlybird.v1.Coupons/ValidateCampaign" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::validate_campaign(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Coupons/FindPromoCode" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::find_promo_code(inner, request).await)
+                    }))
+                }
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -2564,6 +2664,14 @@ pub mod payments_server {
             request: tonic::Request<crate::v1::CloseDifferenceRequest>,
         ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::PaymentDifference>,
+            tonic::Status,
+        >> + Send;
+        /// Returns the settlement of a show or of one performance, with its totals. `NOT_FOUND` (`SHOW_NOT_FOUND`).
+        fn get_settlement_sheet(
+            &self,
+            request: tonic::Request<crate::v1::GetSettlementSheetRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::SettlementSheet>,
             tonic::Status,
         >> + Send;
     }
@@ -2712,6 +2820,12 @@ pub mod payments_server {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
                         crate::unary::encode_reply(<T as Payments>::close_difference(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Payments/GetSettlementSheet" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Payments>::get_settlement_sheet(inner, request).await)
                     }))
                 }
                 _ => {
@@ -3382,6 +3496,16 @@ pub mod tickets_server {
             &self,
             request: tonic::Request<crate::v1::RotateTicketKeyRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::TicketKey>, tonic::Status>> + Send;
+        /// Returns the calendar entry that mail attaches. It has no ticket codes.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`; `TICKET_NOT_FOUND` without a valid ticket or a start).
+        fn get_calendar_entry(
+            &self,
+            request: tonic::Request<crate::v1::GetCalendarEntryRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::CalendarEntry>,
+            tonic::Status,
+        >> + Send;
     }
     /// Tickets. Every sold seat or standing place has one, with a signed code. A ticket is void from the start of its refund, and valid again if
     /// the refund fails. An exchange, a reissue and the cancellation of the performance void it too.
@@ -3535,6 +3659,12 @@ pub mod tickets_server {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
                         crate::unary::encode_reply(<T as Tickets>::rotate_ticket_key(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Tickets/GetCalendarEntry" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Tickets>::get_calendar_entry(inner, request).await)
                     }))
                 }
                 _ => {
@@ -4487,6 +4617,14 @@ pub mod access_codes_server {
             &self,
             request: tonic::Request<crate::v1::FreeAccessCodeRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::AccessCode>, tonic::Status>> + Send;
+        /// Checks codes as `CreateAccessCodes` does, with its errors, and stores nothing. Their performances do not have to exist yet.
+        fn validate_access_codes(
+            &self,
+            request: tonic::Request<crate::v1::ValidateAccessCodesRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ValidateAccessCodesResponse>,
+            tonic::Status,
+        >> + Send;
     }
     /// Access codes. A code stands for a member grade, so it opens the presales, allotments and ticket types of that grade. Codes are compared
     /// without letter case, spaces and hyphens, and are unique within an organiser. They are grouped in sets, `accessCodeSets/{set}`, whose ids
@@ -4595,6 +4733,12 @@ pub mod access_codes_server {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
                         crate::unary::encode_reply(<T as AccessCodes>::free_access_code(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.AccessCodes/ValidateAccessCodes" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as AccessCodes>::validate_access_codes(inner, request).await)
                     }))
                 }
                 _ => {

@@ -30,6 +30,7 @@ REPEATABLE = {
     "earlybird.v1.Ballots.CancelBallot",
     "earlybird.v1.Ballots.Apply",
     "earlybird.v1.Ballots.WithdrawApplication",
+    "earlybird.v1.Catalog.UploadPicture",
     "earlybird.v1.Staff.InviteStaff",
     "earlybird.v1.Staff.RemoveStaff",
     "earlybird.v1.WaitingRooms.CreateWaitingRoom",

@@ -57,6 +57,7 @@ impl Ledger {
         (deadline, life_max): (Timestamp, Millis),
         findings: &mut Findings,
     ) {
+        findings.require(Rule::Journal, !self.settings().is_draft(), || "a draft has a hold".to_owned());
         self.require_open(findings);
         self.require_end_by_close(seats, deadline, findings);
         self.insert_hold(id, buyer, seats, deadline, findings);

@@ -221,7 +221,7 @@ impl Client {
         };
         let order = self.buy_spare(performance, "ann", vec![0], card).await?;
         self.ask(self.draft_refund(&order)).await.ok();
-        let get = v1::GetOrderRequest { name: order.name.clone() };
+        let get = v1::GetOrderRequest { name: order.name.clone(), with_actions: false };
         if self.demand(get.clone()).await?.state() != State::Refunding {
             return Ok(());
         }
@@ -263,7 +263,7 @@ impl Client {
         self.demand(v1::CancelPerformanceRequest { name: performance.into(), reason: "storm".into() })
             .await?;
         let refund = self
-            .demand_soon(v1::GetOrderRequest { name: name.clone() }, |order| {
+            .demand_soon(v1::GetOrderRequest { name: name.clone(), with_actions: false }, |order| {
                 order.state() == State::Refunding
             })
             .await?

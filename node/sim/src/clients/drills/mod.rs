@@ -4,6 +4,7 @@
 
 mod books;
 mod crowd;
+mod drafts;
 mod jobs;
 mod placement;
 mod room;
@@ -36,7 +37,7 @@ const PRICE_MINOR: i64 = 9_000;
 type Drill = for<'c> fn(&'c Client) -> BoxFuture<'c, Result<()>>;
 
 /// Each with the share of runs that have it. Placement is last, because it moves everything.
-const DRILLS: [(&str, Drill, f64); 8] = [
+const DRILLS: [(&str, Drill, f64); 9] = [
     ("books", |client| client.drill_books().boxed(), 0.25),
     ("room", |client| client.drill_room().boxed(), 0.15),
     ("shows", |client| client.drill_shows().boxed(), 0.1),
@@ -44,6 +45,7 @@ const DRILLS: [(&str, Drill, f64); 8] = [
     ("webhooks", |client| client.drill_webhooks().boxed(), 0.1),
     ("upkeep", |client| client.drill_upkeep().boxed(), 0.12),
     ("crowd", |client| client.drill_crowd().boxed(), 0.04),
+    ("drafts", |client| client.drill_drafts().boxed(), 0.08),
     ("placement", |client| client.drill_placement().boxed(), 0.08),
 ];
 

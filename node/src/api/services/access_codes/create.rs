@@ -1,5 +1,7 @@
 //! `CreateAccessCodes`. Its errors name a code by its position, because messages can reach logs and traces.
 
+use std::collections::BTreeSet;
+
 use earlybird_core::access_codes::{generate_code, stored_code_key};
 use earlybird_core::runtime::time::to_store;
 use earlybird_engine::{Form, Rejection};
@@ -9,7 +11,7 @@ use earlybird_persistence::{
 };
 use earlybird_proto::names::organiser_of;
 use earlybird_proto::v1;
-use earlybird_text::codes::{code_key, fold_code_key};
+use earlybird_text::codes::{code_key, fold_code_key, folded_key};
 use earlybird_text::names::is_invisible;
 use prost::Message as _;
 use xxhash_rust::xxh3::xxh3_64;
@@ -32,17 +34,7 @@ impl Api {
     ) -> Result<v1::CreateAccessCodesResponse, Problem> {
         let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
         let fingerprint = Fingerprint(xxh3_64(&request.encode_to_vec()));
-        let grade = validate::grade(request.grade.trim().to_owned())?;
-        let grade = grade.ok_or_else(|| Problem::invalid_field("grade", "required"))?.0;
-        let performances = check_performances(&set, &request.performances)?;
-        let codes = check_codes(&set, &request)?;
-        let terms = AccessCodeTerms {
-            grade,
-            performances,
-            created_at: to_store(self.node.clock.now()),
-            tickets_max: request.tickets_max,
-            frees_when_unused: request.frees_when_unused,
-        };
+        let (terms, codes) = (self.check_code_terms(&set, &request)?, check_codes(&set, &request)?);
         if !self.node.store.has_access_code_request(request_id).await? {
             self.check_new_codes(&terms).await?;
         }
@@ -61,16 +53,43 @@ impl Api {
                 Ok(v1::CreateAccessCodesResponse { access_codes })
             }
             AccessCodesOutcome::InOtherSet(key, other) => {
-                let folded = fold_code_key(&key.0);
-                let index = new.codes.iter().position(|(given, _)| fold_code_key(&given.0) == folded);
-                let index = index.unwrap_or_default();
-                let other = format!("accessCodeSets/{other}");
-                let problem = Problem::new(Reason::CodeExists, "");
-                Err(problem
-                    .with_field(format!("codes[{index}]"), format!("is already in {other}"))
-                    .with_fact("set", other))
+                Err(refuse_taken(&new.codes, &key, format!("accessCodeSets/{other}")))
             }
             AccessCodesOutcome::RequestIdReused => Err(Problem::request_id_reused()),
+        }
+    }
+
+    fn check_code_terms(
+        &self,
+        set: &AccessCodeSetId,
+        request: &v1::CreateAccessCodesRequest,
+    ) -> Result<AccessCodeTerms, Problem> {
+        let grade = validate::grade(request.grade.trim().to_owned())?;
+        Ok(AccessCodeTerms {
+            grade: grade.ok_or_else(|| Problem::invalid_field("grade", "required"))?.0,
+            performances: check_performances(set, &request.performances)?,
+            created_at: to_store(self.node.clock.now()),
+            tickets_max: request.tickets_max,
+            frees_when_unused: request.frees_when_unused,
+        })
+    }
+
+    pub(super) async fn dry_run_codes(
+        &self,
+        set: &AccessCodeSetId,
+        request: v1::ValidateAccessCodesRequest,
+    ) -> Result<(), Problem> {
+        let creation = request.creation.unwrap_or_default();
+        let (terms, codes) = (self.check_code_terms(set, &creation)?, check_codes(set, &creation)?);
+        self.check_new_codes(&AccessCodeTerms { performances: Vec::new(), ..terms }).await?;
+        let planned: BTreeSet<String> = request.planned_codes.iter().map(|code| folded_key(code)).collect();
+        if let Some((key, _)) = codes.iter().find(|(_, code)| planned.contains(&folded_key(code))) {
+            return Err(refuse_taken(&codes, key, "another new set".to_owned()));
+        }
+        let keys: Vec<AccessCodeKey> = codes.iter().map(|(key, _)| key.clone()).collect();
+        match self.node.store.find_access_codes(&keys).await?.iter().find(|row| row.set != *set) {
+            Some(row) => Err(refuse_taken(&codes, &row.key, format!("accessCodeSets/{}", row.set))),
+            None => Ok(()),
         }
     }
 
@@ -93,6 +112,14 @@ impl Api {
         }
         Ok(())
     }
+}
+
+fn refuse_taken(codes: &[(AccessCodeKey, Box<str>)], taken: &AccessCodeKey, set: String) -> Problem {
+    let folded = fold_code_key(&taken.0);
+    let index = codes.iter().position(|(given, _)| fold_code_key(&given.0) == folded).unwrap_or_default();
+    Problem::new(Reason::CodeExists, "")
+        .with_field(format!("codes[{index}]"), format!("is already in {set}"))
+        .with_fact("set", set)
 }
 
 fn check_performances(set: &AccessCodeSetId, given: &[String]) -> Result<Vec<PerformanceId>, Problem> {

@@ -44,6 +44,16 @@ impl AccessCodes for Services {
         Ok(Response::new(self.0.create_access_codes(set, request.into_inner()).await?))
     }
 
+    async fn validate_access_codes(
+        &self,
+        request: Request<v1::ValidateAccessCodesRequest>,
+    ) -> Result<Response<v1::ValidateAccessCodesResponse>, Status> {
+        let set =
+            see_set(&request, request.get_ref().creation.as_ref().map_or("", |creation| &creation.parent))?;
+        self.0.dry_run_codes(&set, request.into_inner()).await?;
+        Ok(Response::new(v1::ValidateAccessCodesResponse {}))
+    }
+
     async fn list_access_codes(
         &self,
         request: Request<v1::ListAccessCodesRequest>,

@@ -15,6 +15,7 @@ use prost::Message;
 use tonic::Status;
 use xxhash_rust::xxh3::{Xxh3, xxh3_64};
 
+use super::defaults::{fill_in_defaults, find_zone};
 use super::hints::{changed_hints, read_front};
 use super::performance::{check_spec, wire_performance};
 use super::refund_steps::count_days_at_venue;
@@ -174,19 +175,45 @@ impl CatalogService {
         };
         let venue = VenueId::from(venue);
         // A copy: the request as it was sent is what its repetition is known by.
-        let mut performance = performance.clone();
-        let id = PerformanceId::from(request.performance_id.as_str());
-        let fingerprint = Fingerprint(xxh3_64(&request.encode_to_vec()));
-        let stored = self.node.store.performance(&id).await.map_err(Problem::from)?;
-        if let Some((row, request_id)) = stored.as_ref().zip(request_id)
-            && self.is_retry((row.request_id, row.fingerprint), (request_id, fingerprint)).await?
+        let performance = performance.clone();
+        let stamp = request_id.map(|id| (id, Fingerprint(xxh3_64(&request.encode_to_vec()))));
+        if let Some(stamp) = stamp
+            && let Some(first) = self.find_first_creation(&request.performance_id, stamp).await?
         {
-            return answer_creation_again(row);
+            return Ok(first);
         }
+        self.check_and_create((request.performance_id, venue), performance, stamp, wrong).await
+    }
+
+    /// The answer to a request that has created this performance before.
+    pub(super) async fn find_first_creation(
+        &self,
+        id: &str,
+        stamp: (RequestId, Fingerprint),
+    ) -> Result<Option<v1::Performance>, Status> {
+        match self.node.store.performance(&id.into()).await.map_err(Problem::from)? {
+            Some(row) if self.is_retry((row.request_id, row.fingerprint), stamp).await? => {
+                answer_creation_again(&row).map(Some)
+            }
+            _ => Ok(None),
+        }
+    }
+
+    /// Without a `stamp`, `wrong` has a violation already.
+    pub(super) async fn check_and_create(
+        &self,
+        (name, venue): (String, VenueId),
+        mut performance: v1::Performance,
+        stamp: Option<(RequestId, Fingerprint)>,
+        mut wrong: Violations,
+    ) -> Result<v1::Performance, Status> {
+        let id = PerformanceId::from(name.as_str());
         let imported = self.find_venue(&venue).await?;
         let layout = imported.venue.layout.0.clone();
         let now = self.node.clock.now();
         count_days_at_venue(&*self.node.store, &mut performance, &venue).await?;
+        let zone = find_zone(&self.node, &name, &venue).await?;
+        fill_in_defaults(&self.node, (&name, &zone), &mut performance, &mut wrong).await?;
         let mut spec = check_spec(&performance, &layout, now, &mut wrong);
         wrong.into_result(Reason::InvalidPerformance)?;
         // Read from the store, because the cache can be a second behind a change on another node.
@@ -205,14 +232,14 @@ impl CatalogService {
         if form < spec.oldest_form() {
             return Err(Problem::from_rejection(Rejection::OlderNodes, "").into());
         }
-        let Some(request_id) = request_id else { return Err(internal_error()) };
+        let (request_id, fingerprint) = stamp.ok_or_else(internal_error)?;
         let rooms = named_rooms(&spec.settings);
         // If the id is taken, the call fails, and must not change a room.
-        if !rooms.is_empty() && stored.is_none() {
+        if !rooms.is_empty() && self.node.store.performance(&id).await.map_err(Problem::from)?.is_none() {
             require_same_sign_in(&self.node, &id, &spec.settings, &[]).await?;
             join_rooms(&self.node, &id, &rooms).await?;
         }
-        self.store_performance(request.performance_id, venue, spec, request_id, fingerprint, now).await
+        self.store_performance(name, venue, spec, request_id, fingerprint, now).await
     }
 
     async fn store_performance(

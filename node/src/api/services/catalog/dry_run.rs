@@ -12,9 +12,11 @@ use earlybird_proto::v1;
 use prost_types::FieldMask;
 use tonic::Status;
 
+use super::defaults::{choose_zone, fill_in_defaults};
 use super::performance::{check_spec, wire_performance};
 use super::refund_steps::count_days_in_zone;
 use super::refunds::check_policy_format;
+use super::relative_times::{MoveCause, StartMove};
 use super::rooms::{check_organiser, named_rooms};
 use super::update_venue::change_fields;
 use super::{CatalogService, update};
@@ -71,6 +73,8 @@ impl CatalogService {
         let mut wrong = Violations::default();
         wrong.check_field(names::venue("performance.venue", &wanted.venue));
         count_days_in_zone(&mut wanted, &venue.time_zone, &mut wrong);
+        let zone = choose_zone(&self.node, id.as_str(), &venue.time_zone).await?;
+        fill_in_defaults(&self.node, (id.as_str(), &zone), &mut wanted, &mut wrong).await?;
         let mut spec =
             check_spec(&wanted, &stand_in_layout(&venue, &wanted), self.node.clock.now(), &mut wrong);
         wrong.into_result(Reason::InvalidPerformance)?;
@@ -105,7 +109,16 @@ impl CatalogService {
         if fields.iter().any(|field| field == "refund_policy") {
             count_days_in_zone(&mut wanted, time_zone, &mut wrong);
         }
-        let terms = update::change_terms(&present, &wanted, &fields, &stored.layout)?;
+        let (zone, form) = (
+            choose_zone(&self.node, id.as_str(), time_zone).await?,
+            self.node.cluster.journal_form().form_to_write(),
+        );
+        let start_move = StartMove {
+            cause: MoveCause::Edit { has_buyers: true },
+            zone: &zone,
+            now: self.node.clock.now(),
+        };
+        let terms = update::change_terms(&present, &wanted, &fields, (&stored.layout, form), &start_move)?;
         wrong.into_result(Reason::InvalidPerformance)?;
         check_organiser(id, &named_rooms(&terms.settings))?;
         let spec = PerformanceSpec { settings: terms.settings, ..stored.spec.clone() };
@@ -125,7 +138,7 @@ impl CatalogService {
     }
 }
 
-fn performance_not_found(id: &PerformanceId) -> Problem {
+pub(super) fn performance_not_found(id: &PerformanceId) -> Problem {
     Problem::new(Reason::PerformanceNotFound, format!("there is no performance named performances/{id}"))
 }
 

@@ -1,7 +1,9 @@
 //! The `Catalog` and `Shows` services: venues, performances and shows.
 
 mod allotments;
+mod copy;
 mod create;
+mod defaults;
 mod dry_run;
 mod former_starts;
 mod handovers;
@@ -10,14 +12,17 @@ mod limits;
 mod listings;
 mod performance;
 mod phases;
+mod pictures;
 mod postpone;
 mod prices;
 mod refund_steps;
 mod refunds;
+mod relative_times;
 mod returns;
 mod rooms;
 mod seat_prices;
 mod seats;
+mod sellers;
 mod shows;
 mod tax;
 mod update;
@@ -62,6 +67,11 @@ impl CatalogService {
     #[must_use]
     pub fn new(node: Arc<Node>) -> Self {
         Self { node, imports: Arc::new(Semaphore::new(IMPORTS_MAX)), listings: Arc::new(Listings::new()) }
+    }
+
+    fn require_format_11(&self, what: &str) -> Result<(), Problem> {
+        let is_begun = self.node.cluster.journal_form().form_to_write() >= earlybird_engine::Form::V11;
+        if is_begun { Ok(()) } else { Err(Problem::needs_format(11, what)) }
     }
 
     /// A venue with its seats.
@@ -244,6 +254,43 @@ impl Catalog for CatalogService {
         self.new_performance(request.into_inner()).await.map(Response::new)
     }
 
+    async fn get_seller(
+        &self,
+        request: Request<v1::GetSellerRequest>,
+    ) -> Result<Response<v1::Seller>, Status> {
+        Ok(Response::new(self.read_seller(&Caller::of_request(&request), request.into_inner()).await?))
+    }
+
+    async fn update_seller(
+        &self,
+        request: Request<v1::UpdateSellerRequest>,
+    ) -> Result<Response<v1::Seller>, Status> {
+        self.change_seller(&Caller::of_request(&request), request.into_inner()).await.map(Response::new)
+    }
+
+    async fn upload_picture(
+        &self,
+        request: Request<v1::UploadPictureRequest>,
+    ) -> Result<Response<v1::Picture>, Status> {
+        let row = self.prepare_picture(request.into_inner()).await?;
+        self.node.store.add_picture(&row).await.map_err(Problem::from)?;
+        Ok(Response::new(pictures::wire_picture(&row)))
+    }
+
+    async fn validate_picture(
+        &self,
+        request: Request<v1::UploadPictureRequest>,
+    ) -> Result<Response<v1::Picture>, Status> {
+        Ok(Response::new(pictures::wire_picture(&self.prepare_picture(request.into_inner()).await?)))
+    }
+
+    async fn get_picture(
+        &self,
+        request: Request<v1::GetPictureRequest>,
+    ) -> Result<Response<v1::Picture>, Status> {
+        Ok(Response::new(self.read_picture(&request.get_ref().name).await?))
+    }
+
     async fn validate_venue(
         &self,
         request: Request<v1::ValidateVenueRequest>,
@@ -306,6 +353,7 @@ impl Catalog for CatalogService {
             self.show_cancellations(&mut performance, &id, &id, &caller).await?;
         }
         hide_from_buyers(&mut performance, &caller);
+        performance.retain(|shown| !shown.draft || caller.sees_drafts());
         Ok(Response::new(performance.pop().ok_or_else(not_found)?))
     }
 
@@ -337,6 +385,7 @@ impl Catalog for CatalogService {
             self.show_cancellations(&mut performances, &first.id, &last.id, &caller).await?;
         }
         hide_from_buyers(&mut performances, &caller);
+        performances.retain(|shown| !shown.draft || caller.sees_drafts());
         Ok(Response::new(v1::ListPerformancesResponse { performances, next_page_token }))
     }
 }

@@ -16,6 +16,7 @@ use super::phases::check_phases;
 use super::prices::{add_ticket_rules, check_booking_fee, check_prices, check_ticket_types};
 use super::refund_steps::read_step_hours;
 use super::refunds::{check_deposit_ttl, check_refund_policy, wire_deposit_ttl, wire_refund_policy};
+use super::relative_times::{store_relative_times, wire_relative_times};
 use super::returns::{check_return_policy, wire_return_policy};
 use super::seat_prices::{check_seat_prices, wire_seat_prices};
 use super::tax::{check_tax, show_tax};
@@ -74,6 +75,8 @@ pub(super) fn check_spec(
         resale_policy: wire.resale_policy.map(|policy| check_resale_policy(policy, start_time, wrong)),
         long_offers: check_long_offers(wire, start_time, wrong),
         sign_in_required: wire.sign_in_required,
+        is_draft: wire.draft,
+        relative_times: store_relative_times(wire),
         refund_step_hours: read_step_hours(wire.refund_policy.as_ref()),
         ..TermsExtension::default()
     };
@@ -171,6 +174,8 @@ fn show_terms(
     shown.reveal_before_start = settings.reveal_before_start().map(wire_span);
     shown.offer_ttl_max = settings.long_offers().map(|long| wire_span(Millis(long.ttl_ms_max)));
     shown.sign_in_required = settings.requires_sign_in();
+    shown.draft = settings.is_draft();
+    shown.relative_times = wire_relative_times(settings);
     shown.former_starts = wire_former_starts(settings);
     show_tax(shown, settings);
     show_handover_policies(shown, settings);

@@ -56,6 +56,9 @@ pub(super) fn check_policy_format(settings: &Settings, form: Form) -> Result<(),
     if settings.long_offers().is_some() && form < Form::V11 {
         return Err(Problem::needs_format(11, "offer_ttl_max"));
     }
+    if settings.is_draft() && form < Form::V11 {
+        return Err(Problem::needs_format(11, "draft"));
+    }
     if settings.requires_sign_in() && form < Form::V11 {
         return Err(Problem::needs_format(11, "sign_in_required"));
     }

@@ -17,14 +17,17 @@ use earlybird_engine::{
     State, Terms, Timestamp, decode_entry,
 };
 use earlybird_persistence::{self as store, StoreError};
-use earlybird_proto::{time, v1};
+use earlybird_proto::v1;
+use jiff::tz::TimeZone;
 use tokio::time::Instant;
 use tonic::Status;
 
+use super::defaults::find_zone;
 use super::former_starts::record_former_starts;
 use super::performance::{check_spec, show_changes, wire_performance};
 use super::refund_steps::count_days_at_venue;
 use super::refunds::check_policy_format;
+use super::relative_times::{MoveCause, StartMove, carry_over};
 use super::rooms::{join_rooms, named_rooms, require_same_sign_in};
 use crate::api::Api;
 use crate::api::auth::Caller;
@@ -34,7 +37,7 @@ use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
 /// What the mask may name.
-pub(super) const FIELDS: [&str; 22] = [
+pub(super) const FIELDS: [&str; 24] = [
     "display_name",
     "start_time",
     "prices",
@@ -57,6 +60,8 @@ pub(super) const FIELDS: [&str; 22] = [
     "resale_policy",
     "offer_ttl_max",
     "sign_in_required",
+    "draft",
+    "relative_times",
 ];
 
 /// The fields of a performance that are to change, with their new values.
@@ -88,7 +93,7 @@ impl Api {
             count_days_at_venue(&*self.node.store, &mut wanted, &info.venue).await?;
         }
         let etag = wanted.etag.clone();
-        let plan = |_: &v1::Performance| {
+        let plan = |_: &v1::Performance, _: &TimeZone| {
             Ok(TermsPlan { wanted: wanted.clone(), fields: fields.clone(), postponement: None })
         };
         self.replace_terms(caller, &shard, (stamp, &etag), plan, expires_at).await
@@ -100,10 +105,11 @@ impl Api {
         caller: &Caller,
         shard: &Arc<Shard>,
         (stamp, etag): (RequestStamp, &str),
-        plan: impl Fn(&v1::Performance) -> Result<TermsPlan, Problem>,
+        plan: impl Fn(&v1::Performance, &TimeZone) -> Result<TermsPlan, Problem>,
         expires_at: Instant,
     ) -> Result<v1::Performance, Status> {
         let (info, mut moves_cutoff) = (shard.performance(), false);
+        let zone = find_zone(&self.node, info.id.as_str(), &info.venue).await?;
         let answer = loop {
             // 2. Make the new terms from the present ones. A request that is repeated has changed the etag itself.
             let (present, former_starts, is_repeated) = shard.read_state(|state| {
@@ -118,9 +124,20 @@ impl Api {
             }
             // Its first answer comes again (I8), also if its fields would not go with what has changed since.
             let TermsPlan { wanted, fields, postponement } =
-                if is_repeated { TermsPlan::default() } else { plan(&present)? };
-            let mut terms = change_terms(&present, &wanted, &fields, &info.layout)?;
+                if is_repeated { TermsPlan::default() } else { plan(&present, &zone)? };
             let form = self.node.cluster.journal_form().form_to_write();
+            let cause = if postponement.is_some() {
+                MoveCause::Postponement
+            } else {
+                MoveCause::Edit { has_buyers: shard.read_state(State::has_buyers) }
+            };
+            let mut terms = change_terms(
+                &present,
+                &wanted,
+                &fields,
+                (&info.layout, form),
+                &StartMove { cause, zone: &zone, now: shard.now() },
+            )?;
             check_policy_format(&terms.settings, form)?;
             if form >= Form::V10 {
                 record_former_starts(&mut terms, former_starts, &present, postponement, shard.now());
@@ -128,7 +145,10 @@ impl Api {
             // The first attempt may have ended before it woke the deposits.
             moves_cutoff |= is_repeated
                 || fields.iter().any(|field| field == "start_time" || field.starts_with("resale_policy"));
-            if fields.iter().any(|field| field == "phases" || field == "start_time") {
+            if fields
+                .iter()
+                .any(|field| ["phases", "start_time", "relative_times", "draft"].contains(&field.as_str()))
+            {
                 require_same_sign_in(&self.node, &info.id, &terms.settings, &present.phases).await?;
                 join_rooms(&self.node, &info.id, &rooms_to_join(&present, &terms.settings, shard.now()))
                     .await?;
@@ -196,7 +216,8 @@ pub(super) fn change_terms(
     present: &v1::Performance,
     wanted: &v1::Performance,
     fields: &[String],
-    layout: &Layout,
+    (layout, form): (&Layout, Form),
+    start_move: &StartMove<'_>,
 ) -> Result<Terms, Status> {
     let revision = present.etag.parse::<u64>().unwrap_or(0) + 1;
     let mut changed = present.clone();
@@ -221,14 +242,15 @@ pub(super) fn change_terms(
             "fee_tax_rate" => changed.fee_tax_rate.clone_from(&wanted.fee_tax_rate),
             "offer_ttl_max" => changed.offer_ttl_max = wanted.offer_ttl_max,
             "sign_in_required" => changed.sign_in_required = wanted.sign_in_required,
+            "draft" => changed.draft = wanted.draft,
+            "relative_times" => changed.relative_times.clone_from(&wanted.relative_times),
             "transfer_policy" => changed.transfer_policy = wanted.transfer_policy,
             "resale_policy" => changed.resale_policy = wanted.resale_policy,
             _ => changed.deposit_ttl = wanted.deposit_ttl,
         }
     }
-    // Phases that the caller has changed are taken as given.
-    if changed.phases == present.phases {
-        move_phases_with_start(&mut changed, present.start_time);
+    if !fields.iter().any(|field| field == "relative_times") {
+        changed.relative_times = carry_over(present, &changed);
     }
     // Refunds that end with the beginning go on doing so, and so do those that end on a day before it: then the time was the server's,
     // also where a caller sends back what was shown.
@@ -242,26 +264,20 @@ pub(super) fn change_terms(
         }
     }
     let mut wrong = Violations::default();
+    start_move.move_times(present, &mut changed, &mut wrong);
+    if form < Form::V11 {
+        changed.relative_times.clear();
+    }
+    if changed.draft && !present.draft {
+        wrong.add(
+            "performance.draft",
+            "must be false, because the performance is published; pause its sale instead",
+        );
+    }
     let spec = check_spec(&changed, layout, Timestamp(0), &mut wrong);
     wrong.into_result(Reason::InvalidPerformance)?;
     let PerformanceSpec { display_name, start_time, settings, .. } = spec;
     Ok(Terms { revision, display_name, start_time, settings })
-}
-
-/// Keeps a phase that closed at the former start closing at the start. Later phases, such as a sale at the door, move by the same span, so
-/// that none overlaps another.
-fn move_phases_with_start(performance: &mut v1::Performance, former_start: Option<prost_types::Timestamp>) {
-    let (Some(former), Some(start)) = (former_start, performance.start_time) else { return };
-    if !performance.phases.iter().any(|phase| phase.close_time == former_start) {
-        return;
-    }
-    let (former_ms, start_ms) = (time::unix_ms(&former), time::unix_ms(&start));
-    let times = performance.phases.iter_mut().flat_map(|phase| [&mut phase.open_time, &mut phase.close_time]);
-    for at in times.flatten() {
-        if let Some(after_start_ms) = time::unix_ms(at).checked_sub(former_ms) {
-            *at = time::timestamp(start_ms.saturating_add(after_start_ms));
-        }
-    }
 }
 
 #[cfg(test)]
@@ -312,7 +328,16 @@ mod tests {
 
     fn change(wanted: &v1::Performance, fields: &[&str]) -> Result<Terms, Status> {
         let fields: Vec<String> = fields.iter().map(|field| (*field).to_owned()).collect();
-        change_terms(&present(), wanted, &fields, &layout())
+        edit(&present(), wanted, &fields)
+    }
+
+    fn edit(present: &v1::Performance, wanted: &v1::Performance, fields: &[String]) -> Result<Terms, Status> {
+        let start_move = StartMove {
+            cause: MoveCause::Edit { has_buyers: true },
+            zone: &TimeZone::UTC,
+            now: Timestamp(0),
+        };
+        change_terms(present, wanted, fields, (&layout(), Form::NEWEST), &start_move)
     }
 
     #[test]
@@ -357,7 +382,7 @@ mod tests {
         let next_day = v1::Performance { start_time: at(9_000 + 86_400), ..shown.clone() };
         for fields in [&["start_time"][..], &["start_time", "refund_policy"]] {
             let fields: Vec<String> = fields.iter().map(|field| (*field).to_owned()).collect();
-            let terms = change_terms(&shown, &next_day, &fields, &layout()).expect("good terms");
+            let terms = edit(&shown, &next_day, &fields).expect("good terms");
             assert_eq!(terms.settings.refunds.closes_at, Some(Timestamp(1_000 * (3_600 + 86_400))));
         }
     }

@@ -178,7 +178,7 @@ pub(super) fn change_fields(
 }
 
 /// The name of a time zone as its database writes it; empty for none.
-fn check_time_zone(name: &str) -> Result<Box<str>, String> {
+pub(super) fn check_time_zone(name: &str) -> Result<Box<str>, String> {
     if name.is_empty() {
         return Ok("".into());
     }

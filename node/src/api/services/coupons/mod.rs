@@ -2,6 +2,7 @@
 
 mod campaign;
 mod coupon;
+mod dry_run;
 mod issue;
 mod organiser;
 mod promo_code;
@@ -133,6 +134,25 @@ impl Coupons for Services {
         let caller = Caller::of_request(&request);
         caller.require_bff()?;
         Ok(Response::new(self.0.list_campaigns(&caller, request.into_inner()).await?))
+    }
+
+    async fn validate_campaign(
+        &self,
+        request: Request<v1::ValidateCampaignRequest>,
+    ) -> Result<Response<v1::ValidateCampaignResponse>, Status> {
+        self.0.dry_run_campaign(&Caller::of_request(&request), request.into_inner()).await?;
+        Ok(Response::new(v1::ValidateCampaignResponse {}))
+    }
+
+    async fn find_promo_code(
+        &self,
+        request: Request<v1::FindPromoCodeRequest>,
+    ) -> Result<Response<v1::Campaign>, Status> {
+        let (caller, v1::FindPromoCodeRequest { performance, member_id, promo_code }) =
+            (Caller::of_request(&request), request.into_inner());
+        let claim = v1::ClaimCouponRequest { performance, promo_code, ..Default::default() };
+        let id = self.0.find_promo_campaign(&caller, &validate::member(member_id)?, &claim).await?;
+        Ok(Response::new(self.0.get_campaign(&names::of_campaign(&id)).await?))
     }
 
     async fn update_campaign(

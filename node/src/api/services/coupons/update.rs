@@ -3,7 +3,8 @@
 use earlybird_core::coupons::CouponError;
 use earlybird_core::runtime::time::to_store;
 use earlybird_persistence::{
-    CampaignId, CampaignRow, ChangeOutcome, ChangeRequest, CouponState, NewCampaign, UnixMillis,
+    CampaignId, CampaignRow, ChangeOutcome, ChangeRequest, CouponState, NewCampaign, PAGE_ROWS_MAX,
+    PerformanceId, UnixMillis,
 };
 use earlybird_proto::v1;
 use prost::Message as _;
@@ -23,7 +24,7 @@ use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
 /// What the mask may name.
-const FIELDS: [&str; 12] = [
+pub(super) const FIELDS: [&str; 12] = [
     "display_name",
     "valid_until",
     "valid_days",
@@ -71,6 +72,45 @@ impl Api {
             Ok(changed)
         };
         self.change_campaign(&name, &change, apply).await
+    }
+
+    /// Adds a date to the caller's campaigns that name each of `covered`.
+    pub(in crate::api::services) async fn extend_campaigns(
+        &self,
+        caller: &Caller,
+        covered: &[PerformanceId],
+        added: &PerformanceId,
+    ) -> Result<(), Status> {
+        let (added, mut after) =
+            (names::of_performance(added), caller.list_after(None).map(CampaignId::from));
+        let extend = |present: &CampaignRow| {
+            let mut wanted = wire_campaign(present)?;
+            if !wanted.performances.is_empty() && !wanted.performances.contains(&added) {
+                wanted.performances.push(added.clone());
+            }
+            change_fields(present, &wanted, &["performances".to_owned()], to_store(self.node.clock.now()))
+        };
+        loop {
+            let mut page =
+                self.node.store.list_campaigns(after.as_ref(), PAGE_ROWS_MAX).await.map_err(Problem::from)?;
+            page.retain(|row| caller.sees(row.campaign.id.as_str()));
+            let Some(last) = page.last().filter(|_| !covered.is_empty()) else { return Ok(()) };
+            after = Some(last.campaign.id.clone());
+            for row in &page {
+                let v1::Campaign { name, performances, .. } = wire_campaign(row)?;
+                if !performances.contains(&added)
+                    && covered.iter().all(|id| performances.contains(&names::of_performance(id)))
+                {
+                    let change = changes::read_request(
+                        ChangeMethod::UpdateCampaign,
+                        &Uuid::new_v4().to_string(),
+                        &added,
+                        self.node.clock.now(),
+                    )?;
+                    self.change_campaign(&name, &change, extend).await?;
+                }
+            }
+        }
     }
 
     pub(super) async fn end_campaign(
@@ -172,7 +212,7 @@ impl Api {
 }
 
 /// The campaign after its next change, with these fields of `wanted`.
-fn change_fields(
+pub(super) fn change_fields(
     present: &CampaignRow,
     wanted: &v1::Campaign,
     fields: &[String],

@@ -12,6 +12,7 @@ use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::services::contact_fields::wire_details;
 use crate::api::services::order::{hide_payment, read_durable_order};
+use crate::api::services::order_actions::read_actions;
 use crate::api::wire::names;
 
 const CORRECT_WITHIN: Millis = Millis(30 * 60_000);
@@ -90,6 +91,7 @@ impl Api {
             if visitor.may_refund(found) {
                 order = self.refresh_order(caller, &holders.shard, holders.order, order).await?;
             }
+            order.actions = read_actions(&holders.shard, holders.order, visitor.may_refund(found));
             access = self.grant_order(
                 &visitor,
                 found,

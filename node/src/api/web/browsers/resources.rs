@@ -240,7 +240,8 @@ impl Resources {
     }
 
     async fn require_performance(&self, id: &PerformanceId) -> Result<(), Problem> {
-        if self.catalog.knows_performance(id) || self.look_up(self.catalog.performance(id)).await? {
+        let exists = self.catalog.knows_performance(id) || self.look_up(self.catalog.performance(id)).await?;
+        if exists && !self.catalog.is_draft(id).await? {
             return Ok(());
         }
         Err(Problem::new(Reason::PerformanceNotFound, "there is no such performance"))

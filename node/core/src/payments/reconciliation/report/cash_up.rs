@@ -11,6 +11,7 @@ use jiff::tz::TimeZone;
 
 use super::changed_orders::visit_orders;
 use super::sums::{CategorySums, is_for, visit_seats};
+use super::taxes::{TaxLine, TaxSums, add_taxes};
 use crate::runtime::time::to_calendar;
 
 /// Few enough to decode on a thread that serves sessions.
@@ -19,6 +20,7 @@ const PAGE_ENTRIES: usize = 500;
 #[derive(Default)]
 pub struct CashUp {
     pub lines: BTreeMap<CashUpLine, CategorySums>,
+    pub taxes: BTreeMap<TaxLine, TaxSums>,
     pub damaged: Vec<(PerformanceId, OrderId)>,
 }
 
@@ -61,6 +63,7 @@ pub async fn cash_up(
         if !is_included(&order.performance) {
             return;
         }
+        add_taxes(&mut sheet.taxes, order, &period);
         visit_seats(order, &period, |moved| {
             let refund = order.details.refunds.iter().find(|refund| Some(refund.refund) == moved.refund);
             let line = CashUpLine {

@@ -18,13 +18,24 @@ use crate::api::wire::{names, validate};
 
 const DATES_MAX: usize = 1_000;
 const POSTER_URL_CHARS_MAX: usize = 1_000;
+const DESCRIPTION_CHARS_MAX: usize = 5_000;
 const AGE_MAX: u32 = 99;
 const RUNNING_TIME_MIN: Millis = Millis(60_000);
 const RUNNING_TIME_MAX: Millis = Millis(24 * 3_600_000);
 
 /// What the mask of an update may name.
-const FIELDS: [&str; 8] =
-    ["title", "artist", "genre", "poster_url", "running_time", "age_min", "organiser", "dates"];
+const FIELDS: [&str; 10] = [
+    "title",
+    "artist",
+    "genre",
+    "poster_url",
+    "running_time",
+    "age_min",
+    "organiser",
+    "dates",
+    "description",
+    "poster",
+];
 
 /// How often a change without an `etag` begins anew because somebody else was faster.
 const TRIES_MAX: usize = 10;
@@ -50,7 +61,10 @@ impl CatalogService {
         Err(Problem::new(Reason::ShowExists, message).into())
     }
 
-    pub(super) async fn change_show(&self, mut request: v1::UpdateShowRequest) -> Result<v1::Show, Status> {
+    pub(in crate::api::services::catalog) async fn change_show(
+        &self,
+        mut request: v1::UpdateShowRequest,
+    ) -> Result<v1::Show, Status> {
         drop_server_fields(request.show.get_or_insert_default());
         let now = self.node.clock.now();
         let change = changes::read_request(ChangeMethod::UpdateShow, &request.request_id, &request, now)?;
@@ -164,6 +178,11 @@ impl CatalogService {
         if wire.age_min > AGE_MAX {
             wrong.add("show.age_min", format!("must be at most {AGE_MAX}"));
         }
+        if !wire.description.is_empty() {
+            self.require_format_11("show.description")?;
+        }
+        wrong.check_field(validate::lines("show.description", &wire.description, DESCRIPTION_CHARS_MAX));
+        self.check_picture("show.poster", &wire.poster, &mut wrong).await?;
         let dates = self.check_dates(&wire.dates, before, &mut wrong).await?;
         wrong.into_result(Reason::InvalidField)?;
         Ok(ShowSpec {
@@ -174,6 +193,8 @@ impl CatalogService {
             organiser: wire.organiser.as_str().into(),
             running_time,
             age_min: wire.age_min,
+            description: wire.description.clone(),
+            poster: wire.poster.clone(),
             dates,
         })
     }
@@ -309,6 +330,8 @@ fn change_fields(mut show: v1::Show, wanted: &v1::Show, fields: &[String]) -> v1
             "genre" => show.genre.clone_from(&wanted.genre),
             "poster_url" => show.poster_url.clone_from(&wanted.poster_url),
             "running_time" => show.running_time = wanted.running_time,
+            "description" => show.description.clone_from(&wanted.description),
+            "poster" => show.poster.clone_from(&wanted.poster),
             "age_min" => show.age_min = wanted.age_min,
             "organiser" => show.organiser.clone_from(&wanted.organiser),
             _ => show.dates.clone_from(&wanted.dates),

@@ -25,7 +25,7 @@ const LISTED_BY_SEARCH: usize = 50;
 
 impl CatalogService {
     /// A show as it is now.
-    async fn read_show(&self, id: &ShowId) -> Result<v1::Show, Status> {
+    pub(in crate::api::services) async fn read_show(&self, id: &ShowId) -> Result<v1::Show, Status> {
         let found = self.node.shows.find_show(id).await.map_err(Problem::from)?;
         Ok(wire_show(&found.ok_or_else(|| show_not_found(id))?))
     }
@@ -62,6 +62,8 @@ fn wire_show(show: &ListedShow) -> v1::Show {
         poster_url: spec.poster_url.to_string(),
         running_time: spec.running_time.map(wire_span),
         age_min: spec.age_min,
+        description: spec.description.clone(),
+        poster: spec.poster.clone(),
         organiser: spec.organiser.to_string(),
         dates: spec.dates.iter().filter(|date| !date.sale.is_deleted).map(wire_date).collect(),
         create_time: Some(wire_time(show.created_at)),
@@ -81,6 +83,7 @@ fn wire_date(date: &ShowDate) -> v1::ShowDate {
         free_seats: date.sale.free_seats,
         capacity: date.capacity,
         cancelled: date.sale.is_cancelled,
+        draft: date.sale.is_draft,
     }
 }
 
@@ -103,7 +106,13 @@ impl Shows for CatalogService {
         if let Some(buyer) = caller.buyer() {
             self.listings.add_performances(buyer, 1, Instant::now())?;
         }
-        let show = self.read_show(&id).await?;
+        let mut show = self.read_show(&id).await?;
+        if !caller.sees_drafts() && show.dates.iter().any(|date| date.draft) {
+            show.dates.retain(|date| !date.draft);
+            if show.dates.is_empty() {
+                return Err(show_not_found(&id).into());
+            }
+        }
         self.count_dates(&caller, std::slice::from_ref(&show));
         Ok(Response::new(show))
     }
@@ -156,6 +165,7 @@ impl Shows for CatalogService {
         let page_size = std::mem::take(&mut request.page_size);
         let page_token = std::mem::take(&mut request.page_token);
         let mut query = query::check_query(&request, self.node.clock.now())?;
+        query.with_drafts = caller.sees_drafts();
         query.id_prefix = caller.organiser().map(names::organiser_prefix).unwrap_or_default();
         // All that is left of the request says which list it is, and a token is for one list.
         let list = format!("{request:?}");

@@ -27,6 +27,7 @@ pub(super) fn check_query(request: &v1::SearchShowsRequest, now: Timestamp) -> R
         genre: text("genre", &request.genre)?,
         organiser: text("organiser", &request.organiser)?,
         id_prefix: String::new(),
+        with_drafts: false,
         now,
         from,
         before,

@@ -1,0 +1,34 @@
+//! Tells a customer until when the box office keeps seats.
+
+use earlybird_engine::{Form, HoldId};
+use earlybird_persistence::{MailRow, StoreError};
+use earlybird_proto::v1::mail_message::Kind;
+
+use super::Mail;
+use super::row::{Addressee, MailDetails, new_row};
+
+impl Mail {
+    /// Queues the one message of a long hold.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn confirm_reservation(
+        &self,
+        (performance, HoldId(hold)): (&str, HoldId),
+        buyer: &str,
+    ) -> Result<(), StoreError> {
+        if self.parts.journal_form.form_to_write() < Form::V11 {
+            return Ok(());
+        }
+        let details =
+            MailDetails::For(Addressee { hold, is_account: false }, Box::new(MailDetails::Hold(hold)));
+        let row = new_row(
+            &format!("{performance}/holds/{hold}"),
+            Kind::Reservation,
+            performance,
+            &details,
+            self.parts.clock.now(),
+        );
+        self.queue_if_on(vec![MailRow { buyer: buyer.to_owned(), ..row }]).await
+    }
+}

@@ -1,0 +1,160 @@
+//! Adds a date with the terms of another. Each step can be repeated, and the shows come last.
+
+use std::sync::Arc;
+
+use earlybird_core::runtime::time::to_calendar;
+use earlybird_persistence::{Fingerprint, PerformanceId, ShowId};
+use earlybird_proto::v1;
+use jiff::Zoned;
+use jiff::civil::DateTime;
+use prost::Message as _;
+use prost_types::FieldMask;
+use tonic::{Code, Status};
+use uuid::Uuid;
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::CatalogService;
+use super::defaults::find_zone;
+use super::dry_run::performance_not_found;
+use super::performance::wire_performance;
+use super::relative_times::{MoveCause, StartMove};
+use crate::api::Api;
+use crate::api::auth::Caller;
+use crate::api::errors::{Problem, Reason};
+use crate::api::wire::time::required_time;
+use crate::api::wire::violations::Violations;
+use crate::api::wire::{names, validate};
+
+const DATE_IN_ID: &str = "-%Y%m%d-%H%M";
+const DATE_IN_ID_BYTES: usize = "-20270501-1930".len();
+const ID_BYTES_MAX: usize = 63;
+
+impl Api {
+    pub(in crate::api::services) async fn copy_performance(
+        &self,
+        caller: &Caller,
+        request: v1::CopyPerformanceRequest,
+    ) -> Result<v1::Performance, Status> {
+        let (catalog, shows) = (CatalogService::new(Arc::clone(&self.node)), &self.node.shows);
+        let original = PerformanceId::from(names::performance("name", &request.name)?);
+        caller.may_see(original.as_str())?;
+        let copy = catalog.create_copy(&original, request).await?;
+        let id = PerformanceId::from(names::performance("name", &copy.name)?);
+        shows.read_changes().await.map_err(Problem::from)?;
+        let changes = self.node.catalog.changes(&id, &id).await.map_err(Problem::from)?;
+        let is_deleted = changes.iter().any(|(_, changes)| changes.is_deleted);
+        for show in shows.list_shows_of(&original).await.map_err(Problem::from)? {
+            if caller.sees(show.id.as_str()) && !is_deleted {
+                self.add_to_show(caller, &catalog, &show.id, &id).await?;
+            }
+        }
+        Ok(copy)
+    }
+
+    async fn add_to_show(
+        &self,
+        caller: &Caller,
+        catalog: &CatalogService,
+        id: &ShowId,
+        added: &PerformanceId,
+    ) -> Result<(), Status> {
+        let performance = names::of_performance(added);
+        loop {
+            let mut show = catalog.read_show(id).await?;
+            if show.dates.iter().any(|date| date.performance == performance) {
+                return Ok(());
+            }
+            // A code need not name a cancelled date, unless the copy replaces the only ones.
+            let is_called_off = show.dates.iter().all(|date| date.cancelled);
+            let dates = show.dates.iter().filter(|date| is_called_off || !date.cancelled);
+            let covered: Vec<PerformanceId> =
+                dates.filter_map(|date| names::performance_in(&date.performance)).map(Into::into).collect();
+            self.node.store.extend_access_codes(&covered, added).await.map_err(Problem::from)?;
+            self.extend_campaigns(caller, &covered, added).await?;
+            show.dates.push(v1::ShowDate { performance: performance.clone(), ..Default::default() });
+            let update_mask = Some(FieldMask { paths: vec!["dates".to_owned()] });
+            match catalog
+                .change_show(v1::UpdateShowRequest {
+                    show: Some(show),
+                    update_mask,
+                    request_id: Uuid::new_v4().to_string(),
+                })
+                .await
+            {
+                Err(status) if status.code() == Code::Aborted => {}
+                outcome => return outcome.map(drop),
+            }
+        }
+    }
+}
+
+impl CatalogService {
+    async fn create_copy(
+        &self,
+        original: &PerformanceId,
+        mut request: v1::CopyPerformanceRequest,
+    ) -> Result<v1::Performance, Status> {
+        let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
+        let (stamp, start) = (
+            (request_id, Fingerprint(xxh3_64(&request.encode_to_vec()))),
+            required_time("start_time", request.start_time)?,
+        );
+        let info = self
+            .node
+            .catalog
+            .performance(original)
+            .await
+            .map_err(Problem::from)?
+            .ok_or_else(|| performance_not_found(original))?;
+        let (zone, now) =
+            (find_zone(&self.node, original.as_str(), &info.venue).await?, self.node.clock.now());
+        let id = match request.performance_id.as_str() {
+            "" => name_date(original.as_str(), &to_calendar(start).to_zoned(zone.clone())),
+            given => given.to_owned(),
+        };
+        names::chosen_id("performance_id", &id)?;
+        if earlybird_proto::names::organiser_of(&id)
+            != earlybird_proto::names::organiser_of(original.as_str())
+        {
+            return Err(Problem::invalid_field("performance_id", "must have the original's organiser").into());
+        }
+        if let Some(first) = self.find_first_creation(&id, stamp).await? {
+            return Ok(first);
+        }
+        let mut found = vec![wire_performance(original.as_str(), info.venue.as_str(), &info.spec)];
+        self.show_stored_changes(&mut found, original, original).await?;
+        let present = found.pop().ok_or_else(|| performance_not_found(original))?;
+        if present.start_time.is_none() {
+            return Err(
+                Problem::invalid_field("name", "has no start_time; set one with UpdatePerformance").into()
+            );
+        }
+        if start <= now {
+            return Err(Problem::invalid_field("start_time", "must be in the future").into());
+        }
+        let mut copy = v1::Performance {
+            start_time: request.start_time,
+            draft: request.draft || present.draft,
+            ..present.clone()
+        };
+        if let Some(policy) = copy.refund_policy.as_mut().filter(|policy| policy.close_before_start.is_some())
+        {
+            policy.close_time = None;
+        }
+        let mut wrong = Violations::default();
+        StartMove { cause: MoveCause::Copy, zone: &zone, now }.move_times(&present, &mut copy, &mut wrong);
+        wrong.into_result(Reason::InvalidPerformance)?;
+        self.check_and_create((id, info.venue.clone()), copy, Some(stamp), Violations::default()).await
+    }
+}
+
+/// `carmen-20270508-1930` for a copy of `carmen` or of `carmen-20270501-1930`.
+fn name_date(original: &str, start: &Zoned) -> String {
+    let (run, date) = original.split_at(original.len().saturating_sub(DATE_IN_ID_BYTES));
+    let run = if DateTime::strptime(DATE_IN_ID, date).is_ok() { run } else { original };
+    format!(
+        "{}{}",
+        run[..run.len().min(ID_BYTES_MAX - DATE_IN_ID_BYTES)].trim_end_matches('-'),
+        start.strftime(DATE_IN_ID)
+    )
+}

@@ -1,0 +1,46 @@
+//! Writes the actions that are open to an order's buyer.
+
+use earlybird_core::changes::seat_numbers;
+use earlybird_core::sale::shard::Shard;
+use earlybird_engine::{LineActions, OpenAction, OrderId, Rejection};
+use earlybird_proto::v1;
+
+use crate::api::errors::{Problem, Reason};
+use crate::api::wire::time::wire_time;
+
+/// Only the payer may move the order's money.
+pub(super) fn read_actions(shard: &Shard, order: OrderId, is_payer: bool) -> Option<v1::OrderActions> {
+    let actions = shard.read_state(|state| state.list_actions(shard.now(), order))?;
+    let denied =
+        v1::OrderAction { reason: Reason::PermissionDenied.as_str_name().into(), ..Default::default() };
+    let for_payer = |action| Some(if is_payer { wire_action(action) } else { denied.clone() });
+    let wire_line = |LineActions { seat, refund, exchange, transfer, resale }| v1::LineActions {
+        seat: seat.0,
+        refund: for_payer(refund),
+        exchange: Some(wire_action(exchange)),
+        transfer: Some(wire_action(transfer)),
+        resale: for_payer(resale),
+    };
+    Some(v1::OrderActions {
+        lines: actions.lines.into_iter().map(wire_line).collect(),
+        exchanges_left: actions.exchanges_left,
+        full_refund_close_time: actions.full_refunds_until.map(wire_time),
+    })
+}
+
+fn wire_action(action: Result<OpenAction, Rejection>) -> v1::OrderAction {
+    match action.map_err(|rejection| Problem::from_rejection(rejection, "")) {
+        Ok(OpenAction { seats, closes_at, amount_minor }) => v1::OrderAction {
+            allowed: true,
+            close_time: closes_at.map(wire_time),
+            with_seats: seat_numbers(&seats[1..]),
+            amount_minor,
+            ..Default::default()
+        },
+        Err(Problem { reason, metadata, .. }) => v1::OrderAction {
+            reason: reason.as_str_name().into(),
+            cause: metadata.into_iter().find(|(key, _)| *key == "cause").unwrap_or_default().1,
+            ..Default::default()
+        },
+    }
+}
