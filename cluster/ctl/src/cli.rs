@@ -4,11 +4,13 @@ mod ballots;
 mod box_office;
 mod codes;
 mod contacts;
+mod copy;
 mod counter;
 mod door;
 mod keys;
 mod mail;
 mod postpone;
+mod seller;
 mod staff;
 mod tickets;
 mod verify_draw;
@@ -29,6 +31,7 @@ pub(crate) use self::box_office::{
 };
 pub(crate) use self::codes::{CodeTerms, CodesCommand};
 pub(crate) use self::contacts::{ContactFields, ContactsCommand, OrderHolder};
+pub(crate) use self::copy::CopyTerms;
 pub(crate) use self::counter::{
     AllotmentsCommand, CounterCommand, CounterSeats, ExchangeTerms, GiftTerms, SaleTerms,
 };
@@ -36,6 +39,7 @@ pub(crate) use self::door::{AtDoor, DoorCommand, PairingTerms, ScanChoice, ScanF
 pub(crate) use self::keys::KeysCommand;
 pub(crate) use self::mail::MailCommand;
 pub(crate) use self::postpone::PostponeTerms;
+pub(crate) use self::seller::SellerFields;
 pub(crate) use self::staff::StaffCommand;
 pub(crate) use self::tickets::TicketsCommand;
 pub(crate) use self::waiting_rooms::{RoomChoice, WaitingRoomsCommand};
@@ -259,6 +263,15 @@ pub(crate) enum Command {
     },
     /// Moves a performance to another date, tells the buyers, and opens a period of full refunds
     Postpone(PostponeTerms),
+    /// Adds a date with the terms, the show and the codes of a performance
+    Copy(CopyTerms),
+    /// Puts a draft on sale, or all drafts of a show
+    Publish {
+        /// Performance or show, such as swan-lake
+        target: String,
+    },
+    /// Shows or changes the seller's profile on pages, mail and tickets; an empty value clears a field
+    Seller(Box<SellerFields>),
     /// Cancels a performance, or the future dates of a show: ends the sale and refunds the buyers
     Cancel {
         /// Performance or show, such as swan-lake

@@ -10,7 +10,8 @@ use earlybird_tables::{
     Cell, Column, ListKind, ListOptions, Notes, RowFault, TableError, TableRow, has_digit, parse_yes_or_no,
     read_list, read_table, value_pattern,
 };
-use earlybird_text::codes::{code_key, fold_code_key};
+use earlybird_text::codes::code_key;
+pub(crate) use earlybird_text::codes::folded_key;
 
 use crate::failure::Failure;
 use crate::list_flags::{ListFlags, describe_list_error, list_notes};
@@ -184,11 +185,6 @@ impl ListedCodes {
         }
         Ok(())
     }
-}
-
-/// Equal for two spellings that a node takes for one code.
-pub(crate) fn folded_key(code: &str) -> String {
-    fold_code_key(&code_key(code))
 }
 
 fn read_code(text: &str) -> Result<Option<String>, String> {

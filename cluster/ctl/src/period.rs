@@ -17,7 +17,7 @@ pub(crate) struct Period {
     /// One month, such as 2026-12; an RFC 3339 time selects the month that contains it
     #[arg(long, value_name = "MONTH")]
     month: Option<String>,
-    /// Time zone of the day or month [default: the venue's time zone, or Asia/Seoul if it has none]
+    /// Time zone of the day or month [default: the seller's, or the venue's, or Asia/Seoul]
     #[arg(long, value_name = "ZONE", env = "EARLYBIRD_TIME_ZONE")]
     time_zone: Option<String>,
 }

@@ -15,7 +15,7 @@ pub(crate) struct PostponeTerms {
     /// Reason that buyers read
     #[arg(long)]
     pub(crate) reason: String,
-    /// End of the full refunds, as a time at the venue [default: in 14 days, or the new start if that is earlier]
+    /// End of the full refunds, as a time at the venue [default: the end of the 14th day, or the new start if that is earlier]
     #[arg(long, value_name = "TIME")]
     pub(crate) refunds_until: Option<String>,
 }

@@ -31,7 +31,7 @@ use std::path::Path;
 use earlybird_proto::v1::Campaign;
 
 use self::ballot::{WantedBallot, compare_ballot, put_ballot};
-use self::campaign::{WantedCampaign, compare_campaign, put_campaign};
+use self::campaign::{WantedCampaign, compare_campaign, put_campaign, validate_campaign};
 use self::code_set::{WantedCodes, compare_codes, put_codes};
 use self::dates::{keep_dropped_dates, warn_of_dropped_dates};
 use self::performance::{HostVenues, WantedPerformance, compare_performance, put_performance};
@@ -61,6 +61,7 @@ struct WantedSale<'f> {
     ballots: Vec<WantedBallot<'f>>,
     /// The changes as people read them, by the name of each resource that has amounts or relative times.
     readable: HashMap<String, Vec<FieldChange>>,
+    stores_relative_times: bool,
 }
 
 pub(crate) async fn apply(
@@ -93,7 +94,12 @@ async fn check_file<'f>(
     connection: &Connection,
     file: &'f SaleFile,
 ) -> Result<(Node, WantedSale<'f>), Failure> {
-    let mut review = Review { faults: file.faults.clone(), notes: Vec::new(), can_validate: true };
+    let mut review = Review {
+        faults: file.faults.clone(),
+        notes: Vec::new(),
+        can_validate: true,
+        can_validate_codes: true,
+    };
     let compared = async {
         let on = Node::connect(connection).await?;
         let sale = compare_sale(&on, file, &mut review).await?;
@@ -117,6 +123,7 @@ async fn compare_sale<'f>(
     file: &'f SaleFile,
     review: &mut Review,
 ) -> Result<WantedSale<'f>, Failure> {
+    review.can_validate_codes = super::catalog::read_seller(on, "").await?.is_some();
     let mut venue = compare_venue(on, file, review).await?;
     let mut hosts = HostVenues::new(&mut venue);
     let (mut performances, mut readable) = (Vec::new(), HashMap::new());
@@ -137,7 +144,7 @@ async fn compare_sale<'f>(
     warn_of_dropped_dates(on, &performances, show.as_ref().map(|show| &show.wanted), review).await?;
     let (mut code_sets, mut campaigns) = (Vec::new(), Vec::new());
     for section in &file.code_sets {
-        code_sets.push(compare_codes(on, file, section, review).await?);
+        code_sets.push(compare_codes(on, file, section, &code_sets, review).await?);
     }
     for section in &file.campaigns {
         let mut campaign = compare_campaign(on, file, section, review).await?;
@@ -150,6 +157,7 @@ async fn compare_sale<'f>(
         } else if let Some(show) = &show {
             keep_dropped_dates(&mut campaign, &performances, &show.wanted);
         }
+        validate_campaign(on, &campaign, &campaigns, review).await?;
         campaigns.push(campaign);
     }
     let mut ballots = Vec::new();
@@ -157,7 +165,17 @@ async fn compare_sale<'f>(
         ballots.push(compare_ballot(on, (file, section), &performances, review).await?);
     }
     check_sign_in(on, &performances, &ballots, review).await?;
-    Ok(WantedSale { venue, rooms, performances, show, code_sets, campaigns, ballots, readable })
+    Ok(WantedSale {
+        venue,
+        rooms,
+        performances,
+        show,
+        code_sets,
+        campaigns,
+        ballots,
+        readable,
+        stores_relative_times: review.can_validate_codes,
+    })
 }
 
 fn list_changes(sale: &WantedSale<'_>) -> (Changes, Summary) {
@@ -197,7 +215,7 @@ async fn put_sale(on: &Node, mut sale: WantedSale<'_>) -> Result<(), Failure> {
         }
         for performance in sale.performances {
             let name = performance.name.clone();
-            put_performance(on, performance).await?;
+            put_performance(on, performance, sale.stores_relative_times).await?;
             done.push(name);
         }
         if let Some(show) = sale.show {

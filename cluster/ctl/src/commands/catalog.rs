@@ -2,7 +2,10 @@
 
 use std::collections::HashMap;
 
-use earlybird_proto::v1::{GetPerformanceRequest, GetVenueRequest, ListPerformancesRequest, Performance};
+use earlybird_proto::names::organiser_of;
+use earlybird_proto::v1::{
+    GetPerformanceRequest, GetSellerRequest, GetVenueRequest, ListPerformancesRequest, Performance, Seller,
+};
 use jiff::tz::TimeZone;
 
 use super::pages::read_all;
@@ -40,9 +43,35 @@ impl VenueZones {
         let mut catalog = on.catalog().max_decoding_message_size(usize::MAX);
         let found =
             catalog.get_venue(on.quick(GetVenueRequest { name: venue.to_owned() })).await?.into_inner();
-        let name = if found.time_zone.is_empty() { FALLBACK_ZONE } else { &found.time_zone };
+        let named = if found.time_zone.is_empty() {
+            read_seller_zone(on, organiser_of(venue.trim_start_matches("venues/")).unwrap_or_default())
+                .await?
+        } else {
+            Some(found.time_zone)
+        };
+        let name = named.as_deref().unwrap_or(FALLBACK_ZONE);
         let zone = TimeZone::get(name).map_err(Failure::failed)?;
         self.0.insert(venue.to_owned(), zone.clone());
         Ok(zone)
     }
+}
+
+/// None from a node of an earlier release.
+pub(super) async fn read_seller(on: &Node, organiser: &str) -> Result<Option<Seller>, Failure> {
+    match on
+        .catalog()
+        .get_seller(on.quick(GetSellerRequest { organiser: organiser.to_owned(), as_shown: true }))
+        .await
+    {
+        Err(status)
+            if matches!(status.code(), tonic::Code::Unimplemented | tonic::Code::PermissionDenied) =>
+        {
+            Ok(None)
+        }
+        answer => Ok(Some(answer?.into_inner())),
+    }
+}
+
+pub(super) async fn read_seller_zone(on: &Node, organiser: &str) -> Result<Option<String>, Failure> {
+    Ok(read_seller(on, organiser).await?.map(|seller| seller.time_zone).filter(|zone| !zone.is_empty()))
 }

@@ -25,7 +25,7 @@ use crate::output::{Listing, Output, progress};
 use crate::rows::{CodeImport, CodeRow, write_codes_csv};
 
 /// Codes of one request, which is one transaction. The API accepts 10,000.
-const BATCH_CODES: u32 = 5_000;
+pub(super) const BATCH_CODES: u32 = 5_000;
 
 pub(super) async fn codes(on: &Node, manner: Manner, command: CodesCommand) -> Result<(), Failure> {
     match command {

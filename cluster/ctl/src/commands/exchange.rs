@@ -18,7 +18,11 @@ use crate::seat_names::write_label;
 
 pub(super) async fn exchange(on: &Node, manner: Manner, terms: ExchangeTerms) -> Result<(), Failure> {
     let counter = Counter::open(on, performance_of_order(&terms.order)).await?;
-    let order = on.orders().get_order(on.quick(GetOrderRequest { name: terms.order })).await?.into_inner();
+    let order = on
+        .orders()
+        .get_order(on.quick(GetOrderRequest { name: terms.order, with_actions: false }))
+        .await?
+        .into_inner();
     let (seats, name) = (counter.seats.all(), short_order(&order.name));
     let left = pick_seats(seats, &order.seats_left);
     if left.is_empty() {

@@ -45,7 +45,12 @@ async fn find_order_or_buyer(
     of_buyer: ListOrdersRequest,
     limit: u32,
 ) -> Result<Vec<Order>, Failure> {
-    match on.orders().get_order(on.quick(GetOrderRequest { name })).await.map_err(Failure::from) {
+    match on
+        .orders()
+        .get_order(on.quick(GetOrderRequest { name, with_actions: false }))
+        .await
+        .map_err(Failure::from)
+    {
         Err(missing @ Failure::NotFound(..)) => {
             let orders = list_orders(on, of_buyer, limit).await?;
             if orders.is_empty() { Err(missing) } else { Ok(orders) }

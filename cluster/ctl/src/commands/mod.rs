@@ -12,6 +12,7 @@ mod comp;
 mod contacts;
 mod counter;
 mod coupons;
+mod dates;
 mod differences;
 mod door;
 mod duplicates;
@@ -39,6 +40,7 @@ mod sale;
 mod scans;
 mod seats;
 mod sell;
+mod seller;
 mod sheets;
 mod staff;
 mod suggestions;
@@ -128,6 +130,9 @@ async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), 
         Command::Ballots(command) => ballots::ballots(on, manner, command).await,
         Command::Staff(command) => staff::staff(on, manner, command).await,
         Command::Postpone(terms) => postpone::postpone(on, manner, terms).await,
+        Command::Copy(terms) => dates::copy(on, manner, terms).await,
+        Command::Publish { target } => dates::publish(on, manner, &target).await,
+        Command::Seller(fields) => seller::seller(on, manner.output, *fields).await,
         Command::CashUp { period, csv } => sheets::cash_up(on, manner.output, period, csv).await,
         Command::Settlement { target, csv } => sheets::settlement(on, manner.output, &target, csv).await,
         Command::Door(command) => door::door(on, manner, command).await,
@@ -220,6 +225,8 @@ fn disrupts(command: &Command) -> bool {
             | Command::Ballots(BallotsCommand::Cancel { .. })
             | Command::Staff(StaffCommand::Remove { .. })
             | Command::Postpone(_)
+            | Command::Copy(_)
+            | Command::Publish { .. }
             | Command::Mail(MailCommand::Announce { .. })
             | Command::Drain { .. }
             | Command::Pin { node: Some(_), .. }

@@ -23,8 +23,11 @@ use crate::seat_names::{list_labels, write_label};
 
 pub(super) async fn refund(on: &Node, manner: Manner, terms: RefundTerms) -> Result<(), Failure> {
     let venue = read_performance(on, performance_of_order(&terms.order)).await?.venue;
-    let order =
-        on.orders().get_order(on.quick(GetOrderRequest { name: terms.order.clone() })).await?.into_inner();
+    let order = on
+        .orders()
+        .get_order(on.quick(GetOrderRequest { name: terms.order.clone(), with_actions: false }))
+        .await?
+        .into_inner();
     let seats = read_seats(on, venue).await?;
     let request = write_request(&terms, &order, &seats)?;
     let quote = read_quote(on, &order, &request).await?;

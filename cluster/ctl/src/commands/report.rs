@@ -7,7 +7,7 @@ use std::time::Duration;
 use earlybird_proto::v1::{self, GetReportRequest, ListVenuesRequest};
 use prost_types::Timestamp;
 
-use super::catalog::{FALLBACK_ZONE, VenueZones, read_performance};
+use super::catalog::{FALLBACK_ZONE, VenueZones, read_performance, read_seller_zone};
 use super::pages::read_all;
 use crate::connect::Node;
 use crate::failure::Failure;
@@ -99,7 +99,7 @@ fn add_report(sum: &mut v1::Report, part: v1::Report) {
     }
 }
 
-/// The bounds of a period, in the time zone that the venues of these performances share, or else all venues.
+/// The bounds of a period, in the seller's time zone, or else in the one that the venues of these performances share, or all venues.
 pub(super) async fn read_bounds(
     on: &Node,
     period: &Period,
@@ -117,7 +117,14 @@ pub(super) async fn choose_zone(
     if !period.needs_venue_zone() {
         return Ok(period.time_zone().unwrap_or(FALLBACK_ZONE).to_owned());
     }
-    let zones = read_zones(on, performances).await?;
+    if let Some(zone) = read_seller_zone(on, "").await? {
+        return Ok(zone);
+    }
+    let mut zones = read_zones(on, performances).await?;
+    if zones.len() > 1 {
+        // The sample hall of `init` is in UTC.
+        zones.remove("UTC");
+    }
     if zones.len() > 1 {
         eprintln!(
             "The venues have several time zones, so days begin in {FALLBACK_ZONE}; --time-zone chooses another."

@@ -1,6 +1,6 @@
 //! `cash-up` and `settlement`.
 
-use earlybird_proto::v1::{GetCashUpRequest, GetSettlementRequest};
+use earlybird_proto::v1::{GetCashUpRequest, GetDoorStatusRequest, GetSettlementSheetRequest};
 
 use super::report::choose_zone;
 use super::target::Target;
@@ -14,22 +14,26 @@ pub(super) async fn cash_up(on: &Node, output: Output, period: Period, is_csv: b
     let period = period.or_today();
     let time_zone = choose_zone(on, &period, &[]).await?;
     let (from_time, to_time) = period.bounds(&time_zone)?.unzip();
-    let request = on.patient(GetCashUpRequest { from_time, to_time, time_zone });
+    let request = on.patient(GetCashUpRequest { from_time, to_time, time_zone, ..Default::default() });
     let answer = on.box_office().get_cash_up(request).await?.into_inner();
-    let sheet = CashUpSheet::new(answer.lines);
+    let sheet = CashUpSheet::new(&answer);
     if is_csv { print_csv(&sheet.lines) } else { output.print(&sheet) }?;
     require_whole(&answer.damaged_orders)
 }
 
 pub(super) async fn settlement(on: &Node, output: Output, typed: &str, is_csv: bool) -> Result<(), Failure> {
-    let (mut dates, mut damaged) = (Vec::new(), Vec::new());
-    for performance in Target::find(on, typed).await?.performances() {
-        let request = on.patient(GetSettlementRequest { performance: performance.clone() });
-        let date = on.payments().get_settlement(request).await?.into_inner();
-        damaged.extend_from_slice(&date.damaged_orders);
-        dates.push(date);
+    let (Target::Performance(name) | Target::Show { name, .. }) = Target::find(on, typed).await?;
+    let mut payments = on.payments().max_decoding_message_size(usize::MAX);
+    let mut answer =
+        payments.get_settlement_sheet(on.patient(GetSettlementSheetRequest { name })).await?.into_inner();
+    answer.dates.sort_by(|one, other| one.performance.cmp(&other.performance));
+    for date in &mut answer.dates {
+        let request = on.patient(GetDoorStatusRequest { performance: date.performance.clone() });
+        let door = on.check_ins().get_door_status(request).await?.into_inner();
+        date.attendance = door.inside + door.exited;
     }
-    let sheet = SettlementSheet::new(dates);
+    let damaged: Vec<String> = answer.dates.iter().flat_map(|date| date.damaged_orders.clone()).collect();
+    let sheet = SettlementSheet::new(answer);
     if is_csv { print_csv(&sheet.lines) } else { output.print(&sheet) }?;
     require_whole(&damaged)
 }

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::times::{write_local, write_utc};
 use crate::names::short;
-use crate::output::Row;
+use crate::output::{Row, Shown};
 
 #[derive(Debug, Serialize)]
 pub(crate) struct PerformanceRow {
@@ -24,6 +24,18 @@ pub(crate) struct PerformanceRow {
     free: u32,
     #[serde(skip)]
     local_start: String,
+}
+
+#[derive(Serialize)]
+pub(crate) struct Publication {
+    pub(crate) name: String,
+    pub(crate) draft: bool,
+}
+
+impl Shown for Publication {
+    fn text(&self) -> String {
+        format!("{} is {}", short(&self.name), if self.draft { "a draft" } else { "published" })
+    }
 }
 
 impl PerformanceRow {
@@ -52,6 +64,7 @@ fn find_sale_state(performance: &Performance, map: &SeatMap, now: i64) -> &'stat
     let open = performance.phases.iter().find(|phase| has_opened(phase) && !has_closed(phase));
     match open {
         _ if map.cancelled || performance.cancellation.is_some() => "CANCELLED",
+        _ if performance.draft => "DRAFT",
         _ if performance.phases.iter().all(has_closed) => "CLOSED",
         _ if performance.pause.is_some() => "PAUSED",
         None => "NOT_OPEN",

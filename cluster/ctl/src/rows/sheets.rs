@@ -1,7 +1,5 @@
 //! The cash-up and the settlement sheet. Both end with a total for each currency.
 
-use std::collections::BTreeMap;
-
 use earlybird_proto::v1;
 use earlybird_text::money::format_amount;
 use serde::Serialize;
@@ -27,23 +25,19 @@ struct SheetSums {
 }
 
 impl SheetSums {
-    fn add(&mut self, currency: &str, sums: Option<v1::SalesSums>) {
-        let sums = sums.unwrap_or_default();
-        currency.clone_into(&mut self.currency_code);
-        self.seats_sold += sums.seats_sold;
-        self.seats_returned += sums.seats_returned;
-        self.price_minor += sums.price_minor;
-        self.fee_minor += sums.fee_minor;
-        self.discount_minor += sums.discount_minor;
-        self.refunded_minor += sums.refunded_minor;
-        self.refund_fee_minor += sums.refund_fee_minor;
-        self.kept_minor += sums.kept_minor;
-    }
-
     fn new(currency: &str, sums: Option<v1::SalesSums>) -> Self {
-        let mut new = Self::default();
-        new.add(currency, sums);
-        new
+        let sums = sums.unwrap_or_default();
+        Self {
+            currency_code: currency.to_owned(),
+            seats_sold: sums.seats_sold,
+            seats_returned: sums.seats_returned,
+            price_minor: sums.price_minor,
+            fee_minor: sums.fee_minor,
+            discount_minor: sums.discount_minor,
+            refunded_minor: sums.refunded_minor,
+            refund_fee_minor: sums.refund_fee_minor,
+            kept_minor: sums.kept_minor,
+        }
     }
 
     /// The cells of a row that starts with `names` and ends with these amounts.
@@ -62,6 +56,8 @@ pub(crate) struct CashUpSheet {
     pub(crate) lines: Vec<CashUpRow>,
     /// For each currency: one for each channel, and one for all, whose `channel` is empty.
     totals: Vec<CashUpRow>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    taxes: Vec<TaxLine>,
 }
 
 #[derive(Clone, Default, Serialize)]
@@ -76,21 +72,23 @@ pub(crate) struct CashUpRow {
 }
 
 impl CashUpSheet {
-    pub(crate) fn new(lines: Vec<v1::CashUpLine>) -> Self {
-        let mut totals = BTreeMap::<_, CashUpRow>::new();
-        let read = |line: v1::CashUpLine| {
-            let channel = if line.paid_outside { PAID_OUTSIDE } else { line.channel().as_str_name() };
-            for channel in [channel, ""] {
-                let total = totals.entry((line.currency_code.clone(), channel.is_empty(), channel));
-                total
-                    .or_insert(CashUpRow { channel, ..CashUpRow::default() })
-                    .sums
-                    .add(&line.currency_code, line.sums);
-            }
-            let sums = SheetSums::new(&line.currency_code, line.sums);
-            CashUpRow { day: line.day, cashier: line.cashier, cashier_name: line.cashier_name, channel, sums }
+    pub(crate) fn new(answer: &v1::CashUp) -> Self {
+        let read = |line: &v1::CashUpLine| CashUpRow {
+            day: line.day.clone(),
+            cashier: line.cashier.clone(),
+            cashier_name: line.cashier_name.clone(),
+            channel: if line.paid_outside { PAID_OUTSIDE } else { line.channel().as_str_name() },
+            sums: SheetSums::new(&line.currency_code, line.sums),
         };
-        Self { lines: lines.into_iter().map(read).collect(), totals: totals.into_values().collect() }
+        let of_all = answer.totals.iter().map(|line| CashUpRow { channel: "", ..read(line) });
+        let mut totals: Vec<CashUpRow> = answer.channel_totals.iter().map(read).chain(of_all).collect();
+        totals.sort_by_key(|row| (row.sums.currency_code.clone(), row.channel.is_empty(), row.channel));
+        let taxes: Vec<TaxLine> = answer.taxes.iter().cloned().map(TaxLine::from).collect();
+        Self {
+            lines: answer.lines.iter().map(read).collect(),
+            totals,
+            taxes: if has_no_recorded_tax(&taxes) { Vec::new() } else { taxes },
+        }
     }
 }
 
@@ -122,7 +120,8 @@ impl Row for CashUpRow {
 
 impl Shown for CashUpSheet {
     fn text(&self) -> String {
-        table(&[&self.lines[..], &self.totals].concat(), "nothing was sold or given back")
+        let takings = table(&[&self.lines[..], &self.totals].concat(), "nothing was sold or given back");
+        if self.taxes.is_empty() { takings } else { format!("{takings}\n\n{}", table(&self.taxes, "")) }
     }
 }
 
@@ -157,19 +156,12 @@ pub(crate) struct SettlementRow {
 }
 
 impl SettlementSheet {
-    pub(crate) fn new(dates: Vec<v1::Settlement>) -> Self {
-        let (mut sheet, mut totals) = (Self::default(), BTreeMap::<String, SettlementRow>::new());
-        for v1::Settlement { performance, currency_code, capacity, attendance, lines, taxes, .. } in dates {
-            let count = |complimentary: bool| {
-                let sums = lines
-                    .iter()
-                    .filter(|line| line.complimentary == complimentary)
-                    .filter_map(|line| line.sums);
-                sums.map(|sums| sums.seats_sold.saturating_sub(sums.seats_returned)).sum()
-            };
-            let (paid_tickets, complimentary_tickets) = (count(false), count(true));
+    pub(crate) fn new(v1::SettlementSheet { dates, totals }: v1::SettlementSheet) -> Self {
+        let mut sheet = Self::default();
+        for date in dates {
+            let v1::Settlement { performance, currency_code, capacity, attendance, lines, taxes, .. } = date;
+            let (paid_tickets, complimentary_tickets) = (date.paid_tickets, date.complimentary_tickets);
             for v1::SettlementLine { category, ticket_type, unit_price_minor, complimentary, sums } in lines {
-                totals.entry(currency_code.clone()).or_default().sums.add(&currency_code, sums);
                 let (unit_price_minor, sums) = (Some(unit_price_minor), SheetSums::new(&currency_code, sums));
                 let performance = performance.clone();
                 sheet.lines.push(SettlementRow {
@@ -190,7 +182,14 @@ impl SettlementSheet {
             });
             sheet.taxes.extend(taxes.into_iter().map(TaxLine::from));
         }
-        Self { totals: totals.into_values().collect(), ..sheet }
+        let totals = totals
+            .iter()
+            .filter(|all| all.total.is_some())
+            .map(|all| SheetSums::new(&all.currency_code, all.total));
+        Self {
+            totals: totals.map(|sums| SettlementRow { sums, ..SettlementRow::default() }).collect(),
+            ..sheet
+        }
     }
 }
 

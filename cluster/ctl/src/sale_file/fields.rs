@@ -11,8 +11,9 @@ use super::tree::{Content, Tree};
 use super::values::{DURATION, TIMESTAMP};
 
 /// Fields of a venue, a performance or a show that the server sets.
-const SET_BY_SERVER: [&str; 12] = [
+const SET_BY_SERVER: [&str; 13] = [
     "name",
+    "relative_times",
     "former_starts",
     "capacity",
     "categories",

@@ -5,8 +5,10 @@ use std::path::{Path, PathBuf};
 
 use earlybird_text::encoding::decode_text;
 
+pub(crate) const PICTURE_BYTES_MAX: u64 = 10 << 20;
+
 /// Reads a file. An error names the file and the cause.
-pub(super) fn read_bytes(path: &Path, bytes_max: u64) -> Result<Vec<u8>, String> {
+pub(crate) fn read_bytes(path: &Path, bytes_max: u64) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
     let read = std::fs::File::open(path).and_then(|file| file.take(bytes_max + 1).read_to_end(&mut bytes));
     read.map_err(|error| format!("{}: {error}", path.display()))?;
@@ -21,7 +23,7 @@ pub(super) fn read_bytes(path: &Path, bytes_max: u64) -> Result<Vec<u8>, String>
 }
 
 /// Reads UTF-8 or UTF-16. Every line of the result ends in a line feed.
-pub(super) fn read_text(path: &Path, bytes_max: u64) -> Result<String, String> {
+pub(crate) fn read_text(path: &Path, bytes_max: u64) -> Result<String, String> {
     let bytes = read_bytes(path, bytes_max)?;
     let text = decode_text(&bytes).map_err(|error| format!("{}: {error}", path.display()))?;
     Ok(text.replace("\r\n", "\n").replace('\r', "\n"))

@@ -33,6 +33,7 @@ use prost_reflect::MessageDescriptor;
 
 pub(crate) use self::compare::FieldChange;
 pub(crate) use self::faults::{Faults, write_line};
+pub(crate) use self::files::{PICTURE_BYTES_MAX, read_bytes, read_text};
 use self::performances::{PerformanceTable, expand_performances};
 pub(crate) use self::section::{Section, WAITING_ROOM};
 pub(crate) use self::times::read_time;

@@ -3,6 +3,8 @@
 use std::fmt::Display;
 use std::rc::Rc;
 
+use earlybird_proto::time::duration;
+use earlybird_proto::v1::RelativeTime;
 use jiff::Span;
 use jiff::tz::TimeZone;
 use prost_reflect::prost::Message;
@@ -13,6 +15,7 @@ use tonic_types::StatusExt as _;
 use super::compare::{FieldChange, compare};
 use super::faults::Faults;
 use super::fields::{WrongField, merge_table};
+use super::files::{PICTURE_BYTES_MAX, find_beside, read_bytes};
 use super::ids::{check_id, suggest_id};
 use super::refund_steps::find_unreachable_steps;
 use super::seat_selections::read_selection;
@@ -126,6 +129,31 @@ impl Section {
     /// The text that the section states at a path.
     pub(crate) fn read_text(&self, path: &str) -> Option<&str> {
         self.table.find(path).ok()?.text()
+    }
+
+    /// The content of the picture whose file a key names; none without a name.
+    pub(crate) fn read_picture(&self, key: &str) -> Option<Result<Vec<u8>, String>> {
+        let named = self.table.get(key)?;
+        let path = find_beside(&named.origin.file, named.text().filter(|name| !name.is_empty())?);
+        Some(path.and_then(|path| read_bytes(&path, PICTURE_BYTES_MAX)))
+    }
+
+    /// The rule of a time such as `1day before start`; none for a fixed time.
+    pub(crate) fn read_relative_time(
+        &self,
+        field: String,
+        start: prost_types::Timestamp,
+    ) -> Option<RelativeTime> {
+        let span = read_span_from_start(self.read_text(&field)?)?.ok()?;
+        let start = jiff::Timestamp::from_second(start.seconds).ok()?.to_zoned(self.zone.clone());
+        let day = start.checked_add(span.hours(0).minutes(0).seconds(0).milliseconds(0)).ok()?;
+        let offset_ms =
+            start.checked_add(span).ok()?.timestamp().as_millisecond() - day.timestamp().as_millisecond();
+        Some(RelativeTime {
+            field,
+            days: (day.date() - start.date()).get_days(),
+            offset: (offset_ms != 0).then(|| duration(offset_ms)),
+        })
     }
 
     /// The items of a list of seats, each with its path. Wrong items have been reported, and are left out.

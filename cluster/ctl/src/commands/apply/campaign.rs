@@ -1,7 +1,9 @@
 //! The coupon campaigns of a file.
 
 use earlybird_proto::names::of_campaign;
-use earlybird_proto::v1::{Campaign, CreateCampaignRequest, GetCampaignRequest, UpdateCampaignRequest};
+use earlybird_proto::v1::{
+    Campaign, CreateCampaignRequest, GetCampaignRequest, UpdateCampaignRequest, ValidateCampaignRequest,
+};
 
 use super::scope::find_scope;
 use super::spelling::respell_campaign;
@@ -53,7 +55,7 @@ pub(super) async fn compare_campaign<'f>(
         wanted.performances = find_scope(on, file, section, &wanted.performances, review).await?;
     }
     respell_campaign(&mut wanted, &before);
-    // The API has no method that validates a campaign, so the most likely omissions are found here.
+    // A node of an earlier release cannot validate a campaign, so the most likely omissions are found here.
     if wanted.discount.is_none() && !wanted.waives_booking_fee && !section.has_field("percent_basis_points") {
         section.add_fault(
             &mut review.faults,
@@ -72,6 +74,32 @@ pub(super) async fn compare_campaign<'f>(
         section.add_fault(&mut review.faults, field, cause);
     }
     Ok(Wanted { section, name, exists, wanted, changes })
+}
+
+pub(super) async fn validate_campaign(
+    on: &Node,
+    campaign: &WantedCampaign<'_>,
+    earlier: &[WantedCampaign<'_>],
+    review: &mut Review,
+) -> Result<(), Failure> {
+    // After another error, the node would only repeat it.
+    if !review.can_validate
+        || !review.can_validate_codes
+        || campaign.changes.is_empty()
+        || !review.faults.is_empty()
+    {
+        return Ok(());
+    }
+    let name = |one: &WantedCampaign<'_>| Campaign { name: one.name.clone(), ..one.wanted.clone() };
+    let request = ValidateCampaignRequest {
+        campaign: Some(name(campaign)),
+        update_mask: campaign.exists.then(|| mask(&campaign.changes)),
+        planned_campaigns: earlier
+            .iter()
+            .map(|one| Campaign { performances: Vec::new(), ..name(one) })
+            .collect(),
+    };
+    review.take_verdict(campaign.section, on.coupons().validate_campaign(on.quick(request)).await.map(drop))
 }
 
 pub(super) async fn put_campaign(on: &Node, campaign: WantedCampaign<'_>) -> Result<(), Failure> {

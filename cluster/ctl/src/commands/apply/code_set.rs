@@ -3,14 +3,15 @@
 use std::collections::{BTreeSet, HashMap};
 
 use earlybird_proto::Reason;
-use earlybird_proto::v1::{AccessCode, CreateAccessCodesRequest};
+use earlybird_proto::names::organiser_of;
+use earlybird_proto::v1::{AccessCode, CreateAccessCodesRequest, ValidateAccessCodesRequest};
 use earlybird_text::names::find_name;
 
 use super::scope::find_scope;
 use super::steps::{Review, Wanted};
 use crate::code_list::check_code;
 use crate::code_list::folded_key;
-use crate::commands::codes::{add_codes, read_codes};
+use crate::commands::codes::{BATCH_CODES, add_codes, read_codes};
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names::{CODE_SETS, short};
@@ -23,6 +24,7 @@ pub(super) async fn compare_codes<'f>(
     on: &Node,
     file: &SaleFile,
     section: &'f Section,
+    earlier: &[WantedCodes<'_>],
     review: &mut Review,
 ) -> Result<WantedCodes<'f>, Failure> {
     let name = format!("{CODE_SETS}{}", section.id);
@@ -50,13 +52,16 @@ pub(super) async fn compare_codes<'f>(
             first.code
         ));
     }
+    if review.can_validate && review.can_validate_codes && review.faults.is_empty() {
+        validate_codes(on, section, &wanted, earlier, review).await?;
+    }
     let mut new_keys = BTreeSet::new();
     wanted.codes.retain(|code| !by_key.contains_key(&folded_key(code)) && new_keys.insert(folded_key(code)));
     let changes = Vec::from_iter((!wanted.codes.is_empty()).then(|| describe_addition(&wanted)));
     Ok(Wanted { section, name, exists: !present.is_empty(), wanted, changes })
 }
 
-/// The API has no method that validates codes without storing them.
+/// A node of an earlier release cannot validate codes.
 fn check_terms(section: &Section, wanted: &CreateAccessCodesRequest, review: &mut Review) {
     if wanted.grade.trim().is_empty() {
         section.add_fault(&mut review.faults, "grade", "a grade is needed, such as grade = \"fan\"");
@@ -71,12 +76,37 @@ fn check_terms(section: &Section, wanted: &CreateAccessCodesRequest, review: &mu
     }
 }
 
+async fn validate_codes(
+    on: &Node,
+    section: &Section,
+    wanted: &CreateAccessCodesRequest,
+    earlier: &[WantedCodes<'_>],
+    review: &mut Review,
+) -> Result<(), Failure> {
+    let rivals = earlier.iter().filter(|set| organiser_of(&set.section.id) == organiser_of(&section.id));
+    let planned: BTreeSet<String> =
+        rivals.flat_map(|set| &set.wanted.codes).map(|code| folded_key(code)).collect();
+    for codes in wanted.codes.chunks(BATCH_CODES as usize) {
+        let request = ValidateAccessCodesRequest {
+            creation: Some(CreateAccessCodesRequest { codes: codes.to_vec(), ..wanted.clone() }),
+            planned_codes: codes.iter().filter(|code| planned.contains(&folded_key(code))).cloned().collect(),
+        };
+        review.take_verdict(
+            section,
+            on.access_codes().validate_access_codes(on.patient(request)).await.map(drop),
+        )?;
+    }
+    Ok(())
+}
+
+/// A code may have more dates than the file names, because copies of a date join it.
 fn has_terms(code: &AccessCode, wanted: &CreateAccessCodesRequest) -> bool {
     code.revoke_time.is_none()
         && code.buyers_max == wanted.buyers_max
         && (code.tickets_max, code.frees_when_unused) == (wanted.tickets_max, wanted.frees_when_unused)
         && find_name(&[&code.grade], &wanted.grade).is_some()
-        && BTreeSet::from_iter(&code.performances) == BTreeSet::from_iter(&wanted.performances)
+        && code.performances.is_empty() == wanted.performances.is_empty()
+        && BTreeSet::from_iter(&code.performances).is_superset(&BTreeSet::from_iter(&wanted.performances))
 }
 
 fn describe_addition(wanted: &CreateAccessCodesRequest) -> FieldChange {

@@ -15,7 +15,7 @@ use super::allotments::VenueSeats;
 use super::dates::warn_of_moved_orders;
 use super::spelling::respell_performance;
 use super::steps::{Review, Wanted, late_refusal, mask, request_id};
-use super::terms::{change_performance, follow_venue_zone, to_stored_form};
+use super::terms::{change_performance, follow_venue_zone, list_relative_times, to_stored_form};
 use super::venue::WantedVenue;
 use crate::commands::seats::read_seats;
 use crate::connect::Node;
@@ -24,6 +24,8 @@ use crate::sale_file::{FieldChange, Section};
 
 /// The fields of a performance that never change.
 const FIXED_FIELDS: [&str; 3] = ["currency_code", "hold_ack", "venue"];
+
+const RELATIVE_TIMES: &str = "relative_times";
 
 pub(super) type WantedPerformance<'f> = Wanted<'f, Performance>;
 
@@ -138,6 +140,7 @@ pub(super) async fn compare_performance<'f>(
         review.notes.push(format!("note: {name} is cancelled and cannot change, so it is skipped"));
         return Ok((Wanted { section, name, exists, wanted: before, changes: Vec::new() }, Vec::new()));
     }
+    wanted.relative_times = list_relative_times(section, &wanted);
     let readable = [allotted, section.compare_readably(&before, &stored)?].concat();
 
     let is_fixed = |field: &str| exists && FIXED_FIELDS.contains(&field);
@@ -147,6 +150,7 @@ pub(super) async fn compare_performance<'f>(
     let mut update_mask = mask(&changes);
     update_mask.paths.retain(|field| !is_fixed(field));
     if review.can_validate && !update_mask.paths.is_empty() {
+        update_mask.paths.extend(review.can_validate_codes.then(|| RELATIVE_TIMES.to_owned()));
         let mut performance = Performance { name: name.clone(), ..wanted.clone() };
         // The file's waiting rooms may not exist yet, so `check_named_rooms` checks them.
         performance.phases.iter_mut().for_each(|phase| phase.waiting_room.clear());
@@ -180,7 +184,11 @@ pub(super) async fn compare_performance<'f>(
     Ok((Wanted { section, name, exists, wanted, changes }, readable))
 }
 
-pub(super) async fn put_performance(on: &Node, performance: WantedPerformance<'_>) -> Result<(), Failure> {
+pub(super) async fn put_performance(
+    on: &Node,
+    performance: WantedPerformance<'_>,
+    stores_relative_times: bool,
+) -> Result<(), Failure> {
     let Wanted { section, exists, wanted, changes, .. } = performance;
     if changes.is_empty() {
         return Ok(());
@@ -194,7 +202,8 @@ pub(super) async fn put_performance(on: &Node, performance: WantedPerformance<'_
         let created = on.catalog().create_performance(on.quick(request)).await;
         return created.map(drop).map_err(|status| late_refusal(section, status));
     }
-    let update = async |performance: Performance, update_mask: FieldMask| {
+    let update = async |performance: Performance, mut update_mask: FieldMask| {
+        update_mask.paths.extend(stores_relative_times.then(|| RELATIVE_TIMES.to_owned()));
         let request = UpdatePerformanceRequest {
             performance: Some(performance),
             update_mask: Some(update_mask),

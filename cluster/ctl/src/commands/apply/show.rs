@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use earlybird_proto::names::of_show;
 use earlybird_proto::v1::{
-    CreateShowRequest, GetShowRequest, Show, ShowDate, UpdateShowRequest, ValidateShowRequest,
+    CreateShowRequest, GetShowRequest, Show, ShowDate, UpdateShowRequest, UploadPictureRequest,
+    ValidateShowRequest,
 };
 
 use super::performance::WantedPerformance;
@@ -12,6 +13,9 @@ use super::steps::{Review, Wanted, late_refusal, mask, request_id};
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::sale_file::{FieldChange, Section};
+
+/// In a file, this field names a picture beside it.
+const POSTER: &str = "poster";
 
 pub(super) type WantedShow<'f> = Wanted<'f, Show>;
 
@@ -26,6 +30,12 @@ pub(super) async fn compare_show<'f>(
     let present = review.take_found(section, on.shows().get_show(on.quick(request)).await)?;
     let (exists, before) = (present.is_some(), present.unwrap_or_default());
     let mut wanted = section.change(&before)?;
+    if let Some(file) = section.read_picture(POSTER) {
+        wanted.poster = name_poster(on, file)
+            .await
+            .map_err(|cause| section.add_fault(&mut review.faults, POSTER, format!("poster: {cause}")))
+            .unwrap_or_default();
+    }
     add_dates(&mut wanted, performances.iter().map(|performance| performance.name.clone()));
     let without_dates = |show: &Show| Show { dates: Vec::new(), ..show.clone() };
     let mut changes = section.compare(&without_dates(&before), &without_dates(&wanted))?;
@@ -33,13 +43,19 @@ pub(super) async fn compare_show<'f>(
     if review.can_validate && (!exists || !changes.is_empty()) {
         let planned = performances.iter().filter(|performance| !performance.exists);
         let request = ValidateShowRequest {
-            show: Some(Show { name: name.clone(), ..wanted.clone() }),
+            show: Some(Show { name: name.clone(), poster: String::new(), ..wanted.clone() }),
             is_new: !exists,
             planned_performances: planned.map(|performance| performance.name.clone()).collect(),
         };
         review.take_verdict(section, on.shows().validate_show(on.quick(request)).await.map(drop))?;
     }
     Ok(Wanted { section, name, exists, wanted, changes })
+}
+
+/// The name that the node will give to the file.
+async fn name_poster(on: &Node, file: Result<Vec<u8>, String>) -> Result<String, Failure> {
+    let request = UploadPictureRequest { content: file.map_err(Failure::usage)? };
+    Ok(on.catalog().validate_picture(on.patient(request)).await?.into_inner().name)
 }
 
 fn add_dates(show: &mut Show, performances: impl Iterator<Item = String>) {
@@ -70,6 +86,13 @@ pub(super) async fn put_show(on: &Node, show: WantedShow<'_>) -> Result<(), Fail
     let Wanted { section, exists, wanted, changes, .. } = show;
     if changes.is_empty() {
         return Ok(());
+    }
+    if changes.iter().any(|change| change.field == POSTER)
+        && let Some(file) = section.read_picture(POSTER)
+    {
+        on.catalog()
+            .upload_picture(on.patient(UploadPictureRequest { content: file.map_err(Failure::usage)? }))
+            .await?;
     }
     let put = if exists {
         // It has the etag that was read, as a performance has.

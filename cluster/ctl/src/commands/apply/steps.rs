@@ -26,6 +26,8 @@ pub(super) struct Review {
     pub(super) notes: Vec<String>,
     /// False once the node has declined to validate.
     pub(super) can_validate: bool,
+    /// False for a node of an earlier release, which also has no relative times.
+    pub(super) can_validate_codes: bool,
 }
 
 impl Review {

@@ -5,7 +5,9 @@
 
 use earlybird_proto::time::duration_ms;
 use earlybird_proto::v1::refund_policy::Fee;
-use earlybird_proto::v1::{HoldAck, Limits, Performance, RefundPolicy, ReturnPolicy, SeatPrice};
+use earlybird_proto::v1::{
+    HoldAck, Limits, Performance, RefundPolicy, RelativeTime, ReturnPolicy, SeatPrice,
+};
 use earlybird_text::names::find_name;
 use jiff::civil::Time;
 use prost_types::Duration;
@@ -64,6 +66,29 @@ pub(super) fn change_performance(
         }
     }
     Ok((before, wanted))
+}
+
+/// The file's relative times, and the stored ones of the fields that it leaves out.
+pub(super) fn list_relative_times(section: &Section, wanted: &Performance) -> Vec<RelativeTime> {
+    let mut paths = vec!["companion_release_time".to_owned()];
+    let has_close = wanted.refund_policy.as_ref().is_some_and(|policy| policy.close_before_start.is_none());
+    paths.extend(has_close.then(|| "refund_policy.close_time".to_owned()));
+    for (list, count, end) in [
+        ("phases", wanted.phases.len(), "close_time"),
+        ("allotments", wanted.allotments.len(), "release_time"),
+    ] {
+        paths.extend(
+            (0..count).flat_map(|index| ["open_time", end].map(|time| format!("{list}[{index}].{time}"))),
+        );
+    }
+    let find_rule = |path: String| {
+        if section.has_field(path.split('[').next()?) || section.is_complete(path.split('.').next()?) {
+            section.read_relative_time(path, wanted.start_time?)
+        } else {
+            wanted.relative_times.iter().find(|stored| stored.field == path).cloned()
+        }
+    };
+    paths.into_iter().filter_map(find_rule).collect()
 }
 
 /// Gives a refund policy that counts days the venue's time zone, as a node does. An update would otherwise send the former zone back.
