@@ -25,6 +25,13 @@ inputs:
       - earlybird.v1.rules
       - earlybird.v1.TaxRate
       - earlybird.v1.FormerStart
+      - earlybird.v1.RelativeTime
+      - earlybird.v1.ImportReport
+      - earlybird.v1.VenueFront
+      - earlybird.v1.RefundPolicy
+      - earlybird.v1.CloseBeforeStart
+      - earlybird.v1.ResalePolicy
+      - earlybird.v1.HoldAck
 plugins:
   - local: protoc-gen-es
     out: src/api

@@ -14,7 +14,7 @@ const DIST = process.env.WEB_DIST ?? fileURLToPath(new URL("dist", import.meta.u
 /** The style of the element is a text in a script, whose spaces no minifier touches. */
 const squeezeStyle: Plugin = {
   name: "squeeze-style",
-  transform: { filter: { id: /src\/(element|waiting-room)\/style\.ts$/ }, handler: code => code.replaceAll("; }", "}").replace(/ ?([{:;]) /g, "$1") },
+  transform: { filter: { id: /src\/(element|waiting-room)\/style\.ts$/ }, handler: code => code.replaceAll("; }", "}").replace(/ ?([{:;,]) /g, "$1").replace(/^\/\* .*\n/gm, "").replace(/(?<=[{};])\n\s*(?=[^/\s])/g, "") },
 };
 
 /** Decodes the descriptors of protocol files now. In the browser that needs the descriptor of descriptors: a tenth of what each buyer downloads and waits for. */

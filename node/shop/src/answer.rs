@@ -53,6 +53,10 @@ impl Answer {
         self.with(CONTENT_DISPOSITION, &format!("attachment; filename=\"{name}\""))
     }
 
+    pub(crate) fn body(&self) -> &[u8] {
+        &self.body
+    }
+
     pub(crate) fn with_status(self, status: StatusCode) -> Self {
         Self { status, ..self }
     }

@@ -6,11 +6,12 @@ use std::path::Path;
 use anyhow::{Context as _, ensure};
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
+use earlybird_text::colours::{choose_text_colour, parse_colour};
 use http::header::{CACHE_CONTROL, ETAG};
 use ring::digest::{SHA256, digest};
 
 use crate::answer::Answer;
-use crate::settings::{Settings, parse_colour};
+use crate::settings::Settings;
 
 const FILE_BYTES_MAX: u64 = 10 << 20;
 
@@ -38,25 +39,28 @@ pub(crate) fn load_files(settings: &Settings) -> anyhow::Result<HashMap<String, 
     {
         read_folder(&folder, "", &mut files)?;
     }
-    if let Some(accent) = parse_colour(&settings.accent) {
-        let rule = format!(
-            ":root {{ --accent: {}; --onaccent: {}; }}\n",
-            settings.accent,
-            choose_text_colour(accent)
-        );
+    if let Some(rule) = write_accent(":root", &settings.accent) {
         files.entry("/shop.css".into()).and_modify(|style| *style = [style, rule.as_bytes()].concat().into());
     }
     ensure!(
-        files.contains_key(&settings.logo),
+        settings.logo.is_empty() || files.contains_key(&settings.logo),
         "logo: {:?} is not in public/ of files_dir. Name it like \"/logo.png\"",
         settings.logo
     );
-    let serve = |(path, content): (String, Bytes)| {
-        let etag = format!("W/\"{}\"", HEXLOWER.encode(&digest(&SHA256, &content).as_ref()[..8]));
-        let answer = Answer::new(find_type(&path), content).with(CACHE_CONTROL, "no-cache").with(ETAG, &etag);
-        (path, answer)
-    };
-    Ok(files.into_iter().map(serve).collect())
+    Ok(files.into_iter().map(|(path, content)| (path.clone(), serve_file(&path, content))).collect())
+}
+
+pub(crate) fn serve_file(path: &str, content: Bytes) -> Answer {
+    let etag = format!("W/\"{}\"", HEXLOWER.encode(&digest(&SHA256, &content).as_ref()[..8]));
+    Answer::new(find_type(path), content).with(CACHE_CONTROL, "no-cache").with(ETAG, &etag)
+}
+
+/// A rule of CSS; none for a text that is no colour.
+pub(crate) fn write_accent(selector: &str, colour: &str) -> Option<String> {
+    Some(format!(
+        "{selector} {{ --accent: {colour}; --onaccent: {}; }}\n",
+        choose_text_colour(parse_colour(colour)?)
+    ))
 }
 
 fn read_folder(folder: &Path, prefix: &str, files: &mut HashMap<String, Bytes>) -> anyhow::Result<()> {
@@ -95,14 +99,4 @@ fn find_type(path: &str) -> &'static str {
         "pdf" => "application/pdf",
         _ => "application/octet-stream",
     }
-}
-
-/// Black or white, whichever has more contrast by WCAG. That is at least 4.5 on any colour.
-fn choose_text_colour(ground: [u8; 3]) -> &'static str {
-    const EQUAL_CONTRAST_LUMINANCE: f64 = 0.179;
-    let [red, green, blue] = ground.map(|part| match f64::from(part) / 255.0 {
-        dark @ ..0.04045 => dark / 12.92,
-        light => ((light + 0.055) / 1.055).powf(2.4),
-    });
-    if 0.2126 * red + 0.7152 * green + 0.0722 * blue > EQUAL_CONTRAST_LUMINANCE { "#000" } else { "#fff" }
 }

@@ -1,15 +1,18 @@
 //! The facts that are the same for all buyers: performances, venues, shows and seat counts. All are cached.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use earlybird_proto::names::organiser_of;
 use earlybird_proto::v1::{self, seat_price::Price};
 use minijinja::value::Object;
 use minijinja::{Value, context};
 
 use crate::cache::Cache;
-use crate::node::{NodeClient, Outcome};
+use crate::node::{NodeClient, Outcome, ShopError};
+use crate::sellers::SellerCache;
+use crate::settings::Settings;
 use crate::values::{has_come, show, to_ms};
 
 /// An event's own page keeps the facts that seldom change this many times longer than its seat counts.
@@ -19,7 +22,9 @@ const PRICE_COLOURS: usize = 4;
 pub(crate) struct Catalogue {
     node: NodeClient,
     age_max: Duration,
-    time_zone: String,
+    pub(crate) sellers: SellerCache,
+    /// The venues that the log has named for their time zone.
+    warned: parking_lot::Mutex<BTreeSet<String>>,
     all_performances: Cache<Vec<v1::Performance>>,
     performances: Cache<v1::Performance>,
     venues: Cache<v1::Venue>,
@@ -30,7 +35,7 @@ pub(crate) struct Catalogue {
     ballots: Cache<v1::Ballot>,
 }
 
-/// The seats of a venue by index, with zones as a ticket names them.
+/// The seats of a venue by index.
 #[derive(Debug)]
 pub(crate) struct Places(pub(crate) Vec<v1::Seat>);
 
@@ -54,11 +59,12 @@ pub(crate) struct Event {
 }
 
 impl Catalogue {
-    pub(crate) fn new(node: NodeClient, age_max: Duration, time_zone: String) -> Self {
+    pub(crate) fn new(node: NodeClient, age_max: Duration, settings: &Settings) -> Self {
         Self {
+            sellers: SellerCache::new(node.clone(), age_max, settings),
+            warned: Default::default(),
             node,
             age_max,
-            time_zone,
             all_performances: Cache::default(),
             performances: Cache::default(),
             venues: Cache::default(),
@@ -73,7 +79,13 @@ impl Catalogue {
     pub(crate) async fn list_performances(&self) -> Outcome<Arc<Vec<v1::Performance>>> {
         let ask = |page_token| v1::ListPerformancesRequest { page_size: 1_000, page_token };
         self.all_performances
-            .get("", self.age_max, self.node.list_all(ask, |page| (page.performances, page.next_page_token)))
+            .get(
+                "",
+                self.age_max,
+                self.node.list_all(ask, |page| {
+                    (page.performances.into_iter().filter(|date| !date.draft).collect(), page.next_page_token)
+                }),
+            )
             .await
     }
 
@@ -152,9 +164,12 @@ impl Catalogue {
     }
 
     async fn read_aged_performance(&self, name: &str, age_max: Duration) -> Outcome<Arc<v1::Performance>> {
-        self.performances
-            .get(name, age_max, self.node.call(v1::GetPerformanceRequest { name: name.into() }))
-            .await
+        // A node without tokens takes the shop for staff, and shows it drafts.
+        let read = async {
+            let found = self.node.call(v1::GetPerformanceRequest { name: name.into() }).await?;
+            if found.draft { Err(ShopError::not_found()) } else { Ok(found) }
+        };
+        self.performances.get(name, age_max, read).await
     }
 
     async fn add_aged_venue(&self, performance: Arc<v1::Performance>, age_max: Duration) -> Outcome<Event> {
@@ -165,7 +180,17 @@ impl Catalogue {
             .await?;
         // The seats of a venue never change.
         let places = self.places.get(name, Duration::MAX, self.read_places(name)).await?;
-        let time_zone = if venue.time_zone.is_empty() { &self.time_zone } else { &venue.time_zone }.clone();
+        let mut time_zone = venue.time_zone.clone();
+        if time_zone.is_empty() {
+            let seller = self.sellers.read(organiser_of(id_of(&performance.name)).unwrap_or_default()).await;
+            time_zone.clone_from(&seller.shown.time_zone);
+            let in_mail = if seller.stored.time_zone.is_empty() { "UTC" } else { &seller.stored.time_zone };
+            if !time_zone.ends_with(in_mail) && self.warned.lock().insert(name.clone()) {
+                tracing::warn!(
+                    "{name} has no time zone, so pages use {time_zone}, but mail and tickets {in_mail}. Run: earlybirdctl seller --time-zone {time_zone}"
+                );
+            }
+        }
         Ok(Event { performance, venue, places, time_zone })
     }
 
@@ -176,25 +201,8 @@ impl Catalogue {
             page_token,
             ..Default::default()
         };
-        let mut seats = self.node.list_all(ask, |page| (page.seats, page.next_page_token)).await?;
-        let mut uses: HashMap<String, usize> = HashMap::new();
-        for zone in seats.iter().map(|seat| seat.zone.as_str()).collect::<BTreeSet<_>>() {
-            *uses.entry(shorten_zone(zone).to_owned()).or_default() += 1;
-        }
-        for seat in seats.iter_mut().filter(|seat| !seat.standing && uses[shorten_zone(&seat.zone)] == 1) {
-            seat.zone = shorten_zone(&seat.zone).to_owned();
-        }
-        Ok(Places(seats))
+        Ok(Places(self.node.list_all(ask, |page| (page.seats, page.next_page_token)).await?))
     }
-}
-
-/// "Lower 106" is "106" on a ticket, if no other block is.
-fn shorten_zone(zone: &str) -> &str {
-    let is_short = |end: &&str| {
-        end.contains(|sign: char| sign.is_ascii_digit())
-            || (1..=2).contains(&end.len()) && end.bytes().all(|sign| sign.is_ascii_uppercase())
-    };
-    zone.rsplit_once(' ').map(|(_, end)| end).filter(is_short).unwrap_or(zone)
 }
 
 pub(crate) fn find_show(shows: &[Arc<v1::Show>], performance: &str) -> Option<Arc<v1::Show>> {
@@ -242,7 +250,7 @@ impl Event {
         }
     }
 
-    /// Whether a buyer may return tickets now.
+    /// Whether the terms offer refunds to a new buyer. The node decides for an order.
     pub(crate) fn is_refundable(&self) -> bool {
         let policy = self.performance.refund_policy.as_ref();
         !policy.is_some_and(|policy| policy.buyers_forbidden)

@@ -1,6 +1,6 @@
 //! The functions and filters of the shop's templates.
 
-use earlybird_templates::{fill_in, group_digits, split_time, to_zoned};
+use earlybird_templates::{fill_in, group_digits, split_money, split_time, to_zoned};
 use earlybird_text::money::format_amount;
 use minijinja::value::Kwargs;
 use minijinja::{AutoEscape, Environment, Error, Output, State, Value, context};
@@ -51,14 +51,8 @@ fn write_time(
 
 /// A whole amount has no decimals.
 fn write_money(state: &State<'_, '_>, minor: i64, event: &Value) -> Result<String, Error> {
-    let currency = read_text(event, "currency_code");
-    let amount = group_digits(format_amount(minor, &currency));
-    let whole = amount.split_once('.').filter(|(_, fraction)| fraction.bytes().all(|digit| digit == b'0'));
-    fill_in(
-        state.env(),
-        "formats.money",
-        context! { amount => whole.map_or(&*amount, |(whole, _)| whole), currency },
-    )
+    let parts = split_money(minor, &read_text(event, "currency_code"));
+    fill_in(state.env(), "formats.money", context! { amount => parts.get_attr("short_amount")?, ..parts })
 }
 
 fn read_text(value: &Value, field: &str) -> String {

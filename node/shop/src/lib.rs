@@ -23,6 +23,7 @@ mod openid;
 mod pages;
 mod payment_keys;
 mod routes;
+mod sellers;
 mod server;
 mod session;
 pub mod settings;

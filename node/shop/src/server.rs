@@ -167,7 +167,8 @@ async fn answer(shop: Arc<Shop>, route: Option<&'static Route>, head: Parts, bod
         let target = head.uri.path_and_query().map_or("/", |target| target.as_str());
         return Answer::go_to(&format!("{}{target}", settings.url)).into_response(&head.headers);
     }
-    if route.is_none()
+    // A venue may have its own folder `pictures/`.
+    if (route.is_none() || path.starts_with("/pictures/"))
         && let Some(file) = shop.files.get(&*percent_encoding::percent_decode_str(path).decode_utf8_lossy())
     {
         return file.clone().into_response(&head.headers);
@@ -185,6 +186,9 @@ async fn answer(shop: Arc<Shop>, route: Option<&'static Route>, head: Parts, bod
             (&visit.shop.proxies, head.extensions.get())
     {
         visit.client = proxies.find_client(peer.ip(), &head.headers);
+    }
+    if route.is_some_and(|route| route.audience != Audience::Leaving) {
+        visit.find_seller().await;
     }
     let outcome = match route {
         None => Err(ShopError::not_found()),

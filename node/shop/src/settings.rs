@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail, ensure};
+use earlybird_text::colours::parse_colour;
 use earlybird_text::file::read_text_file;
 use jiff::tz::TimeZone;
 use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer};
@@ -139,8 +140,8 @@ impl Default for Settings {
             trusted_proxies: None,
             guests_per_client_max: 6,
             codes_per_client_max: 1_000,
-            name: "earlybird".into(),
-            logo: "/icon.svg".into(),
+            name: String::new(),
+            logo: String::new(),
             accent: String::new(),
             address: String::new(),
             contact: String::new(),
@@ -209,11 +210,9 @@ impl Settings {
         parse_address("node (NODE)", &self.node)?;
         self.browsers =
             parse_address("browsers (BROWSERS)", &self.browsers)?.as_str().trim_end_matches('/').to_owned();
-        if self.time_zone.is_empty() {
-            self.time_zone = find_system_time_zone();
-        }
+
         ensure!(
-            TimeZone::get(&self.time_zone).is_ok(),
+            self.time_zone.is_empty() || TimeZone::get(&self.time_zone).is_ok(),
             "time_zone (TIME_ZONE): {:?} is not a time zone, such as Asia/Seoul",
             self.time_zone
         );
@@ -251,13 +250,17 @@ impl Settings {
         Ok(self)
     }
 
+    pub(crate) fn has_file(&self, name: &str) -> bool {
+        self.files_dir.as_ref().is_some_and(|folder| folder.join(name).exists())
+    }
+
     pub(crate) fn house_keys(&self) -> PaymentKeys {
         PaymentKeys { stripe_key: self.stripe_key.clone(), toss_client_key: self.toss_client_key.clone() }
     }
 
     fn check_payments(&self, simulator: Option<Simulator>) -> anyhow::Result<()> {
         // A venue's own script may open another window of Toss than the widget.
-        let uses_widget = self.files_dir.as_ref().is_none_or(|folder| !folder.join("public/pay.js").exists());
+        let uses_widget = !self.has_file("public/pay.js");
         let house = self.house_keys();
         house.check(["STRIPE_KEY", "TOSS_CLIENT_KEY"], uses_widget)?;
         for (name, keys) in &self.organisers {
@@ -293,13 +296,8 @@ pub(crate) fn parse_address(key: &str, text: &str) -> anyhow::Result<Url> {
     url.with_context(|| format!("{key}: must begin with https:// or http://"))
 }
 
-/// The red, green and blue of `#rrggbb`.
-pub(crate) fn parse_colour(text: &str) -> Option<[u8; 3]> {
-    data_encoding::HEXLOWER_PERMISSIVE.decode(text.strip_prefix('#')?.as_bytes()).ok()?.try_into().ok()
-}
-
 /// The seat map needs the zone's name, and not only its rules.
-fn find_system_time_zone() -> String {
+pub(crate) fn find_system_time_zone() -> String {
     let link = std::fs::read_link("/etc/localtime").ok();
     let linked = link.and_then(|path| Some(path.to_str()?.split_once("zoneinfo/")?.1.to_owned()));
     let mut names = std::env::var("TZ").ok().into_iter().chain(linked);

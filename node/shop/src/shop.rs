@@ -22,6 +22,7 @@ use crate::payment_keys::{PaymentAccount, PaymentKeys};
 use crate::settings::{Settings, SignInRule, Simulator, read_secret};
 use crate::texts::BUILT_IN_TEXTS;
 
+const PICTURES_MAX: usize = 128;
 const SECRET_BYTES_MIN: usize = 32;
 
 pub(crate) struct Shop {
@@ -42,6 +43,7 @@ pub(crate) struct Shop {
     pub(crate) built_in_texts: Texts,
     pub(crate) files: HashMap<String, Answer>,
     pub(crate) public_pages: Cache<Answer>,
+    pub(crate) pictures: quick_cache::sync::Cache<String, Answer>,
     pub(crate) sessions: Cache<CheckSessionResponse>,
     pub(crate) cache_age_max: Duration,
 }
@@ -68,7 +70,7 @@ impl Shop {
             house_keys: settings.house_keys(),
             simulates_stripe: simulator == Some(Simulator::Stripe),
             is_simulated: simulator.is_some(),
-            catalogue: Catalogue::new(node.clone(), cache_age_max, settings.time_zone.clone()),
+            catalogue: Catalogue::new(node.clone(), cache_age_max, &settings),
             bank: (simulator == Some(Simulator::Toss)).then(|| SimulatedBank::new(node.clone())),
             signer: secret.as_deref().map(Signer::new),
             identity_providers: settings
@@ -83,6 +85,7 @@ impl Shop {
             built_in_texts: Texts::built_in(&BUILT_IN_TEXTS),
             files: load_files(&settings)?,
             public_pages: Cache::default(),
+            pictures: quick_cache::sync::Cache::new(PICTURES_MAX),
             sessions: Cache::default(),
             cache_age_max,
             node,
@@ -117,9 +120,14 @@ impl Shop {
         }
     }
 
-    /// The address of a poster, if the pages may load it.
-    pub(crate) fn allow_poster<'u>(&self, url: &'u str) -> &'u str {
-        let is_own = url.strip_prefix(&self.settings.url).is_some_and(|path| path.starts_with('/'));
-        if is_own || !self.settings.pictures.is_empty() { url } else { "" }
+    /// The address of a show's poster, if it has one that the pages may load.
+    pub(crate) fn find_poster(&self, show: &v1::Show) -> String {
+        let is_own =
+            show.poster_url.strip_prefix(&self.settings.url).is_some_and(|path| path.starts_with('/'));
+        match show.poster.as_str() {
+            "" if is_own || !self.settings.pictures.is_empty() => show.poster_url.clone(),
+            "" => String::new(),
+            name => format!("{}/{name}", self.settings.url),
+        }
     }
 }

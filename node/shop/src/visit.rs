@@ -1,9 +1,10 @@
 //! One request: its buyer, its language and its form.
 
 use std::net::IpAddr;
-use std::path::PathBuf;
+
 use std::sync::Arc;
 
+use earlybird_proto::names::organiser_of;
 use earlybird_proto::v1;
 use earlybird_templates::{Language, fill_in};
 use earlybird_text::buyers::GUEST_ID_DIGITS;
@@ -15,9 +16,10 @@ use serde::Serialize;
 
 use crate::answer::Answer;
 use crate::cookies::{Cookies, YEAR_S, draw_secret, hash};
-use crate::documents::find_document;
+use crate::documents::{Document, find_document};
 use crate::form::{Form, add_query};
 use crate::node::{Outcome, ShopError};
+use crate::sellers::ShownSeller;
 use crate::settings::SignInRule;
 use crate::shop::Shop;
 
@@ -36,6 +38,7 @@ pub(crate) struct Account {
 
 pub(crate) struct Visit {
     pub(crate) shop: Arc<Shop>,
+    pub(crate) seller: Arc<ShownSeller>,
     /// None if no budget applies.
     pub(crate) client: Option<IpAddr>,
     pub(crate) path: String,
@@ -67,6 +70,7 @@ impl Visit {
         let guest_secret = cookies.get("guest").map_or_else(draw_secret, str::to_owned);
         let guest = derive_guest_id(&guest_secret);
         Self {
+            seller: shop.catalogue.sellers.recall(""),
             shop,
             client: None,
             path: path.to_owned(),
@@ -79,6 +83,18 @@ impl Visit {
             guest_secret,
             query: String::new(),
         }
+    }
+
+    /// The seller of the performance or the ballot in the path, or else the house.
+    pub(crate) async fn find_seller(&mut self) {
+        let id = self
+            .path
+            .split('/')
+            .skip_while(|part| !["performances", "events", "ballots"].contains(part))
+            .nth(1);
+        let organiser =
+            if self.path == "/terms" { self.form.find("organiser") } else { id.and_then(organiser_of) };
+        self.seller = self.shop.catalogue.sellers.read(organiser.unwrap_or_default()).await;
     }
 
     /// The resource in the path, such as `performances/a/holds/1`.
@@ -122,12 +138,27 @@ impl Visit {
             .then(|| add_query("/sign-in", &[("next", next)]))
     }
 
-    pub(crate) fn find_document(&self, name: &str) -> Option<PathBuf> {
+    pub(crate) fn find_document(&self, name: &str) -> Option<Document<'_>> {
+        let terms = &self.seller.stored.terms;
         find_document(self.shop.settings.files_dir.as_deref(), name, &self.language.tag)
+            .or((name == "terms" && !terms.is_empty()).then_some(Document::Stored(terms)))
     }
 
     pub(crate) fn translate(&self, name: &str, values: Value) -> Outcome<String> {
         fill_in(&self.language.templates, &format!("words.{name}"), values).map_err(ShopError::internal)
+    }
+
+    /// The texts of an element that the venue has changed or translated, as JSON. The element has the built-in ones.
+    pub(crate) fn list_own_texts(&self, section: &str) -> Option<String> {
+        let built_in = self.shop.built_in_texts.choose(&[&self.language.tag]);
+        let own = self.language.templates.templates().filter_map(|(name, template)| {
+            let key = name.strip_prefix(section)?.strip_prefix('.')?;
+            let is_own = built_in.templates.get_template(name).ok()?.source() != template.source();
+            Some((key.to_owned(), is_own.then(|| template.render(context! {}))?.ok()?.into()))
+        });
+        Some(serde_json::Map::from_iter(own))
+            .filter(|texts| !texts.is_empty())
+            .map(|texts| serde_json::Value::Object(texts).to_string())
     }
 
     /// The built-in template replaces one of the venue's that fails.
@@ -155,7 +186,11 @@ impl Visit {
         let page = self
             .shop
             .public_pages
-            .get(&format!("{} {}", self.language.tag, self.path), age_max, write)
+            .get(
+                &format!("{} {} {}", self.language.tag, self.seller.stored.organiser, self.path),
+                age_max,
+                write,
+            )
             .await?;
         Ok(Answer::clone(&page))
     }
@@ -163,14 +198,28 @@ impl Visit {
     fn describe_shop(&self) -> Value {
         let (settings, account) = (&self.shop.settings, self.shop.choose_account(&self.path));
         let name_language = |other: Language| context! { name => fill_in(&other.templates, "words.language_name", context! {}).ok(), tag => other.tag };
+        let ShownSeller { shown, stored } = &*self.seller;
+        // Only a page of the purchase is one to come back to.
+        let next = if self.path.starts_with("/performances/")
+            || self.path.starts_with("/queue/")
+            || self.path.starts_with("/pay/")
+        {
+            &*self.path
+        } else {
+            ""
+        };
         context! {
-            name => settings.name.as_str(),
+            seller => context! { name => stored.display_name.as_str(), address => stored.address.as_str(), tax_number => stored.tax_number.as_str() },
+            style => shown.colour.strip_prefix('#').filter(|_| settings.accent.is_empty()).map(|digits| format!("/seller-style?colour={digits}")),
+            terms_link => add_query("/terms", &[("organiser", &stored.organiser)]),
+            sign_in_link => self.offer_sign_in(next).filter(|_| !self.path.starts_with("/sign-in")),
+            name => shown.display_name.as_str(),
             url => settings.url.as_str(),
-            logo => settings.logo.as_str(),
-            address => settings.address.as_str(),
-            contact => settings.contact.as_str(),
+            logo => shown.logo.as_str(),
+            address => shown.address.as_str(),
+            contact => shown.contact.as_str(),
             browsers => settings.browsers.as_str(),
-            time_zone => settings.time_zone.as_str(),
+            time_zone => shown.time_zone.as_str(),
             sign_in => Serde(settings.sign_in),
             is_simulated => self.shop.is_simulated,
             uses_stripe => account.uses_stripe,

@@ -312,6 +312,7 @@ test("the box office prints the tickets of a sale and of an order, and nothing e
   const countAll = pattern => pages.map(text => text.match(pattern)?.length ?? 0);
   assert.equal(countAll(/Order 4/g).reduce((a, b) => a + b), 8);
   assert.deepEqual(countAll(/Neon Tide/g), countAll(/Order 4/g), "no ticket is split between pages");
+  assert.deepEqual(countAll(/₩50,000/g), countAll(/Order 4/g));
   assert.doesNotMatch(pages.join(), /Box office|Close/);
   await page.keyboard.press("Escape");
   await press("Next customer");

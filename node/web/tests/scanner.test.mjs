@@ -67,7 +67,7 @@ for (const where of ["online", "offline"]) {
       [valid, Verdict.VALID, "tick", /^Admit Zone Stalls Row A Seat 1 Standard/],
       [valid.toLowerCase(), Verdict.ALREADY_INSIDE, "triangle", /^Already inside .* Entered .*at this scanner/],
       [standing, Verdict.VALID, "tick", /^Admit Zone Floor Entry number 3 /],
-      [leaked, Verdict.VOID, "cross", /^Void ticket Zone Stalls Row A Seat 2 It was refunded/],
+      [leaked, Verdict.VOID, "cross", /^Void ticket Zone Stalls Row A Seat 2 It was refunded, transferred/],
       [balcony, Verdict.OTHER_ZONE, "triangle", /^Wrong door Zone Balcony/],
       [foreign, Verdict.OTHER_PERFORMANCE, "cross", /^Wrong performance/],
       [`${valid.slice(0, 60)}${valid[60] === "A" ? "B" : "A"}${valid.slice(61)}`, Verdict.NOT_A_TICKET, "cross", /^Not a ticket/],

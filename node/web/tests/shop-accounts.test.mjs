@@ -95,6 +95,7 @@ test("a guest's mail opens that one order, a sign-in shows all of the address, a
   await signIn("ann@example.com");
   assert.equal(await countOrders(), 2);
   await page.goto(first);
+  await page.getByText("Change or return tickets").click();
   await page.getByLabel("Refund this ticket").check();
   await click("Request a refund");
   await click("Confirm refund");
@@ -112,7 +113,7 @@ test("a guest cookie keeps its buyer id, a sign-in links it, and a sign-out leav
   await visit(house.url);
   await page.context().addCookies([{ name: "guest", value: "old-secret", url: house.url }]);
   assert.equal(await countOrders(), 1);
-  await follow("Sign in");
+  await page.getByRole("banner").getByRole("link", { name: "Sign in" }).click();
   await inbox.signIn(page, "old@example.com");
   await follow("My account");
   await click(/^Sign out$/);

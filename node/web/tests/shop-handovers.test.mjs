@@ -66,6 +66,7 @@ async function rememberBrowser() {
 test("a buyer transfers one of two tickets by mail, and the recipient gives it back", async () => {
   const ann = await buy("ann@example.com", [10, 11]);
   const [kept, given] = await listCodes(ann.buyerId);
+  await page.getByText("Change or return tickets").click();
   await follow("Transfer tickets");
   await page.getByLabel("Transfer this ticket").last().check();
   await page.getByLabel("Mail the link to").fill("bob@example.com");
@@ -122,6 +123,7 @@ test("a pair is resold to a pair that waits in the sold-out house", async () => 
   const dan = await rememberBrowser();
 
   await cat.comeBack();
+  await page.getByText("Change or return tickets").click();
   await follow("Resell tickets");
   for (const box of await page.getByLabel("Resell this ticket").all()) await box.check();
   await click("Show my refund");

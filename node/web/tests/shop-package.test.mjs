@@ -93,7 +93,7 @@ test("a member signs in on a phone, queues, pays with 3-D Secure, gets the mail,
 
   await visit(mail.text.match(/http:\S+/)[0], PHONE);
   await page.getByText("Only the account that paid").waitFor();
-  await page.getByRole("link", { name: "Sign in" }).click();
+  await page.getByRole("main").getByRole("link", { name: "Sign in" }).click();
   await inbox.signIn(page, MEMBER);
   await page.getByRole("link", { name: "My tickets" }).click();
   await inspect("orders", "My tickets");

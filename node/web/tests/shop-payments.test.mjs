@@ -46,12 +46,13 @@ for (const [currency, amountMinor, one, two, isProviders] of [
   test(`seats in ${currency} are declined, paid and refunded ${isProviders ? "by" : "without"} the provider`, async () => {
     const earlier = await readLedger();
     const page = await holdTwoSeats(await open(currency.toLowerCase(), currency, amountMinor), two);
-    assert.equal(await page.getByLabel("Coupon").count(), 0, "the only campaign is in won");
+    assert.equal(await page.locator("[name=use]").count(), 0, "the only campaign is in won");
     await page.getByLabel(/Card is declined/).check();
     await press(page, `Pay ${two}`);
     await page.getByText("Your payment was declined.").waitFor();
     await press(page, `Pay ${two}`);
     await reads(page, "Booking confirmed");
+    await page.getByText("Change or return tickets").click();
     await page.getByLabel("Refund this ticket").first().check();
     await press(page, "Request a refund");
     await reads(page, `Your refund: ${one}`);
@@ -104,6 +105,7 @@ test("a buyer who would keep the free seat of a coupon is asked to return it too
   const coupon = await house.api.coupons.issueCoupon({ campaign: campaign.name, memberId: hold.buyerId });
   const order = await house.api.orders.payHold({ hold: hold.name, buyerId: hold.buyerId, coupon: coupon.name, amountMinor: 1_000n, paymentKey: randomUUID() });
   await page.goto(`${house.url}/${order.name}`);
+  await page.getByText("Change or return tickets").click();
   await page.getByLabel("Refund this ticket").last().check();
   await press(page, "Request a refund");
   await page.getByText("Return them together.").waitFor();

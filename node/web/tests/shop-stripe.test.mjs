@@ -51,6 +51,7 @@ test("a buyer abandons 3-D Secure, fails it, completes it, and gets a refund", a
   await endAction("Complete");
   await reads(page, "Booking confirmed");
   await page.getByText("Includes VAT <19%>").waitFor();
+  await page.getByText("Change or return tickets").click();
   await page.getByLabel("Refund this ticket").first().check();
   await press(page, "Request a refund");
   await press(page, "Confirm refund");

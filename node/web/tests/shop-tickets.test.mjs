@@ -169,6 +169,7 @@ test("a used ticket says so, keeps its code, and is neither refunded nor exchang
   await photograph(page, "tickets-used");
   const explanation = page.getByRole("alert").getByText("used at the door cannot be refunded or exchanged");
   await page.getByRole("link", { name: "Order details" }).click();
+  await page.getByText("Change or return tickets").click();
   await page.getByLabel("Refund this ticket").first().check();
   await page.getByRole("button", { name: "Request a refund" }).click();
   await explanation.waitFor();

@@ -34,16 +34,15 @@ test("two seats are bought with a coupon, after a declined card, and one is give
   await checkPage(page);
   await holdTwoSeats(page);
   await checkPage(page);
-  await page.getByLabel("Coupon").selectOption("Welcome: 10% off");
-  await page.getByText("Select “Apply” to update the total.").waitFor();
-  await page.getByRole("button", { name: "Apply" }).click();
-  await page.getByText("−₩39,600").waitFor();
+  await page.getByRole("button", { name: "Apply Welcome: 10% off" }).click();
+  await page.getByText("discount of ₩39,600").waitFor();
   await page.getByLabel(/Card is declined/).check();
   await page.getByRole("button", { name: "Pay ₩360,400" }).click();
   await page.getByText("Your payment was declined.").waitFor();
   await page.getByRole("button", { name: "Pay ₩360,400" }).click();
   await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   await checkPage(page);
+  await page.getByText("Change or return tickets").click();
   await page.getByRole("button", { name: "Request a refund" }).click();
   await page.getByRole("alert").getByText("Select the tickets").waitFor();
   await page.getByLabel("Refund this ticket").first().check();
@@ -115,9 +114,9 @@ test("Pay applies a coupon first, also behind a proxy that forbids referrers", a
   }, { times: 1 });
   await page.reload();
   // As a browser restores it: without an event.
-  await page.getByLabel("Coupon").evaluate(list => (list.selectedIndex = 1));
+  await page.locator("[name=coupon]").evaluate(list => list.add(new Option("", document.querySelector("[name=use]").value, false, true)));
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.getByText(/^−₩/).waitFor();
+  await page.getByText(/discount of ₩/).waitFor();
   await page.context().close();
 });
 
@@ -251,8 +250,7 @@ test("seats that a coupon pays for are taken for nothing", async () => {
   const page = await openPage(browser, `${house.url}/performances/free`);
   await page.getByRole("button", { name: "Find the best 2 seats" }).click();
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.getByLabel("Coupon").selectOption("Guest list");
-  await page.getByRole("button", { name: "Apply" }).click();
+  await page.getByRole("button", { name: "Apply Guest list" }).click();
   await page.getByRole("button", { name: "Confirm free booking" }).click();
   await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   await page.context().close();

@@ -6,6 +6,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { Earlybird } from "@earlybird/sdk";
 import Papa from "papaparse";
 import { openBrowser, openPage } from "./browser.mjs";
 import { checkPage, eventually, findFreePort, PLANS, PROGRAMS } from "./house.mjs";
@@ -251,8 +252,13 @@ test("a theatre is set up, sells, postpones, cancels, admits and cashes up witho
   await press(manager, "Create date");
   await follow(manager, /^Created/);
   await manager.waitForURL(url => url.hash.endsWith(dateName(81)));
+  await press(manager, "Edit performance");
+  await fill(manager, { "Start time": evening(81).replace("19:", "14:") });
+  await press(manager, /^Save/);
+  await manager.getByText(/14:30/).first().waitFor();
   await follow(manager, "Box office");
-  await manager.getByRole("row", { name: /House seats.*17:30/ }).waitFor();
+  await manager.getByRole("row", { name: /House seats.*12:30/ }).waitFor();
+  await new Earlybird(variables.NODE, { token: variables.TOKEN }).coupons.findPromoCode({ performance: dateName(81), memberId: "ann", promoCode: "STORM10" });
 
   await manager.goto(`${url}/#/${dateName(21)}`);
   await press(manager, "Cancel performance");
@@ -346,16 +352,20 @@ test("an organiser's manager sets up a standing concert with a presale, and meet
 
   await page.getByLabel("Currency").selectOption("KRW");
   await page.getByLabel("Refunds by buyers").selectOption("usual");
-  await fill(page, { Title: "첫 빛", "Start time": evening(30), "Presale opens": evening(5), "Access code for the presale": "FAN-2027", "스탠딩 price": "99000" });
+  await fill(page, { Title: "첫 빛", "Start time": evening(30), "Presale opens": evening(5), "Access code for the presale": "FAN-2027", "스탠딩 price": "9900" });
   await page.getByLabel(/^Sale opens/).fill(evening(10));
   await press(page, "Add an allotment");
   const allotments = page.getByRole("group", { name: "Allotments" });
   await fill(allotments, { Allotment: "관계자", Seats: "플로어 1-10", "Access code": "fan 2027" });
   await press(page, "Create show");
   await page.getByRole("alert").getByText(/already|exists/).waitFor();
+  const api = new Earlybird(`http://${house.node.grpc}`, { token: house.firstKey });
+  assert.deepEqual((await api.catalog.listPerformances({})).performances, []);
+  await fill(page, { "스탠딩 price": "99000" });
   await fill(allotments, { "Access code": "CREW" });
   await press(page, "Create show");
   await page.getByText("The show is created, with 1 date.").waitFor();
+  assert.deepEqual((await api.catalog.listPerformances({})).performances.map(date => [date.draft, date.prices[0].amountMinor]), [[false, 99_000n]]);
 
   await follow(page, "All performances");
   await follow(page, /첫 빛.*On sale from/);

@@ -6,7 +6,8 @@ import { load } from "./sources.mjs";
 
 const { computeNumber } = await load("waiting-room/draw.ts");
 const { choosePollMs } = await load("waiting-room/polling.ts");
-const { WORDS } = await load("waiting-room/words.ts");
+const { readWords } = await load("waiting-room/words.ts");
+const WORDS = { en: readWords("en"), ko: readWords("ko") };
 
 const RANDOMNESS = Buffer.alloc(32, 7).toString("base64");
 const NOW = "2030-01-01T10:00:00Z";

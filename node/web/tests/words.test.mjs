@@ -6,7 +6,8 @@ import { test } from "node:test";
 import { load } from "./sources.mjs";
 
 const { formatTime } = await load("element/describe.ts");
-const { WORDS } = await load("element/words.ts");
+const { readWords } = await load("element/words.ts");
+const WORDS = { en: readWords("en"), ko: readWords("ko") };
 const { WORDS: CONSOLE } = await load("console/words.ts");
 const { COUNTER_WORDS } = await load("console/counter-words.ts");
 const { DOOR_WORDS } = await load("console/door-words.ts");

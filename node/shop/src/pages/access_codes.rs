@@ -3,7 +3,9 @@
 use data_encoding::BASE64URL_NOPAD;
 use earlybird_proto::v1;
 
+use super::coupons::keep_promo_code;
 use crate::answer::Answer;
+use crate::catalogue::performance_of;
 use crate::cookies::{YEAR_S, hash};
 use crate::form::add_query;
 use crate::node::Outcome;
@@ -59,27 +61,43 @@ pub(super) fn remember_redeemer(visit: &Visit, buyer: &str) {
     visit.cookies.set("redeemer", &hash(buyer), YEAR_S);
 }
 
-/// Keeps the code of the form if the node accepts it. An empty code removes the kept one.
+/// Keeps the code of the form if it is an access code or a promo code. An empty code removes the kept one.
 pub(super) async fn enter_code_as(visit: &Visit, buyer: &str) -> Outcome<Answer> {
     let (performance, code) =
         (visit.name(), visit.form.text("code").split_whitespace().collect::<Vec<_>>().join(" "));
     let refusal = match code.chars().count() {
-        0 => None,
-        1..=CODE_CHARS_MAX => redeem(visit, buyer, performance, &code).await.err().map(|error| error.reason),
+        0 => {
+            keep_code(visit, performance, "");
+            None
+        }
+        1..=CODE_CHARS_MAX => match apply_access_code(visit, buyer, &code).await {
+            Err(error)
+                if error.reason == "ACCESS_CODE_INVALID"
+                    && keep_promo_code(visit, buyer, &code).await.is_ok() =>
+            {
+                None
+            }
+            outcome => outcome.err().map(|error| error.reason),
+        },
         _ => Some("INVALID_FIELD".to_owned()),
     };
     let failure = match refusal.as_deref() {
-        None => {
-            keep_code(visit, performance, &code);
-            remember_redeemer(visit, buyer);
-            ""
-        }
+        None => "",
         Some("INVALID_FIELD") => "ACCESS_CODE_INVALID",
         Some("LIMIT_REACHED") => "TOO_MANY_CODES",
         Some("") => "FAILED",
         Some(reason) => reason,
     };
     Ok(Answer::go_to(&add_query(&format!("/{performance}"), &[("failure", failure)])))
+}
+
+/// Redeems and keeps a code for the performance in the path.
+pub(super) async fn apply_access_code(visit: &Visit, buyer: &str, code: &str) -> Outcome<()> {
+    let performance = performance_of(visit.name());
+    redeem(visit, buyer, performance, code).await?;
+    keep_code(visit, performance, code);
+    remember_redeemer(visit, buyer);
+    Ok(())
 }
 
 /// The code may have been revoked. A performance without an entry gets one try with the latest code, so a buyer types a code once for all

@@ -4,10 +4,11 @@ use earlybird_proto::Reason;
 use earlybird_proto::v1::{self, hold, order};
 use earlybird_text::money::currency_decimals;
 use http::StatusCode;
-use minijinja::{Value, context};
+use minijinja::context;
 
-use super::access_codes::find_access;
+use super::access_codes::{apply_access_code, find_access};
 use super::contact::{save_checkout, show_details};
+use super::coupons::{list_coupons, take_kept_code};
 use super::payment_links::link_to_outcome;
 use super::seal::write_seal;
 use super::share::link_with_choice;
@@ -16,7 +17,7 @@ use crate::answer::Answer;
 use crate::catalogue::{id_of, performance_of};
 use crate::node::Outcome;
 use crate::settings::SignInRule;
-use crate::values::{has_come, show};
+use crate::values::show;
 use crate::visit::Visit;
 
 pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
@@ -32,6 +33,9 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
         Err(error) if error.reason != Reason::HoldNotFound => return Err(error),
         _ => return leave_hold(visit).await,
     };
+    if let Some(code) = take_kept_code(visit) {
+        return claim_coupon(visit, &hold.buyer_id, "", &code).await;
+    }
     let (shop, buyer) = (&visit.shop, hold.buyer_id.as_str());
     let event = shop.catalogue.read_event(performance_of(&hold.name)).await?;
     let (performance, currency) = (&*event.performance, event.performance.currency_code.as_str());
@@ -39,7 +43,7 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
     let plain = v1::QuotePriceRequest {
         hold: hold.name.clone(),
         buyer_id: buyer.into(),
-        access_code: access.code,
+        access_code: access.code.clone(),
         ..Default::default()
     };
     let mut coupon = visit.form.text("coupon");
@@ -93,6 +97,7 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
         own_price_seats => performance.seat_prices.iter().flat_map(|own| own.seats.clone()).collect::<Vec<_>>(),
         sign_in => visit.offer_sign_in(&visit.path).filter(|_| failure.starts_with("MAILBOX_")),
         seal => write_seal(visit),
+        access_code => access.code,
         stripe => context! { methods => shop.settings.stripe_methods.as_str(), decimals => count_stripe_decimals(currency) },
         coupon,
         failure,
@@ -112,19 +117,28 @@ pub(crate) async fn choose(visit: &Visit) -> Outcome<Answer> {
         // The form need not be complete yet.
         save_checkout(visit).await?.ok();
     }
-    let (coupon, promo_code) = (visit.form.text("coupon"), visit.form.text("promo"));
+    match visit.form.find("use") {
+        Some(pressed) => claim_coupon(visit, &hold.buyer_id, pressed, "").await,
+        None => {
+            claim_coupon(visit, &hold.buyer_id, visit.form.text("coupon"), visit.form.text("promo")).await
+        }
+    }
+}
+
+/// `coupon` may name a campaign. A code that is no promo code is tried as an access code.
+async fn claim_coupon(visit: &Visit, buyer: &str, coupon: &str, promo_code: &str) -> Outcome<Answer> {
     let is_campaign = coupon.starts_with("campaigns/");
     let claim = match promo_code {
         "" if !is_campaign => return Ok(return_to_checkout(visit, coupon, "")),
         "" => v1::ClaimCouponRequest { campaign: coupon.into(), ..Default::default() },
         _ => v1::ClaimCouponRequest {
             promo_code: promo_code.into(),
-            performance: performance_of(&hold.name).into(),
+            performance: performance_of(visit.name()).into(),
             ..Default::default()
         },
     };
     let claim = v1::ClaimCouponRequest {
-        member_id: hold.buyer_id,
+        member_id: buyer.into(),
         request_id: uuid::Uuid::new_v4().to_string(),
         ..claim
     };
@@ -132,6 +146,11 @@ pub(crate) async fn choose(visit: &Visit) -> Outcome<Answer> {
         Ok(claimed) => return_to_checkout(visit, &claimed.name, ""),
         Err(error) => {
             let failure = match (promo_code.is_empty(), error.reason.as_str()) {
+                (false, "PROMO_CODE_INVALID") => match apply_access_code(visit, buyer, promo_code).await {
+                    Ok(()) => "",
+                    Err(error) if error.reason == Reason::AccessCodeUsed => "ACCESS_CODE_USED",
+                    Err(_) => "PROMO_CODE_INVALID",
+                },
                 (false, "INVALID_FIELD") => "PROMO_CODE_INVALID",
                 (false, "LIMIT_REACHED") => "PROMO_CODE_USED",
                 (_, "") => "FAILED",
@@ -183,52 +202,6 @@ async fn is_booked(visit: &Visit) -> Outcome<bool> {
         .orders
         .iter()
         .any(|order| order.hold == name && order.state() != order::State::Declined))
-}
-
-/// The coupons that a buyer has, and the campaigns of which they may take one. An offer's link shows only the coupon that is applied.
-async fn list_coupons(
-    visit: &Visit,
-    buyer: &str,
-    performance: &v1::Performance,
-    applied: &str,
-) -> Outcome<Vec<Value>> {
-    let node = &visit.shop.node;
-    let (owned, campaigns) = tokio::try_join!(
-        node.call(v1::ListCouponsRequest { member_id: buyer.into(), ..Default::default() }),
-        node.list_all(
-            |page_token| v1::ListCampaignsRequest { page_size: 1_000, page_token },
-            |page| (page.campaigns, page.next_page_token)
-        ),
-    )?;
-    let is_for_it = |name: &String| {
-        *name == performance.name || name.ends_with("--") && performance.name.starts_with(name)
-    };
-    let usable: Vec<_> = campaigns
-        .iter()
-        .filter(|campaign| {
-            campaign.currency_code.is_empty() || campaign.currency_code == performance.currency_code
-        })
-        .filter(|campaign| campaign.performances.is_empty() || campaign.performances.iter().any(is_for_it))
-        .collect();
-    let issued = owned.coupons.iter().filter(|coupon| coupon.state() == v1::coupon::State::Issued);
-    let issued =
-        issued.filter(|coupon| visit.buyers().contains(&buyer) || coupon.name == applied).filter_map(
-            |coupon| Some((&coupon.name, *usable.iter().find(|campaign| campaign.name == coupon.campaign)?)),
-        );
-    let open = usable
-        .iter()
-        .filter(|campaign| {
-            campaign.claimable
-                && campaign.claim_grades.is_empty()
-                && campaign.promo_code.is_empty()
-                && !has_come(campaign.end_time)
-        })
-        .filter(|campaign| owned.coupons.iter().all(|coupon| coupon.campaign != campaign.name))
-        .map(|campaign| (&campaign.name, *campaign));
-    Ok(issued
-        .chain(open)
-        .map(|(name, campaign)| context! { name => name.as_str(), title => campaign.display_name.as_str() })
-        .collect())
 }
 
 /// Stripe differs from ISO 4217 in three currencies.

@@ -101,7 +101,7 @@ pub(super) async fn update_contact(visit: &Visit, contact: v1::Contact, paths: V
 pub(super) async fn save_checkout(visit: &Visit) -> Outcome<Result<String, &'static str>> {
     let (typed, terms) = (TypedContact::read(visit), visit.find_document("terms"));
     let accepted =
-        terms.as_deref().filter(|_| visit.form.find("terms").is_some()).map(read_version).transpose()?;
+        terms.as_ref().filter(|_| visit.form.find("terms").is_some()).map(read_version).transpose()?;
     let failure = typed.failure.filter(|_| visit.shop.settings.sign_in != SignInRule::Off);
     let failure = failure.or((terms.is_some() && accepted.is_none()).then_some("TERMS_NOT_ACCEPTED"));
     let buyer = store_for_hold(visit, typed.details, accepted.unwrap_or_default()).await?;

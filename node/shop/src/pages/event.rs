@@ -1,7 +1,6 @@
 //! The public pages beside the list: an event, the terms and the privacy notice.
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
 
 use earlybird_proto::names::of_performance;
 use earlybird_proto::v1::{self, sale_phase::Kind};
@@ -12,10 +11,13 @@ use serde_json::json;
 
 use crate::answer::Answer;
 use crate::catalogue::{Event, id_of, list_coming_phases};
-use crate::documents::render_document;
+use crate::documents::{Document, render_document, render_plain_text};
 use crate::node::{Outcome, ShopError};
 use crate::values::{has_come, show, to_ms};
 use crate::visit::Visit;
+
+/// The seats that are left are named from this number down, or from a tenth of the house.
+const FEW_SEATS: u32 = 10;
 
 pub(crate) async fn show_event(visit: &Visit) -> Outcome<Answer> {
     visit.share(Box::pin(write_event_page(visit))).await
@@ -39,6 +41,10 @@ async fn write_event_page(visit: &Visit) -> Outcome<Answer> {
         format!("{}{}", visit.shop.settings.url, visit.path),
         of_show.as_ref().map_or("", |show| &show.poster_url),
     );
+    let stored = of_show.as_ref().filter(|show| !show.description.is_empty());
+    let description = description.or_else(|| stored.map(|show| render_plain_text(&show.description)));
+    let shown_poster = of_show.as_ref().map(|show| visit.shop.find_poster(show)).unwrap_or_default();
+    let poster = if shown_poster.is_empty() { poster } else { &shown_poster };
     let fee = event.performance.booking_fee_minor;
     let prices = event
         .list_seat_prices()
@@ -56,7 +62,7 @@ async fn write_event_page(visit: &Visit) -> Outcome<Answer> {
         has_waitlist => list_coming_phases(&event.performance).iter().any(|phase| phase.waitlist_open),
         show => of_show.as_deref().map(|of_show| show("Show", of_show)),
         structured_data => write_structured_data(visit, &event, &seat_map, &url, poster),
-        poster => visit.shop.allow_poster(poster),
+        poster => shown_poster.as_str(),
         description,
         prices,
         url,
@@ -65,7 +71,11 @@ async fn write_event_page(visit: &Visit) -> Outcome<Answer> {
 }
 
 /// The file of the performance, or else that of its show.
-pub(super) fn find_description(visit: &Visit, performance: &str, show: Option<&v1::Show>) -> Option<PathBuf> {
+pub(super) fn find_description<'v>(
+    visit: &'v Visit,
+    performance: &str,
+    show: Option<&v1::Show>,
+) -> Option<Document<'v>> {
     let mut names = [performance].into_iter().chain(show.map(|show| show.name.as_str()));
     names.find_map(|name| visit.find_document(&format!("events/{}", id_of(name))))
 }
@@ -77,6 +87,7 @@ pub(super) fn describe_sale(event: &Event, seat_map: Option<&v1::SeatMap>) -> Va
         event => event.show(),
         lowest_minor => event.find_lowest_price(),
         free => seat_map.and_then(|map| map.counts).map(|counts| counts.free),
+        is_scarce => seat_map.and_then(|map| map.counts).is_some_and(|counts| counts.free <= FEW_SEATS.max(event.performance.capacity / 10)),
         is_over => phase.is_none(),
         opens_at => phase.filter(|phase| !has_come(phase.open_time)).and_then(|phase| to_ms(phase.open_time)),
         is_paused => seat_map.map_or(&event.performance.pause, |map| &map.pause).is_some(),
@@ -92,7 +103,9 @@ fn write_structured_data(
     url: &str,
     poster: &str,
 ) -> Value {
-    let (performance, settings) = (&event.performance, &visit.shop.settings);
+    let (performance, seller) = (&event.performance, &visit.seller);
+    let address =
+        if seller.stored.organiser.is_empty() { &seller.shown.address } else { &visit.shop.settings.address };
     let write_time = |time| {
         to_ms(time).map(|ms| to_zoned(ms, &event.time_zone).strftime("%Y-%m-%dT%H:%M:%S%:z").to_string())
     };
@@ -115,7 +128,7 @@ fn write_structured_data(
         "@context": "https://schema.org", "@type": "Event", "name": performance.display_name, "url": url,
         "image": Some(poster).filter(|poster| !poster.is_empty()), "eventStatus": format!("https://schema.org/{status}"),
         "startDate": write_time(performance.start_time), "previousStartDate": former_start, "offers": offer,
-        "location": {"@type": "Place", "name": event.venue.display_name, "address": Some(&settings.address).filter(|address| !address.is_empty())},
+        "location": {"@type": "Place", "name": event.venue.display_name, "address": Some(address).filter(|address| !address.is_empty())},
     });
     Value::from_safe_string(data.to_string().replace('<', "\\u003c"))
 }

@@ -8,7 +8,7 @@ use minijinja::{Value, context};
 
 use super::access_codes::find_access;
 use super::entrance::{admit_buyer, open_session};
-use super::orders::{count_exchanges_left, describe_order};
+use super::orders::{describe_order, list_allowed_seats};
 use super::refunds::return_to_order;
 use crate::access::read_order;
 use crate::answer::Answer;
@@ -24,10 +24,11 @@ const FINAL_FAILURES: [&str; 5] =
 
 pub(crate) async fn show_exchange(visit: &Visit) -> Outcome<Answer> {
     let (order, event) = read_order(visit).await?;
-    if count_exchanges_left(&order, &event.performance) == 0 {
+    let (mut old_seats, mut new_seats) =
+        (list_allowed_seats(&order, |line| &line.exchange), visit.form.seats("new"));
+    if old_seats.is_empty() {
         return Ok(return_to_order(visit, ""));
     }
-    let (mut old_seats, mut new_seats) = (super::orders::list_own_seats(&order), visit.form.seats("new"));
     if old_seats.len() > 1 {
         let chosen = visit.form.seats("old");
         old_seats.retain(|seat| chosen.contains(seat));
@@ -66,7 +67,7 @@ pub(crate) async fn show_exchange(visit: &Visit) -> Outcome<Answer> {
             old_seats.iter().map(|&seat| prices[seat as usize].saturating_add(fee)).collect();
         return visit.render(
             "exchange-seats.html",
-            context! { session, code, prices, failure => visit.form.text("failure"), ..values },
+            context! { texts => visit.list_own_texts("seat_map"), session, code, prices, failure => visit.form.text("failure"), ..values },
         );
     }
     if new_seats.len() != old_seats.len() {

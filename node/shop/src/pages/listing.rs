@@ -78,7 +78,7 @@ fn describe_row(visit: &Visit, dates: &[(&ListedDate, Value)]) -> Value {
     };
     context! {
         show => of_show.map(|of_show| show("Show", of_show)),
-        poster => of_show.map(|of_show| visit.shop.allow_poster(&of_show.poster_url)),
+        poster => of_show.map(|of_show| visit.shop.find_poster(of_show)),
         venues => dates.iter().map(|(date, _)| date.event.venue.display_name.clone()).collect::<Vec<_>>(),
         cheapest => dates.iter().min_by_key(lowest).map(|(_, value)| value.clone()),
         months => if has_calendar { arrange_months(&visit.language, &dated) } else { Vec::new() },
@@ -107,6 +107,7 @@ impl ListedDate {
         let name = &self.event.performance.name;
         let ballot = super::ballots::find_ballot(ballots, name);
         let has_page = ballot.is_some()
+            || self.show.as_ref().is_some_and(|show| !show.description.is_empty())
             || super::entrance::requires_sign_in(visit, &self.event.performance)
             || find_description(visit, name, self.show.as_deref()).is_some();
         let link = if has_page { format!("/events/{}", id_of(name)) } else { format!("/{name}") };

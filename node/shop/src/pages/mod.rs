@@ -3,10 +3,12 @@
 mod access_codes;
 pub(crate) mod account;
 pub(crate) mod ballots;
+pub(crate) mod brand;
 mod buyer_choice;
 pub(crate) mod checkout;
 pub(crate) mod contact;
 pub(crate) mod correction;
+mod coupons;
 mod date_picker;
 pub(crate) mod entrance;
 pub(crate) mod event;

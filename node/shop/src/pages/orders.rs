@@ -1,15 +1,14 @@
 //! A buyer's tickets, holds and waitlists, and the page of one order.
 
-use earlybird_proto::time::duration_ms;
 use earlybird_proto::v1::{self, SalesChannel, order::State};
 use minijinja::{Value, context};
 
 use super::payment_links::{is_at_provider, link_to_outcome};
 use crate::access::{OpenedOrder, list_orders, open_order};
 use crate::answer::Answer;
-use crate::catalogue::{Event, list_coming_phases, performance_of};
+use crate::catalogue::{Event, performance_of};
 use crate::node::Outcome;
-use crate::values::{has_come, now_ms, show, to_ms};
+use crate::values::{now_ms, show, to_ms};
 use crate::visit::Visit;
 
 /// An event stays among the coming ones this long after its start.
@@ -17,11 +16,26 @@ const RUNNING_MS: u64 = 12 * 3_600_000;
 /// A page reloads this long for a refund. One that takes longer may take days.
 const REFUND_WATCH_MS: u64 = 30_000;
 
+type PickAction = fn(&v1::LineActions) -> &Option<v1::OrderAction>;
+
+const ACTIONS: [PickAction; 4] =
+    [|line| &line.refund, |line| &line.exchange, |line| &line.transfer, |line| &line.resale];
+
 pub(crate) async fn show_orders(visit: &Visit) -> Outcome<Answer> {
     let catalogue = &visit.shop.catalogue;
     let mut orders = Vec::new();
     let v1::ListVisitorOrdersResponse { orders: listed, claims, .. } = list_orders(visit).await?;
-    for access in listed {
+    // The built-in list has no actions, so it loads no performance for them.
+    let needs_actions = visit.shop.settings.has_file("orders.html");
+    for mut access in listed {
+        if let Some(order) = access.order.as_mut().filter(|order| needs_actions && is_paid(order)) {
+            let opened = visit
+                .shop
+                .node
+                .call(v1::OpenOrderRequest { name: order.name.clone(), visitor: visit.describe_visitor() })
+                .await;
+            order.actions = opened.ok().and_then(|access| access.order?.actions);
+        }
         let (order, event) = OpenedOrder::load(visit, access).await?;
         // A buyer who was about to transfer money must learn that the event is cancelled.
         let was_called_off = order.deposit_deadline.is_some() && event.performance.cancellation.is_some();
@@ -101,14 +115,8 @@ pub(super) fn describe_order(order: &OpenedOrder, event: &Event) -> Value {
     let (is_paid, is_on) = (is_paid(order), performance.cancellation.is_none());
     let bought_for =
         performance.former_starts.iter().find(|former| to_ms(former.change_time) >= to_ms(order.create_time));
-    let later = performance
-        .former_starts
-        .iter()
-        .filter(|former| to_ms(former.change_time) >= to_ms(order.create_time));
-    let full_refund_close =
-        later.filter_map(|former| former.full_refund_close_time).max_by_key(|time| to_ms(Some(*time)));
-    let has_full_refund =
-        full_refund_close.is_some() && !has_come(full_refund_close) && !has_come(performance.start_time);
+    let actions = order.actions.clone().unwrap_or_default();
+    let [refund, exchange, transfer, resale] = ACTIONS.map(|action| list_allowed_seats(order, action));
     // The simulators name hosts that do not exist.
     let is_simulated = ["https://receipts.example/", "https://receipts.stripe-sim.invalid/"]
         .iter()
@@ -116,27 +124,21 @@ pub(super) fn describe_order(order: &OpenedOrder, event: &Event) -> Value {
     let own_seats = list_own_seats(order);
     let is_at_counter = matches!(order.channel(), SalesChannel::BoxOfficeCash | SalesChannel::BoxOfficeCard);
     let is_recent = to_ms(order.update_time).is_some_and(|ms| now_ms() < ms + REFUND_WATCH_MS);
-    let is_open = |before_start: Option<prost_types::Duration>| {
-        let before_ms = duration_ms(&before_start.unwrap_or_default()).unsigned_abs();
-        is_paid
-            && is_on
-            && !own_seats.is_empty()
-            && to_ms(performance.start_time).is_none_or(|start_ms| now_ms() + before_ms < start_ms)
-    };
     context! {
-        can_transfer => performance.transfer_policy.is_some_and(|policy| is_open(policy.close_before_start)),
+        can_transfer => !transfer.is_empty(),
         is_payer => order.may_refund,
-        can_resell => order.may_refund && performance.resale_policy.is_some_and(|policy| is_open(policy.close_before_start))
-            && order.channel() != SalesChannel::Complimentary && !list_coming_phases(performance).is_empty(),
+        can_resell => !resale.is_empty(),
+        refusals => list_refusals(&actions, &own_seats),
         own_seats => own_seats.clone(),
         order => show("Order", &v1::Order { buyer_id: order.alias.clone(), ..v1::Order::clone(order) }),
         event => event.show(),
         former_start => bought_for.filter(|former| former.start_time != performance.start_time).and_then(|former| to_ms(former.start_time)),
         has_tickets => is_on && !own_seats.is_empty() && is_paid,
         is_changing => matches!(order.state(), State::Paying | State::AwaitingDeposit) || order.state() == State::Refunding && is_recent && !is_at_counter,
-        full_refund_close => to_ms(full_refund_close).filter(|_| is_paid && has_full_refund),
-        can_refund => order.may_refund && is_paid && is_on && (has_full_refund || event.is_refundable()) && order.channel() == SalesChannel::Online,
-        exchanges_left => if own_seats.is_empty() { 0 } else { count_exchanges_left(order, performance) },
+        full_refund_close => to_ms(actions.full_refund_close_time).filter(|_| is_paid),
+        can_refund => !refund.is_empty(),
+        exchanges_left => if exchange.is_empty() { 0 } else { actions.exchanges_left },
+        allowed => context! { refund, exchange, transfer, resale },
         receipt_url => (!is_simulated).then_some(order.receipt_url.as_str()),
         is_at_counter,
         is_paid,
@@ -157,10 +159,29 @@ pub(super) fn list_own_seats(order: &v1::Order) -> Vec<u32> {
     order.seats_left.iter().copied().filter(|seat| !gone.contains(&seat)).collect()
 }
 
-pub(super) fn count_exchanges_left(order: &v1::Order, performance: &v1::Performance) -> usize {
-    if !is_paid(order) || list_coming_phases(performance).is_empty() {
-        return 0;
-    }
-    (performance.exchanges_max as usize)
-        .saturating_sub(order.exchanges.iter().filter(|exchange| !exchange.box_office).count())
+/// The seats for which the node offers an action.
+pub(super) fn list_allowed_seats(order: &v1::Order, action: PickAction) -> Vec<u32> {
+    let lines = order.actions.iter().flat_map(|actions| &actions.lines);
+    lines
+        .filter(|line| action(line).as_ref().is_some_and(|action| action.allowed))
+        .map(|line| line.seat)
+        .collect()
+}
+
+/// The keys in `[failures]` for the actions that the terms have, but that none of the buyer's seats allows now.
+fn list_refusals(actions: &v1::OrderActions, own_seats: &[u32]) -> Vec<String> {
+    let own: Vec<_> = actions.lines.iter().filter(|line| own_seats.contains(&line.seat)).collect();
+    let name_refusal = |action: PickAction| {
+        let each: Vec<_> = own.iter().flat_map(|line| action(line)).collect();
+        let v1::OrderAction { reason, cause, .. } =
+            each.first().filter(|_| each.iter().all(|action| !action.allowed))?;
+        match (reason.as_str(), cause.as_str()) {
+            (_, "DISABLED") | ("PERMISSION_DENIED" | "PERFORMANCE_CANCELLED", _) => None,
+            (_, "TICKET_USED" | "REMAINING_SEATS") => Some(cause.clone()),
+            ("RESALE_NOT_ALLOWED" | "TRANSFER_NOT_ALLOWED", _) => Some(reason.replace("NOT_ALLOWED", cause)),
+            ("NOT_ENOUGH_SEATS" | "SEAT_GIVEN_BACK", _) => Some("EXCHANGE_NO_SEATS".to_owned()),
+            _ => Some(reason.clone()),
+        }
+    };
+    ACTIONS.into_iter().filter_map(name_refusal).collect()
 }

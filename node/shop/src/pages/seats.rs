@@ -38,7 +38,7 @@ pub(crate) async fn show_seats(visit: &Visit) -> Outcome<Answer> {
         open.is_some_and(|phase| phase.kind() == Kind::Presale && !phase.grades.contains(&access.grade));
     visit.render(
         "seats.html",
-        context! { time_left_ms, is_presale, ..describe_page(visit, buyer, &performance, &access).await? },
+        context! { texts => visit.list_own_texts("seat_map"), time_left_ms, is_presale, ..describe_page(visit, buyer, &performance, &access).await? },
     )
 }
 
@@ -52,7 +52,7 @@ pub(crate) async fn show_waiting_room(visit: &Visit) -> Outcome<Answer> {
     };
     let is_presale = !phase.grades.contains(&access.grade)
         && list_coming_phases(&performance).iter().any(|phase| !phase.grades.is_empty());
-    visit.render("queue.html", context! { room => phase.waiting_room.as_str(), is_presale, ..describe_page(visit, buyer, &performance, &access).await? })
+    visit.render("queue.html", context! { texts => visit.list_own_texts("queue"), room => phase.waiting_room.as_str(), is_presale, ..describe_page(visit, buyer, &performance, &access).await? })
 }
 
 /// The seat map's page asks again when its countdown ends, because a pause extends an admission.
@@ -86,6 +86,7 @@ async fn describe_page(
         event => context! { name => performance.name.as_str(), display_name => performance.display_name.as_str() },
         session => minijinja::value::Serde(open_session(visit, buyer, performance).await?),
         code => access.code.as_str(),
+        promo_code => super::coupons::read_kept_code(visit),
         takes_codes => takes_codes(performance),
         failure => name_failure(visit, access),
         sign_in => visit.account.is_none().then(|| add_query("/sign-in", &[("next", &format!("/{}", performance.name))])),

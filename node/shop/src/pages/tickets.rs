@@ -1,19 +1,15 @@
 //! The tickets of an order: the page that a buyer shows at the door, a PDF file and a calendar file.
 
-use earlybird_proto::time::duration_ms;
 use earlybird_proto::v1;
-use earlybird_templates::to_zoned;
-use icalendar::{Calendar, Component as _, EventLike as _};
 use minijinja::{Value, context};
 use qrcodegen::{QrCode, QrCodeEcc};
 
-use super::orders::describe_order;
+use super::orders::{describe_order, list_own_seats};
 use crate::access::read_order;
 use crate::answer::Answer;
-use crate::catalogue::{find_show, id_of};
-use crate::cookies::derive_uuid;
-use crate::node::{Outcome, ShopError};
-use crate::values::{now_ms, show, to_ms};
+use crate::catalogue::id_of;
+use crate::node::Outcome;
+use crate::values::show;
 use crate::visit::Visit;
 
 /// The white margin that the QR standard requires.
@@ -54,45 +50,30 @@ pub(super) async fn print_tickets(visit: &Visit, buyer_id: String) -> Outcome<An
     Ok(Answer::new("application/pdf", file.content).with_file_name(&file.file_name))
 }
 
-/// It has no ticket codes, because calendars are often shared.
 pub(crate) async fn send_calendar_file(visit: &Visit) -> Outcome<Answer> {
     let (order, event) = read_order(visit).await?;
-    let (tickets, performance) = (list_tickets(visit, &order.buyer_id).await?, &event.performance);
-    let start_ms =
-        to_ms(performance.start_time).filter(|_| !tickets.is_empty()).ok_or_else(ShopError::not_found)?;
     let url = format!("{}/tickets/{}", visit.shop.settings.url, order.name);
-    let seats: Vec<u32> = tickets.iter().map(|ticket| ticket.seat).collect();
-    let description = visit.translate(
-        "calendar_entry",
-        context! { seats, url => url.as_str(), ..describe_order(&order, &event) },
-    )?;
-    let write_time = |at_ms| to_zoned(at_ms, "").strftime("%Y%m%dT%H%M%SZ").to_string();
-    // With the same id and a higher sequence, a later download replaces the event in the buyer's calendar.
-    let age_s = now_ms().saturating_sub(to_ms(order.create_time).unwrap_or(0)) / 1_000;
-    let mut entry = icalendar::Event::new();
-    entry
-        .uid(&derive_uuid(&format!("calendar {} {}", order.buyer_id, order.name)))
-        .sequence(u32::try_from(age_s).unwrap_or(u32::MAX));
-    entry.add_property("DTSTAMP", write_time(now_ms())).add_property("DTSTART", write_time(start_ms));
-    entry
-        .summary(&performance.display_name)
-        .location(&event.venue.display_name)
-        .description(&description)
-        .url(&url);
-    if let Some(running_time) = find_show(&visit.shop.catalogue.list_shows().await, &performance.name)
-        .and_then(|show| show.running_time)
-    {
-        entry.add_property("DTEND", write_time(start_ms + duration_ms(&running_time).unsigned_abs()));
-    }
-    let file = Calendar::new().push(entry.done()).to_string();
-    Ok(Answer::new("text/calendar; charset=utf-8", file)
-        .with_file_name(&format!("{}.ics", id_of(&performance.name))))
+    let values =
+        context! { seats => list_own_seats(&order), url => url.as_str(), ..describe_order(&order, &event) };
+    let request = v1::GetCalendarEntryRequest {
+        order: order.name.clone(),
+        buyer_id: order.buyer_id.clone(),
+        language: visit.language.tag.clone(),
+        description: visit.translate("calendar_entry", values)?,
+        url,
+    };
+    Ok(Answer::new("text/calendar; charset=utf-8", visit.shop.node.call(request).await?.content)
+        .with_file_name(&format!("{}.ics", id_of(&event.performance.name))))
 }
 
 /// The tickets that a buyer holds of the order in the path.
 pub(super) async fn list_tickets(visit: &Visit, holder: &str) -> Outcome<Vec<v1::IssuedTicket>> {
-    let request =
-        v1::ListTicketsRequest { parent: visit.name().into(), buyer_id: holder.into(), ..Default::default() };
+    let request = v1::ListTicketsRequest {
+        parent: visit.name().into(),
+        buyer_id: holder.into(),
+        with_prices: true,
+        ..Default::default()
+    };
     let mut tickets = visit.shop.node.call(request).await?.tickets;
     // The node does not withhold codes from a cashier, and the shop's token may have that role.
     tickets.iter_mut().filter(|ticket| ticket.reveal_time.is_some()).for_each(|ticket| ticket.code.clear());

@@ -19,9 +19,8 @@ use crate::visit::Visit;
 pub(crate) async fn show_transfers(visit: &Visit) -> Outcome<Answer> {
     let (order, event) = read_order(visit).await?;
     let open = visit.shop.node.call(v1::ListTransfersRequest { order: order.name.clone() }).await?.transfers;
-    let is_free = |seat: &&u32| open.iter().all(|transfer| !transfer.seats.contains(seat));
     let values = context! {
-        seats => super::orders::list_own_seats(&order).iter().filter(is_free).copied().collect::<Vec<_>>(),
+        seats => super::orders::list_allowed_seats(&order, |line| &line.transfer),
         transfers => open.iter().map(|transfer| show("TicketTransfer", transfer)).collect::<Vec<_>>(),
         failure => visit.form.text("failure"),
         ..describe_order(&order, &event)

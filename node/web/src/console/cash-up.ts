@@ -1,7 +1,6 @@
 // The takings of a period over all performances, by day, cashier and channel.
 
 import type { CashUp, CashUpLine } from "../../api/earlybird/v1/box_office_pb.js";
-import type { SalesSums } from "../../api/earlybird/v1/payments_pb.js";
 import { h, update } from "../element/dom";
 import { toLocal } from "../time";
 import type { ConsoleApi } from "./api";
@@ -9,11 +8,11 @@ import { button, onPress } from "./controls";
 import { choice, field, fields, FormReader, hint } from "./form";
 import { counterWords, doorWords, explainFailure, nameChannel, officeWords as text } from "./format";
 import { describeMenu, type Page } from "./sales";
-import { describeSheet, downloadSheet, type SheetRow, type SheetTable, sumBy } from "./sheet";
-import { listTimeZones, listVenues, readCashUp } from "./takings-of-days";
+import { describeSheet, downloadSheet, NO_SUMS, type SheetRow, type SheetTable } from "./sheet";
+import { listTimeZones, listVenues } from "./takings-of-days";
 
 export async function openCashUp(api: ConsoleApi, { head, main }: Page, signal: AbortSignal): Promise<void> {
-  const timeZones = listTimeZones(await listVenues(api));
+  const timeZones = await listTimeZones(api, await listVenues(api));
   if (signal.aborted) return;
   const today = toLocal(Date.now(), timeZones[0]).slice(0, 10);
   const dayField = (name: string, label: string): HTMLElement => field(name, label, { type: "date", value: today, required: true, min: "2000-01-01", max: "2199-12-31" });
@@ -32,7 +31,7 @@ export async function openCashUp(api: ConsoleApi, { head, main }: Page, signal: 
     shown = null;
     if (!form.checkValidity() || from > to) return refuse(text.noPeriod);
     try {
-      const cashUp = await readCashUp(api, from, to, zone);
+      const cashUp = await api.boxOffice.getCashUp({ firstDay: from, lastDay: to, timeZone: zone });
       if (turn !== reads) return;
       shown = { name: `cash-up-${from}-${to}.csv`, tables: tabulate(cashUp) };
       update(sheet, [h("h2", {}, text.cashUpOf(from, to, zone)), hint(text.cashUpHint), ...describeSheet(shown.tables, cashUp.damagedOrders)]);
@@ -53,20 +52,20 @@ export async function openCashUp(api: ConsoleApi, { head, main }: Page, signal: 
   await read();
 }
 
-function tabulate({ lines }: CashUp): SheetTable[] {
-  const row = (names: string[], { currencyCode: currency, sums }: CashUpLine & { sums: SalesSums }): SheetRow =>
+function tabulate({ lines, channelTotals, totals }: CashUp): SheetTable[] {
+  const row = (names: string[], { currencyCode: currency, sums = NO_SUMS }: CashUpLine): SheetRow =>
     ({ currency, cells: [...names, sums.seatsSold, sums.seatsReturned, { minor: sums.keptMinor + sums.refundedMinor }, { minor: sums.refundedMinor }, { minor: sums.keptMinor }] });
   const nameLine = (line: CashUpLine): string => (line.paidOutside ? text.paidOutside : nameChannel(line.channel));
   const figures = [text.ticketsSold, counterWords.returned, text.taken, text.refunded, text.net];
   return [{
     title: text.byChannel,
     heads: [counterWords.channel, ...figures],
-    rows: sumBy(lines, line => [line.currencyCode, line.channel, String(line.paidOutside)]).map(line => row([nameLine(line)], line)),
-    totals: sumBy(lines, line => [line.currencyCode]).map(line => row([counterWords.total], line)),
+    rows: channelTotals.map(line => row([nameLine(line)], line)),
+    totals: totals.map(line => row([counterWords.total], line)),
   }, {
     title: text.byCashier,
     heads: [text.day, text.cashier, counterWords.channel, ...figures],
-    rows: sumBy(lines, line => [line.day, line.cashier, line.currencyCode, line.channel, String(line.paidOutside)]).map(line => row([line.day, line.cashierName || line.cashier, nameLine(line)], line)),
+    rows: lines.map(line => row([line.day, line.cashierName || line.cashier, nameLine(line)], line)),
     totals: [],
   }];
 }

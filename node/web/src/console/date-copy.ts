@@ -1,13 +1,11 @@
 // Adds a date with the terms of an existing one, also to that one's show.
 
-import { createUuid } from "../element/api";
+import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import { h } from "../element/dom";
 import type { Sale } from "../element/sale";
 import type { ConsoleApi } from "./api";
-import { copyDate } from "./copied-date";
 import { hint, timeField } from "./form";
-import { BROWSER_ZONE, day, setUpWords as text, shorten, words } from "./format";
-import { nameDate } from "./ids";
+import { BROWSER_ZONE, day, setUpWords as text, words } from "./format";
 import { createPanel } from "./panel";
 import { CALL } from "./sender";
 import { findShow } from "./show-of-date";
@@ -22,21 +20,13 @@ export function createDateCopy(api: ConsoleApi, sale: Sale): HTMLElement {
       return { original, show: await findShow(api, original) };
     },
     describe: ({ show }) => [hint(text.copyHint(timeZone, show?.title ?? "")), timeField("start", words.begins, { required: true })],
-    prepare: (form, { original, show }) => {
+    prepare: (form, { original }) => {
       const startMs = Number(form.time("start", timeZone));
       if (startMs <= Date.now()) form.refuse("start", text.notInFuture);
-      const request = { performanceId: nameDate(shorten(original.name), form.text("start")), performance: copyDate(original, startMs) };
       return async requestId => {
-        const copy = await api.catalog.createPerformance({ ...request, requestId }, CALL);
-        if (show) await addToShow(api, show.name, copy.name);
+        const copy = await api.admin.copyPerformance({ name: original.name, startTime: timestampFromMs(startMs), requestId }, CALL);
         return h("p", {}, h("a", { class: "plain-link", href: `#/${copy.name}` }, text.copied(day(copy.startTime))));
       };
     },
   });
-}
-
-async function addToShow(api: ConsoleApi, name: string, performance: string): Promise<void> {
-  const { dates, etag } = await api.shows.getShow({ name }, CALL);
-  if (dates.some(date => date.performance === performance)) return;
-  await api.shows.updateShow({ show: { name, etag, dates: [...dates, { performance }] }, updateMask: { paths: ["dates"] }, requestId: createUuid() }, CALL);
 }

@@ -10,7 +10,7 @@ import { ScanList } from "./scan-list";
 import { explainScan, nameOutcome } from "./scan-text";
 import { CALL, Sender } from "./sender";
 import { findTickets, readOrder } from "./ticket-search";
-import { openTicketSheet } from "./ticket-sheet";
+import { showTickets } from "./ticket-sheet";
 
 export const PRESENCE_COLORS: Partial<Record<Presence, string>> = { [Presence.INSIDE]: "sold", [Presence.EXITED]: "held", [Presence.NOT_ENTERED]: "free" };
 
@@ -110,8 +110,7 @@ export class DoorDesk {
 
   private async showTicket(seat: number): Promise<void> {
     const parent = this.tickets.find(each => each.seat === seat)?.order;
-    const tickets = parent ? (await this.door.api.tickets.listTickets({ parent, withNames: true }, CALL)).tickets.filter(each => each.seat === seat) : [];
-    if (tickets.length) this.openSheet(tickets);
+    if (parent) await this.openSheet(parent, seat);
     else this.result = { seat, text: text.noTickets, isRefusal: true };
   }
 
@@ -120,12 +119,12 @@ export class DoorDesk {
     const ticket = await api.tickets.reissueTicket({ performance: sale.performance.name, seat, requestId }, CALL);
     await Promise.all([this.reread(seat), this.door.refresh()]);
     this.result = { seat, text: text.reissued(names.name(seat)), isRefusal: false };
-    this.openSheet([ticket]);
+    await this.openSheet(ticket.order, seat);
   }
 
-  private openSheet(tickets: IssuedTicket[]): void {
+  private async openSheet(order: string, seat: number): Promise<void> {
     // Another page may be open by now.
-    if (this.element.isConnected) openTicketSheet(this.door.sale, tickets);
+    if (this.element.isConnected) await showTickets(this.door.api, this.door.sale, order, seat);
   }
 
   private render(): void {

@@ -21,4 +21,4 @@ export const addOrganiser = (id: string, organiser: string): string => (organise
 export const findOrganiser = (name: string): string => /\/([a-z0-9-]+?)--/.exec(name)?.[1] ?? "";
 
 /** The id of one date, as `apply` makes it. `start` is a time at the venue, such as `2027-04-07T19:30`. */
-export const nameDate = (id: string, start: string): string => `${id.replace(/-\d{8}-\d{4}$/, "")}-${start.replace(/[-:]/g, "").replace("T", "-")}`;
+export const nameDate = (id: string, start: string): string => `${id}-${start.replace(/[-:]/g, "").replace("T", "-")}`;

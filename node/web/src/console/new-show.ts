@@ -1,11 +1,5 @@
-// Creates a show with its dates and codes. As with `apply`, the node checks the show and every date before anything is created.
+// The page that creates a show with its dates and codes.
 
-import { fromJson, type JsonObject } from "@bufbuild/protobuf";
-import { CreateAccessCodesRequestSchema } from "../../api/earlybird/v1/access_codes_pb.js";
-import { PerformanceSchema } from "../../api/earlybird/v1/catalog_pb.js";
-import { CampaignSchema } from "../../api/earlybird/v1/coupons_pb.js";
-import { ShowSchema } from "../../api/earlybird/v1/shows_pb.js";
-import { createUuid } from "../element/api";
 import { h, update } from "../element/dom";
 import { loadVenue } from "../element/venue";
 import type { ConsoleApi } from "./api";
@@ -15,19 +9,13 @@ import { choice, readForm } from "./form";
 import { setUpWords as text, shorten, words } from "./format";
 import { createFallbackId } from "./ids";
 import { brand, type Page } from "./sales";
-import { CALL, Sender } from "./sender";
-import { type ShowDraft, writePerformance, writeSaleFile } from "./show-draft";
+import { Sender } from "./sender";
+import { ShowCreation, withFreshIds } from "./show-creation";
+import { type ShowDraft, writeSaleFile } from "./show-draft";
 import { type ChosenHall, describeShowForm, readShowForm } from "./show-form";
 import { listVenues } from "./takings-of-days";
 
 const MINUTE_MS = 60_000;
-
-/** One resource to create. `key` has its whole content. */
-interface Creation {
-  key: string;
-  check?(): Promise<unknown>;
-  create(requestId: string): Promise<unknown>;
-}
 
 /** `hallId` is empty for the first hall. */
 export async function openNewShow(api: ConsoleApi, hallId: string, { head, main }: Page, signal: AbortSignal): Promise<void> {
@@ -49,8 +37,8 @@ function createForm(api: ConsoleApi, chosen: ChosenHall): HTMLElement {
   const submit = h("button", { class: "main" }, text.createShow);
   const form = h("form", { class: "setting" }, entries, h("div", { class: "acts" }, submit, button("file", text.downloadSaleFile)), status) as HTMLFormElement;
   const [fallbackId, nowMs] = [createFallbackId("show"), Math.floor(Date.now() / MINUTE_MS) * MINUTE_MS];
-  /** The request id of each creation that was sent. After a refusal, the corrected form repeats the unchanged ones harmlessly. */
-  const sent = new Map<string, string>();
+  /** The last creation that has begun, and the sale file of the form that it was made from. */
+  let begun: { creation: ShowCreation; file: string } | null = null;
   let created: ShowDraft | null = null;
 
   const render = (): void => {
@@ -60,22 +48,25 @@ function createForm(api: ConsoleApi, chosen: ChosenHall): HTMLElement {
   };
   const sender = new Sender(render);
   const read = (): ShowDraft | null => created ?? readForm(form, reader => readShowForm(reader, chosen, fallbackId, nowMs));
-  const check = async (creations: Creation[]): Promise<void> => {
-    for (const creation of creations) if (!sent.has(creation.key)) await creation.check?.();
+  const prepare = async (draft: ShowDraft): Promise<ShowCreation> => {
+    const file = writeSaleFile(draft);
+    if (begun?.file === file) return begun.creation;
+    if (begun) begun.file = "";
+    await begun?.creation.abandon();
+    const creation = new ShowCreation(api, begun ? withFreshIds(draft) : draft, chosen.venue);
+    await creation.check();
+    begun = { creation, file };
+    return creation;
   };
+
   form.addEventListener("submit", event => {
     event.preventDefault();
     const draft = read();
     if (!draft || created) return;
-    const creations = listCreations(api, draft, chosen);
     void sender.run(async () => {
-      await check(creations);
-      for (const { key, create } of creations) {
-        const requestId = sent.get(key) ?? createUuid();
-        sent.set(key, requestId);
-        await create(requestId);
-      }
-      created = draft;
+      const creation = await prepare(draft);
+      await creation.run();
+      created = creation.draft;
       status.focus();
     });
   });
@@ -84,41 +75,9 @@ function createForm(api: ConsoleApi, chosen: ChosenHall): HTMLElement {
     const draft = read();
     if (!draft) return;
     void sender.run(async () => {
-      await check(listCreations(api, draft, chosen));
+      if (!begun) await new ShowCreation(api, draft, chosen.venue).check();
       download(`${draft.id}.toml`, writeSaleFile(draft), "application/toml");
     });
   });
   return form;
-}
-
-function listCreations(api: ConsoleApi, draft: ShowDraft, { venue: { name, categories, capacity, timeZone } }: ChosenHall): Creation[] {
-  const performances = draft.dates.map(date => `performances/${date.id}`);
-  const dates = draft.dates.map((date): Creation => {
-    const json = writePerformance(draft, date);
-    const performance = fromJson(PerformanceSchema, json);
-    return {
-      key: JSON.stringify(json),
-      check: () => api.catalog.validatePerformance({ performance, venue: { name, categories, capacity, timeZone } }, CALL),
-      create: requestId => api.catalog.createPerformance({ performanceId: date.id, performance, requestId }, CALL),
-    };
-  });
-  const showJson: JsonObject = { ...draft.show, name: `shows/${draft.id}`, dates: performances.map(performance => ({ performance })) };
-  const show = fromJson(ShowSchema, showJson);
-  const codes = draft.accessCodes.map(({ id, ...set }): Creation => ({
-    key: JSON.stringify([id, set]),
-    create: requestId => api.accessCodes.createAccessCodes(fromJson(CreateAccessCodesRequestSchema, { ...set, parent: `accessCodeSets/${id}`, request_id: requestId }), CALL),
-  }));
-  const campaigns = draft.campaigns.map(({ id, ...campaign }): Creation => ({
-    key: JSON.stringify([id, campaign, performances]),
-    create: requestId => api.coupons.createCampaign({ campaignId: id, campaign: fromJson(CampaignSchema, { ...campaign, performances }), requestId }, CALL),
-  }));
-  return [
-    ...dates,
-    {
-      key: JSON.stringify(showJson),
-      check: () => api.shows.validateShow({ show, isNew: true, plannedPerformances: performances }, CALL),
-      create: requestId => api.shows.createShow({ showId: draft.id, show, requestId }, CALL),
-    },
-    ...codes, ...campaigns,
-  ];
 }

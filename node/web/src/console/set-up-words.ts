@@ -35,7 +35,7 @@ const en = {
 
   copyDate: "Copy to a new date", copyNow: "Create date", copied: (start: string) => `Created ${start}`,
   copyHint: (timeZone: string, show: string) =>
-    `The new date gets these prices, ticket types, allotments and sale opening${show && `, and joins ${show}`}. Blocked seats and promo codes are not copied. Times are in ${timeZone}.`,
+    `The new date gets these prices, ticket types, allotments and sale opening${show && `, and joins ${show}`}. Codes for the whole show apply to it. Blocked seats are not copied. Times are in ${timeZone}.`,
 };
 
 const ko: typeof en = {
@@ -70,7 +70,7 @@ const ko: typeof en = {
   createShow: "공연 만들기", downloadSaleFile: "판매 파일로 내려받기", created: dates => `${dates}회차 공연이 등록되었습니다.`,
 
   copyDate: "새 회차로 복사", copyNow: "회차 만들기", copied: start => `${start} 회차 등록 완료`,
-  copyHint: (timeZone, show) => `가격, 권종, 할당 좌석, 티켓 오픈 시각이 복사됩니다${show && `(작품: ${show})`}. 판매 보류 좌석과 할인 코드는 복사되지 않습니다. 시각은 ${timeZone} 기준입니다.`,
+  copyHint: (timeZone, show) => `가격, 권종, 할당 좌석, 티켓 오픈 시각이 복사됩니다${show && `(작품: ${show})`}. 작품 전체에 적용되는 코드는 새 회차에도 적용됩니다. 판매 보류 좌석은 복사되지 않습니다. 시각은 ${timeZone} 기준입니다.`,
 };
 
 export const SET_UP_WORDS: Record<Language, typeof en> = { en, ko };

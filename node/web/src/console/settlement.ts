@@ -14,7 +14,7 @@ import { counterWords, day, doorWords, nameChannel, officeWords as text, shorten
 import { nameOrderState } from "./order-list";
 import { brand, type Page } from "./sales";
 import { Sender } from "./sender";
-import { type Cell, describeSheet, downloadSheet, type SheetRow, type SheetTable, sumBy } from "./sheet";
+import { type Cell, describeSheet, downloadSheet, NO_SUMS, type SheetRow, type SheetTable } from "./sheet";
 import { findShow } from "./show-of-date";
 import { listVenues } from "./takings-of-days";
 
@@ -28,14 +28,16 @@ interface SettledDate {
 export async function openSettlement(api: ConsoleApi, name: string, { head, main }: Page, signal: AbortSignal): Promise<void> {
   const [show, venues] = await Promise.all([name.startsWith("shows/") ? api.shows.getShow({ name }) : undefined, listVenues(api)]);
   const dates: SettledDate[] = [];
-  for (const each of show?.dates.map(date => date.performance) ?? [name]) {
-    const [performance, settlement] = await Promise.all([api.catalog.getPerformance({ name: each }), api.payments.getSettlement({ performance: each })]);
+  const sheet = await api.payments.getSettlementSheet({ name });
+  for (const settlement of sheet.dates) {
+    const [performance, door] = await Promise.all([api.catalog.getPerformance({ name: settlement.performance }), api.checkIns.getDoorStatus({ performance: settlement.performance })]);
     if (signal.aborted) return;
+    settlement.attendance = door.inside + door.exited;
     dates.push({ performance, settlement, timeZone: venues.find(venue => venue.name === performance.venue)?.timeZone ?? "" });
   }
   dates.sort((a, b) => toMs(a.performance.startTime) - toMs(b.performance.startTime));
   const title = `${text.settlement}: ${show?.title ?? dates[0].performance.displayName}`;
-  const tables = [tabulateHouse(dates), tabulateTickets(dates), tabulateTax(dates.flatMap(date => date.settlement.taxes))].filter(table => table !== null);
+  const tables = [tabulateHouse(dates), tabulateTickets(sheet.totals), tabulateTax(sheet.totals.flatMap(total => total.taxes))].filter(table => table !== null);
 
   const tools = h("div", { class: "setting screen", "data-key": "tools", tabindex: -1 });
   const render = (): void => update(tools, [h("div", { class: "acts" }, button("print", doorWords.print), button("csv", text.csv), button("orders", text.ordersCsv)), sender.describe()]);
@@ -55,12 +57,7 @@ export async function openSettlement(api: ConsoleApi, name: string, { head, main
 }
 
 function tabulateHouse(dates: SettledDate[]): SheetTable {
-  const countSeats = ({ capacity, attendance, lines }: Settlement): number[] => {
-    const valid = (complimentary: boolean): number =>
-      lines.reduce((sum, line) => sum + (line.complimentary === complimentary && line.sums ? Number(line.sums.seatsSold - line.sums.seatsReturned) : 0), 0);
-    return [capacity, valid(false), valid(true), attendance];
-  };
-  const counts = dates.map(date => countSeats(date.settlement));
+  const counts = dates.map(({ settlement }) => [settlement.capacity, settlement.paidTickets, settlement.complimentaryTickets, settlement.attendance].map(Number));
   const nameDate = ({ performance: { name, startTime, cancellation }, timeZone }: SettledDate): string => `${day(startTime, timeZone) || shorten(name)}${cancellation ? ` (${words.cancelled})` : ""}`;
   return {
     title: text.house,
@@ -70,31 +67,25 @@ function tabulateHouse(dates: SettledDate[]): SheetTable {
   };
 }
 
-function tabulateTickets(dates: SettledDate[]): SheetTable {
-  const lines = dates.flatMap(({ settlement }) => settlement.lines.map(line => ({ ...line, currency: settlement.currencyCode })));
-  const row = (names: Cell[], { currency, sums }: { currency: string; sums: SalesSums }): SheetRow => {
+function tabulateTickets(totals: Settlement[]): SheetTable {
+  const row = (names: Cell[], { currency, sums = NO_SUMS }: { currency: string; sums?: SalesSums }): SheetRow => {
     const amounts = [sums.priceMinor, sums.feeMinor, sums.discountMinor, sums.refundedMinor, sums.refundFeeMinor, sums.keptMinor];
     return { currency, cells: [...names, sums.seatsSold, sums.seatsReturned, ...amounts.map(minor => ({ minor }))] };
   };
-  const groups = sumBy(lines, line => [line.currency, line.complimentary, line.category, line.ticketType, line.unitPriceMinor]);
+  const groups = totals.flatMap(total => total.lines.map(line => ({ ...line, currency: total.currencyCode })));
   return {
     title: doorWords.tickets,
     heads: [words.price, text.ticketType, text.each, text.ticketsSold, counterWords.returned, text.faceValue, text.bookingFees, text.discounts, text.refunded, text.refundFees, text.net],
     rows: groups.map(line => row([line.category, line.complimentary ? counterWords.complimentary : line.ticketType || counterWords.standard, { minor: line.unitPriceMinor }], line)),
-    totals: sumBy(lines, line => [line.currency]).map(line => row([counterWords.total, "", ""], line)),
+    totals: totals.map(all => row([counterWords.total, "", ""], { currency: all.currencyCode, sums: all.total })),
   };
 }
 
 /** Null if no order has recorded a tax. */
 function tabulateTax(taxes: ReportTax[]): SheetTable | null {
   if (taxes.every(tax => tax.basisPoints === undefined)) return null;
-  const rates = new Map<string, { tax: ReportTax; gross: bigint; included: bigint }>();
-  for (const tax of taxes) {
-    const key = JSON.stringify([tax.currencyCode, tax.rate, tax.basisPoints]);
-    const { gross, included } = rates.get(key) ?? { gross: 0n, included: 0n };
-    rates.set(key, { tax, gross: gross + tax.soldMinor - tax.refundedMinor, included: included + (tax.soldTaxMinor ?? 0n) - (tax.refundedTaxMinor ?? 0n) });
-  }
-  const rows = [...rates.values()].map(({ tax: { currencyCode: currency, rate, basisPoints }, gross, included }): SheetRow =>
+  const kept = taxes.map(tax => ({ tax, gross: tax.soldMinor - tax.refundedMinor, included: (tax.soldTaxMinor ?? 0n) - (tax.refundedTaxMinor ?? 0n) }));
+  const rows = kept.map(({ tax: { currencyCode: currency, rate, basisPoints }, gross, included }): SheetRow =>
     ({ currency, cells: basisPoints === undefined ? [text.noTaxRecorded, { minor: gross }, ""] : [`${rate} (${basisPoints / 100}%)`, { minor: gross }, { minor: included }] }));
   return { title: text.tax, heads: [text.taxRate, text.withTax, text.taxIncluded], rows, totals: [] };
 }

@@ -24,19 +24,7 @@ export interface SheetTable {
   totals: SheetRow[];
 }
 
-const SUMMED = ["seatsSold", "seatsReturned", "priceMinor", "feeMinor", "discountMinor", "refundedMinor", "refundFeeMinor", "keptMinor"] as const;
-
-/** Adds up the lines that have the same key. Each group keeps the other fields of its first line. */
-export function sumBy<Line extends { sums?: SalesSums }>(lines: Line[], keyOf: (line: Line) => unknown[]): (Line & { sums: SalesSums })[] {
-  const groups = new Map<string, Line & { sums: SalesSums }>();
-  for (const line of lines) {
-    const key = JSON.stringify(keyOf(line).map(String));
-    const group = groups.get(key) ?? { ...line, sums: create(SalesSumsSchema) };
-    for (const name of SUMMED) group.sums[name] += line.sums?.[name] ?? 0n;
-    groups.set(key, group);
-  }
-  return [...groups.values()];
-}
+export const NO_SUMS: SalesSums = create(SalesSumsSchema);
 
 export function describeSheet(tables: SheetTable[], damagedOrders: string[]): HTMLElement[] {
   const describeCell = (cell: Cell, currency: string): HTMLElement =>

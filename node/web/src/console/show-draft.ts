@@ -6,7 +6,7 @@ import { isStanding } from "../hall/standing";
 import type { Hall } from "../hall/types";
 import { toLocal } from "../time";
 
-const HOUR_MS = 3_600_000;
+const HOUR_S = 3_600;
 
 export interface DraftAllotment {
   id: string;
@@ -34,28 +34,33 @@ export interface ShowDraft {
 /** The values that a sale file writes differently from the API. */
 interface Notation {
   time(ms: number): string;
-  beforeStart(hours: number): string;
+  beforeStart(hours: number, field: string): string | null;
   seats(seats: number[]): JsonValue[];
 }
 
 function writeTerms({ terms, openMs, presale, allotments }: ShowDraft, { time, beforeStart, seats }: Notation): JsonObject {
-  const phases: JsonObject[] = [{ kind: "GENERAL", open_time: time(openMs), close_time: beforeStart(0), waitlist_open: true }];
+  const phases: JsonObject[] = [{ kind: "GENERAL", open_time: time(openMs), close_time: beforeStart(0, `phases[${presale ? 1 : 0}].close_time`), waitlist_open: true }];
   if (presale) phases.unshift({ kind: "PRESALE", grades: presale.grades, open_time: time(presale.openMs), close_time: time(openMs), waitlist_open: true });
   return {
     ...terms,
     phases,
-    allotments: allotments.map(each =>
-      ({ id: each.id, display_name: each.name, grades: each.grades, seats: seats(each.seats), ...(each.releaseHours !== null && { release_time: beforeStart(each.releaseHours) }) })),
+    allotments: allotments.map((each, index) =>
+      ({ id: each.id, display_name: each.name, grades: each.grades, seats: seats(each.seats), ...(each.releaseHours !== null && { release_time: beforeStart(each.releaseHours, `allotments[${index}].release_time`) }) })),
   };
 }
 
 const writeInstant = (ms: number): string => new Date(ms).toISOString();
 
 /** A `Performance` in the JSON form of the API. */
-export const writePerformance = (draft: ShowDraft, { id, startMs }: ShowDraft["dates"][number]): JsonObject => ({
-  ...writeTerms(draft, { time: writeInstant, beforeStart: hours => writeInstant(startMs - hours * HOUR_MS), seats: seats => seats }),
-  name: `performances/${id}`, venue: `venues/${draft.venue.id}`, start_time: writeInstant(startMs),
-});
+export function writePerformance(draft: ShowDraft, { id, startMs }: ShowDraft["dates"][number]): JsonObject {
+  const relative: JsonObject[] = [];
+  const beforeStart = (hours: number, field: string): null => {
+    relative.push({ field, offset: `${Math.round(-hours * HOUR_S)}s` });
+    return null;
+  };
+  const terms = writeTerms(draft, { time: writeInstant, beforeStart, seats: seats => seats });
+  return { ...terms, relative_times: relative, name: `performances/${id}`, venue: `venues/${draft.venue.id}`, start_time: writeInstant(startMs) };
+}
 
 export function writeSaleFile(draft: ShowDraft): string {
   const { id, venue, show, dates, accessCodes, campaigns } = draft;

@@ -1,27 +1,16 @@
-// Reads the takings of whole days at the venues.
+// The venues, and the time zones in which takings are counted.
 
-import { type Timestamp, timestampFromMs } from "@bufbuild/protobuf/wkt";
-import type { CashUp } from "../../api/earlybird/v1/box_office_pb.js";
 import type { Venue } from "../../api/earlybird/v1/catalog_pb.js";
 import { readPages } from "../element/api";
-import { fromLocal } from "../time";
 import type { ConsoleApi } from "./api";
 import { BROWSER_ZONE } from "./format";
 
-const DAY_MS = 86_400_000;
-
 export const listVenues = (api: ConsoleApi): Promise<Venue[]> => readPages(pageToken => api.catalog.listVenues({ pageSize: 1000, pageToken }), page => page.venues);
 
-/** The time zones of the venues, with the browser's first if it is one of them. Only the browser's if no venue has one. */
-export function listTimeZones(venues: Venue[]): string[] {
-  const zones = venues.map(venue => venue.timeZone).filter(Boolean);
-  return [...new Set(!zones.length || zones.includes(BROWSER_ZONE) ? [BROWSER_ZONE, ...zones] : zones)];
-}
-
-/** `from` and `to` are days such as `2027-05-01`, and both count. */
-export function readCashUp(api: ConsoleApi, from: string, to: string, timeZone: string): Promise<CashUp> {
-  // Some zones skip midnight when their clocks go forward.
-  const startOf = (day: string): Timestamp => timestampFromMs(fromLocal(`${day}T00:00`, timeZone) ?? Number(fromLocal(`${day}T01:00`, timeZone)));
-  const dayAfter = new Date(Date.parse(to) + DAY_MS).toISOString().slice(0, 10);
-  return api.boxOffice.getCashUp({ fromTime: startOf(from), toTime: startOf(dayAfter), timeZone });
+/** The seller's time zone, and then those of the venues, with the browser's first and UTC last. Only the browser's if none is set. */
+export async function listTimeZones(api: ConsoleApi, venues: Venue[]): Promise<string[]> {
+  const rank = (zone: string): number => (zone === "UTC" ? 2 : Number(zone !== BROWSER_ZONE));
+  const ofVenues = venues.map(venue => venue.timeZone).sort((a, b) => rank(a) - rank(b));
+  const zones = [(await api.catalog.getSeller({ asShown: true })).timeZone, ...ofVenues].filter(Boolean);
+  return zones.length ? [...new Set(zones)] : [BROWSER_ZONE];
 }

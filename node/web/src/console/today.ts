@@ -6,8 +6,7 @@ import { toLocal } from "../time";
 import type { ConsoleApi } from "./api";
 import { describeTasks, findTasks } from "./attention";
 import { count, day, explainFailure, money, nameChannel, officeWords as text, words } from "./format";
-import { sumBy } from "./sheet";
-import { listTimeZones, readCashUp } from "./takings-of-days";
+import { listTimeZones } from "./takings-of-days";
 
 /** Each read makes the database go through all orders. */
 const REFRESH_MS = 60_000;
@@ -30,11 +29,11 @@ export class Today {
   }
 
   private async describeTakings(venues: Venue[]): Promise<HTMLElement[]> {
-    const [timeZone] = listTimeZones(venues);
+    const [timeZone] = await listTimeZones(this.api, venues);
     const today = toLocal(Date.now(), timeZone).slice(0, 10);
-    const { lines } = await readCashUp(this.api, today, today, timeZone);
-    const figures = sumBy(lines, line => [line.currencyCode, line.channel]).map(({ channel, currencyCode, sums }) =>
-      h("div", {}, h("dt", {}, nameChannel(channel)), h("dd", {}, money(sums.keptMinor, currencyCode), h("small", {}, words.sold(count(sums.seatsSold - sums.seatsReturned))))));
+    const { channelTotals } = await this.api.boxOffice.getCashUp({ firstDay: today, lastDay: today, timeZone });
+    const figures = channelTotals.map(({ channel, paidOutside, currencyCode, sums }) => sums &&
+      h("div", {}, h("dt", {}, paidOutside ? text.paidOutside : nameChannel(channel)), h("dd", {}, money(sums.keptMinor, currencyCode), h("small", {}, words.sold(count(sums.seatsSold - sums.seatsReturned))))));
     return [figures.length ? h("dl", { class: "forecast" }, figures) : h("p", { class: "empty" }, text.nothingToday)];
   }
 

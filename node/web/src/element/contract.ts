@@ -19,6 +19,10 @@ export interface SeatMapAttributes {
   lang?: string | undefined;
   /** The time zone for a venue that has none, such as `Asia/Seoul`. Default: the browser's. */
   "time-zone"?: string | undefined;
+  /** A JSON object with texts that replace the built-in ones, by their keys in `[seat_map]` of the shop's language files. */
+  texts?: string | undefined;
+  /** With `few`, the panel names the seats that are left only from ten, or a tenth, down. Default: `all`. */
+  counts?: "all" | "few" | undefined;
   /** The buyer's access code. It is sent with each hold and waitlist request, and opens the presales and allotments of its grade. */
   "access-code"?: string | undefined;
   /** The id of the only allotment whose seats are shown as free, beside the public seats. Default: all that the buyer may use; none with `mode="pick"`. */

@@ -16,6 +16,8 @@ export interface PanelState {
   language: Language;
   /** For times at a venue that has no time zone; empty for that of the browser. */
   timeZone: string;
+  /** Whether the seats that are left are named only when they are few. */
+  countsFew: boolean;
   /** Those of the prices, by their number. */
   colors: string[];
   /** How many seats "the best" are. */

@@ -28,7 +28,7 @@ import { Streams } from "./streams";
 import { getStyleSheet } from "./style";
 import { showTip } from "./tip";
 import { TokenRequests } from "./token-requests";
-import { formatSpan, WORDS, type Language } from "./words";
+import { formatSpan, readWords, type Language, type Words } from "./words";
 
 /** How often counts and lists are brought up to date. Seats on the map change at once. */
 const PANEL_MS = 250;
@@ -52,7 +52,7 @@ const NOWHERE: Spot = { seat: -1, block: -1 };
 /** An object, so that the compiler reports a missing attribute. `token-lasts` is read each time it is needed. */
 const OBSERVED: Record<Exclude<keyof SeatMapAttributes, "token-lasts">, true> = {
   server: true, performance: true, buyer: true, lang: true, theme: true, "time-zone": true, token: true,
-  "access-code": true, allotment: true, mode: true, "pick-max": true, "pick-prices": true,
+  "access-code": true, allotment: true, mode: true, "pick-max": true, "pick-prices": true, texts: true, counts: true,
 };
 
 /** Server-side rendering has no `HTMLElement`. There the class is declared, but never used. */
@@ -130,7 +130,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     }
     if (name === "buyer" || name === "performance") this.tokenRequests.forgive();
     if (!this.isConnected) return;
-    if (name === "theme" || name === "lang") this.restyle();
+    if (name === "theme" || name === "lang" || name === "texts") this.restyle();
     // The first token does not wait for the next try.
     else if (name !== "token" || this.hasFailed || (before === null && !this.state)) this.restart();
     // What is open goes on with the new token, before the old one is over.
@@ -145,6 +145,10 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
   private get language(): Language {
     const language = this.closest("[lang]")?.getAttribute("lang") ?? navigator.language;
     return language.startsWith("ko") ? "ko" : "en";
+  }
+
+  private get words(): Words {
+    return readWords(this.language, this.getAttribute("texts") ?? "", this.closest("[lang]")?.getAttribute("lang") || undefined);
   }
 
   private applyTheme() {
@@ -178,7 +182,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
 
   private async start(signal: AbortSignal) {
     this.applyTheme();
-    const words = WORDS[this.language];
+    const words = this.words;
     const performance = this.getAttribute("performance");
     if (!performance) return this.tokenRequests.stop();
     update(this.host, [this.message]);
@@ -209,7 +213,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
       sale.deriveStates(this.getAttribute("pick-prices")?.split(" ").map(Number));
       const buyer = id ? new Buyer(api, sale, id, () => this.changed(), { accessCode, pickMax }) : null;
       const area = sale.hall.seated ? -1 : Math.max(0, sale.freeOfBlock.findIndex(free => free > 0));
-      this.state = { sale, buyer, words, language: this.language, timeZone: this.getAttribute("time-zone") ?? "", colors: [], party: 2, category: -1, area, asked: -1, openRow: -1, isOffline: false, hasPicture: false };
+      this.state = { sale, buyer, words, language: this.language, timeZone: this.getAttribute("time-zone") ?? "", countsFew: this.getAttribute("counts") === "few", colors: [], party: 2, category: -1, area, asked: -1, openRow: -1, isOffline: false, hasPicture: false };
       this.open(this.state);
       this.tellPicked();
       this.allotments = buyer && new Allotments(api, sale, { buyerId: buyer.id, accessCode, id: this.getAttribute("allotment") || (pickMax ? "" : null) }, {
@@ -249,7 +253,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
   }
 
   private showFailure({ reason, message }: Failure) {
-    if (!this.map) this.message.textContent = WORDS[this.language].failures[reason] ?? WORDS[this.language].failed;
+    if (!this.map) this.message.textContent = this.words.failures[reason] ?? this.words.failed;
     this.tell("earlybird-error", { reason, message });
   }
 
@@ -307,7 +311,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
       const isLit = free > 0 && (state.category < 0 || state.category === category);
       return styleStanding(this.palette, isLit ? colorOf(state, category) : undefined, [namePlacesLeft(state, free), money(state, sale.amountOf(first))]);
     };
-    return { ...createSkin({ ...this.palette, ...prices }), formatSeatsLeft: words.left, styleStanding: styleArea };
+    return { ...createSkin({ ...this.palette, ...prices }), formatSeatsLeft: this.getAttribute("counts") === "few" ? undefined : words.left, styleStanding: styleArea };
   }
 
   /** Seats have changed: all of them if none are named. */
@@ -367,7 +371,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     this.applyTheme();
     if (!this.state || !this.map) return;
     this.state.language = this.language;
-    this.state.words = WORDS[this.language];
+    this.state.words = this.words;
     this.map.skin = this.createSkin(this.state);
     this.overview?.refresh(0);
     this.render();

@@ -28,6 +28,7 @@ export function describePanel(state: PanelState): HTMLElement[] {
     isChoosing && describeAllotments(state),
     isAreaOpen ? describeStanding(state) : isChoosing && describePrices(state),
     isChoosing && !isAreaOpen && describeFee(state),
+    isChoosing && describeConcessions(state),
     isChoosing && !isAreaOpen && buyer && !buyer.isPicking && describeBest(state),
     hold && describeHold(state, hold),
     !hold && !isChoosing && describeChosen(state),
@@ -45,14 +46,28 @@ function describeTitle(state: PanelState, isSmall: boolean) {
 }
 
 function describeFoot(state: PanelState) {
-  return h("p", { class: "foot", "data-key": "foot" }, nameAllLeft(state));
+  const free = state.sale.prices.reduce((sum, price) => sum + price.free, 0);
+  return isCounted(state, { free, total: state.sale.hall.count }) && h("p", { class: "foot", "data-key": "foot" }, nameAllLeft(state));
+}
+
+const isCounted = ({ countsFew }: PanelState, { free, total }: { free: number; total: number }): boolean => !countsFew || free <= Math.max(10, total / 10);
+
+/** The ticket types that anyone can choose for these seats, or for any seats. */
+function describeConcessions(state: PanelState, seats: number[] = []): HTMLElement | false {
+  const { sale: { performance: { ticketTypes, bookingFeeMinor }, prices, hall }, words } = state;
+  const categories = seats.map(seat => prices[hall.category[seat]].category);
+  const offers = ticketTypes.filter(type => !type.boxOfficeOnly && !type.grades.length).flatMap(type => {
+    const amounts = type.prices.filter(price => !seats.length || categories.includes(price.category)).map(price => Number(price.amountMinor));
+    return amounts.length ? [words.priceFrom(type.name, money(state, Math.min(...amounts) + (type.waivesBookingFee ? 0 : Number(bookingFeeMinor))))] : [];
+  });
+  return offers.length > 0 && !state.buyer?.isPicking && h("p", { class: "concessions", "data-key": "concessions" }, words.concessions(offers.join(", ")));
 }
 
 function describePrices(state: PanelState) {
   const { sale, words, category } = state;
   const rows = [...sale.prices.entries()].sort(([, a], [, b]) => b.amount - a.amount).map(([index, price]) => price.total > 0 &&
     h("button", { type: "button", class: "price", "data-do": "price", "data-category": index, "aria-pressed": String(index === category), "--color": colorOf(state, index), "--part": `${(100 * price.free) / Math.max(1, price.total)}%` },
-      h("i", { class: "chip" }), h("b", {}, price.category), h("span", {}, words.left(price.free)), h("strong", {}, money(state, price.amount)), h("i", { class: "gauge" })));
+      h("i", { class: "chip" }), h("b", {}, price.category), h("span", {}, isCounted(state, price) && words.left(price.free)), h("strong", {}, money(state, price.amount)), !state.countsFew && h("i", { class: "gauge" })));
   return h("section", { class: "prices", "data-key": "prices" }, rows);
 }
 
@@ -119,7 +134,7 @@ function describeHold(state: PanelState, hold: Claim) {
   if (hold.isPaying) return h("section", { class: "hold", "data-key": "hold" }, h("p", { class: "note" }, words.paying), describeTickets(state, hold.seats));
   return h("section", { class: "hold", "data-key": "hold" },
     describeClock(hold, words.toPay, state.buyer?.canExtend(hold) && button("extend", words.moreTime, { class: "link", "data-claim": hold.name })),
-    describeTickets(state, hold.seats), describeSum(state, hold.amount),
+    describeTickets(state, hold.seats), describeConcessions(state, [...hold.seats]), describeSum(state, hold.amount),
     mainButton(state, "pay", words.pay(money(state, hold.amount)), { "data-claim": hold.name }),
     button("release", words.giveBack, { class: "quiet", "data-claim": hold.name }));
 }

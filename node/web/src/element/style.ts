@@ -26,7 +26,7 @@ button:hover { background: var(--soft); }
 button[aria-disabled=true], button:disabled { opacity: .55; cursor: default; }
 button.link { border: 0; padding: 0; height: 24px; background: none; font-size: 13px; text-decoration: underline; text-decoration-color: var(--edge); text-underline-offset: 3px; }
 button.quiet { border-color: transparent; color: var(--ink2); width: 100%; margin-top: 4px; }
-button.main { display: block; width: 100%; height: 52px; border-radius: 12px; border-color: var(--ink); background: var(--ink); color: var(--onink); font-size: 17px; }
+button.main { display: block; width: 100%; height: 52px; border-radius: 12px; border-color: var(--earlybird-accent, var(--ink)); background: var(--earlybird-accent, var(--ink)); color: var(--earlybird-onaccent, var(--onink)); font-size: 17px; }
 :focus-visible { outline: 2px solid var(--ink); outline-offset: 2px; }
 .frame { display: grid; grid-template: 56px minmax(0, 1fr) / minmax(0, 1fr) 392px; height: 100%; }
 .bar { grid-area: 1 / 1; display: flex; align-items: center; gap: 12px; padding: 0 24px; border-bottom: 1px solid var(--line); font-size: 14px; color: var(--ink2); white-space: nowrap; overflow: hidden; }
@@ -75,6 +75,7 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
 .price .gauge, .clock .gauge { display: block; height: 4px; border-radius: 2px; background: linear-gradient(var(--color), var(--color)) no-repeat 0 / var(--part) 100% var(--line); }
 .fee { margin-top: -12px; color: var(--ink2); font-size: 13px; line-height: 20px; }
 .best { display: flex; gap: 8px; }
+.concessions { margin: 4px 0; color: var(--ink2); font-size: 13px; line-height: 20px; }
 .best > button.main { position: static; height: 44px; font-size: inherit; }
 .best > button { flex: 1; min-width: 0; padding: 0 8px; }
 .party { display: flex; align-items: center; border: 1px solid var(--edge); border-radius: 10px; }
@@ -96,12 +97,12 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
 .tickets { display: grid; gap: 8px; }
 .clock + .tickets { margin-top: 24px; }
 .ticket { position: relative; display: grid; grid-template-columns: minmax(0, 1fr) minmax(108px, max-content); border-radius: 12px; background: linear-gradient(var(--color), var(--color)) no-repeat 0 / 6px 100% var(--soft); overflow: hidden; }
-.ticket dl { display: grid; grid-template-columns: 1.7fr 1fr 1fr; gap: 4px; padding: 11px 8px 12px 20px; min-width: 0; }
+.ticket dl { display: grid; grid-template-columns: 2.4fr 1fr 1fr; gap: 8px; padding: 11px 8px 12px 20px; min-width: 0; }
 .ticket .entry { grid-template-columns: minmax(0, 1fr) auto; }
 .ticket dt, .ticket span { display: block; font-size: 12px; line-height: 16px; color: var(--ink2); }
 /* The price says how wide it is, and the category wraps. */
 .ticket p span { width: 0; min-width: 100%; white-space: normal; }
-.ticket dd { font-size: 17px; line-height: 26px; font-weight: 700; letter-spacing: -.02em; white-space: nowrap; overflow: hidden; text-overflow: ellipsis; }
+.ticket dd { font-size: 17px; line-height: 26px; font-weight: 700; letter-spacing: -.02em; overflow-wrap: anywhere; }
 .ticket p { padding: 11px 14px 12px; text-align: right; white-space: nowrap; border-left: 1.5px dashed color-mix(in srgb, var(--ink) 18%, transparent); }
 .ticket p b { line-height: 26px; font-weight: 650; }
 .ticket .remove { position: absolute; right: 4px; top: 4px; width: 24px; height: 24px; padding: 0; border: 0; color: var(--ink2); }
@@ -166,6 +167,8 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
   .clock b { font-size: 28px; line-height: 32px; }
   .clock .gauge { margin-top: 6px; }
   .clock + .tickets { margin-top: 12px; }
+  .hold .ticket :is(dl, p) { padding-block: 3px; }
+  .hold .ticket :is(dd, p b) { line-height: 20px; }
   .sum { padding: 8px 0; }
   .main { position: sticky; bottom: 0; }
 }

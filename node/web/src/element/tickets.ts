@@ -1,7 +1,6 @@
 // A seat as a ticket: block, row and number in large type, as people look for them at the door.
 
 import { isStanding } from "../hall/standing";
-import { shortNames } from "../map/labels";
 import { button, colorOf, money, nameSeat, type PanelState } from "./describe";
 import { h } from "./dom";
 
@@ -12,7 +11,7 @@ function describeTicket(state: PanelState, seat: number, kind: Kind) {
   const { sale: { hall, prices }, words } = state;
   const price = prices[hall.category[seat]];
   const fact = (name: string, value: string) => h("div", {}, h("dt", {}, name), h("dd", {}, value));
-  const block = shortNames(hall.blocks)[hall.block[seat]];
+  const block = hall.blocks[hall.block[seat]].name;
   return h("li", { class: `ticket ${kind}`, part: "ticket", "data-key": `seat-${seat}`, "--color": colorOf(state, hall.category[seat]) },
     isStanding(hall, seat)
       ? h("dl", { class: "entry" }, fact(words.standing, block), fact(words.entryNumber, hall.number[seat]))

@@ -16,7 +16,7 @@ const en = {
   refusals: {
     [Verdict.ALREADY_INSIDE]: ["Already inside", "This ticket has already entered."],
     [Verdict.NOT_INSIDE]: ["Not inside", "This ticket has not entered, or has already left."],
-    [Verdict.VOID]: ["Void ticket", "It was refunded, exchanged or reissued."],
+    [Verdict.VOID]: ["Void ticket", "It was refunded, transferred, put up for resale, exchanged or reissued."],
     [Verdict.OTHER_PERFORMANCE]: ["Wrong performance", "Check the date and the title on the ticket."],
     [Verdict.OTHER_ZONE]: ["Wrong door", "Send the visitor to the door for this zone."],
     [Verdict.NOT_A_TICKET]: ["Not a ticket", "This code is not a valid ticket code."],
@@ -73,7 +73,7 @@ const ko: typeof en = {
   refusals: {
     [Verdict.ALREADY_INSIDE]: ["이미 입장함", "이미 입장한 티켓입니다."],
     [Verdict.NOT_INSIDE]: ["입장 상태 아님", "입장하지 않았거나 이미 퇴장한 티켓입니다."],
-    [Verdict.VOID]: ["무효 티켓", "환불, 좌석 변경 또는 재발급된 티켓입니다."],
+    [Verdict.VOID]: ["무효 티켓", "환불, 양도, 재판매 등록, 좌석 변경 또는 재발급된 티켓입니다."],
     [Verdict.OTHER_PERFORMANCE]: ["다른 공연", "티켓의 공연명과 날짜를 확인하세요."],
     [Verdict.OTHER_ZONE]: ["다른 입구", "해당 구역의 입구로 안내하세요."],
     [Verdict.NOT_A_TICKET]: ["티켓 아님", "유효한 티켓 코드가 아닙니다."],

@@ -21,6 +21,8 @@ export interface WaitingRoomAttributes {
   lang?: string | undefined;
   /** The time zone for a venue that has none, such as `Asia/Seoul`. Default: the browser's. */
   "time-zone"?: string | undefined;
+  /** A JSON object with texts that replace the built-in ones, by their keys in `[queue]` of the shop's language files. */
+  texts?: string | undefined;
 }
 
 /** The buyer's admission. */

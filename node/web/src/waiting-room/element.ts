@@ -7,7 +7,7 @@ import type { WaitingRoomAttributes, WaitingRoomEventMap } from "./contract";
 import { Queue } from "./queue";
 import { createStyleSheet } from "./style";
 import { describeRoom, summarise, type View } from "./view";
-import { WORDS } from "./words";
+import { readWords } from "./words";
 
 /** How often the countdown is written. */
 const CLOCK_MS = 500;
@@ -15,7 +15,7 @@ const CLOCK_MS = 500;
 /** The effect of a change of each attribute. */
 const EFFECTS: Record<keyof WaitingRoomAttributes, "restart" | "wake" | "render"> = {
   server: "restart", room: "restart", buyer: "restart", "access-code": "restart", performance: "wake", token: "wake",
-  theme: "render", lang: "render", "time-zone": "render",
+  theme: "render", lang: "render", "time-zone": "render", texts: "render",
 };
 
 /** Server-side rendering has no `HTMLElement`. There the class is declared, but never used. */
@@ -133,7 +133,7 @@ export class EarlybirdWaitingRoom extends BaseElement {
     if (!queue) return;
     const language = (this.closest("[lang]")?.getAttribute("lang") ?? navigator.language).startsWith("ko") ? "ko" : "en";
     const failure = queue.failure ?? this.tokenFailure;
-    const view: View = { queue, failure, isAskingToLeave, language, words: WORDS[language], performance: this.read("performance"), timeZone: this.read("time-zone") };
+    const view: View = { queue, failure, isAskingToLeave, language, words: readWords(language, this.read("texts"), this.closest("[lang]")?.getAttribute("lang") || undefined), performance: this.read("performance"), timeZone: this.read("time-zone") };
     const focused = this.root.activeElement;
     update(this.content, describeRoom(view));
     // The pressed button is gone, so the keyboard continues at its result.

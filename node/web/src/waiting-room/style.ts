@@ -24,7 +24,7 @@ button { font: inherit; font-weight: 600; color: inherit; background: none; bord
 button:hover { background: var(--soft); }
 button:disabled { opacity: .55; cursor: default; }
 button:focus-visible { outline: 2px solid var(--ink); outline-offset: 2px; }
-button.main { min-height: 52px; border-radius: 12px; border-color: var(--ink); background: var(--ink); color: var(--onink); font-size: 17px; }
+button.main { min-height: 52px; border-radius: 12px; border-color: var(--earlybird-accent, var(--ink)); background: var(--earlybird-accent, var(--ink)); color: var(--earlybird-onaccent, var(--onink)); font-size: 17px; }
 .room, section { display: grid; grid-template-columns: minmax(0, 1fr); gap: 8px; }
 .room { gap: 24px; }
 .spoken { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); }

@@ -1,147 +1,37 @@
-// The texts of the waiting room, in English and Korean.
+// The texts of the waiting room. They are the section [queue] of the shop's language files.
 
-import { groupDigits } from "../money.mjs";
+import BUILT_IN from "../../api/queue_texts.js";
+import { type Group, Texts } from "../texts";
 
-/** A heading and its explanation. */
-type Message = [title: string, text: string];
+type Key = keyof typeof BUILT_IN.en;
+type Filled = "opensOn" | "drawOn" | "saleOn" | "left" | "held" | "verifiable";
 
-const en = {
-  waitingRoom: "Waiting room",
-  scenes: {
-    joining: ["Joining the queue…", ""],
-    notOpen: ["The queue is not open yet", "Keep this page open to join when it opens."],
-    beforeDraw: ["You are in the draw", "All customers who arrive before the draw get their numbers in random order. Reloading does not change your chances."],
-    drawing: ["Drawing the queue numbers", "Your number will appear here when the draw is complete."],
-    beforeSale: ["You are in the queue", "The sale has not started yet. Keep this page open."],
-    waiting: ["You are in the queue", "Keep this page open to get your turn. If you close it, you keep your number."],
-    called: ["It is almost your turn", "Stay on this page. You can choose seats as soon as there is room."],
-    paused: ["The queue is paused", "You keep your number. This page continues when the sale does."],
-    soldOut: ["Sold out", "You keep your number. If seats are returned, the queue continues."],
-    dateSoldOut: ["This date is sold out", "You keep your number. Select another date, or wait for returned seats."],
-    waitlist: ["Sold out, but the waitlist is open", "Keep this page open. When it is your turn, you can join the waitlist for returned seats."],
-    dateClosed: ["Sales for this date have ended", "You keep your number. Select another date."],
-    admitted: ["It is your turn", "Reserve your seats before the time runs out."],
-    over: ["Your turn has ended", "To reserve seats, join the queue again. You will get a new number at the end."],
-    left: ["You have left the queue", "If you join again, you will get a new number at the end."],
-    notEligible: ["This presale is for members only", "You need an access code to join this queue."],
-    closed: ["Ticket sales have ended", ""],
-    failed: ["You could not join the queue", ""],
-  } satisfies Record<string, Message>,
-  number: "Your number",
-  position: "Your position",
-  wait: "Estimated wait",
-  waitUnknown: "Not known yet",
-  waitShort: "Under 1 minute",
-  about: (minutes: number): string => (minutes < 90 ? `About ${minutes} min` : `About ${Math.round(minutes / 60)} hours`),
-  untilOpen: "until the queue opens",
-  untilDraw: "until the draw",
-  untilSale: "until the sale starts",
-  toChoose: "left to choose seats",
-  opensOn: (time: string): string => `The queue opens on ${time}.`,
-  drawOn: (time: string): string => `The draw is on ${time}.`,
-  saleOn: (time: string): string => `The sale starts on ${time}.`,
-  unlikely: "You are unlikely to get a seat. At the current rate, the seats will be sold before your turn. You can keep waiting.",
-  allHeld: "All remaining seats are on hold for other customers. Some may become available again.",
-  offline: "Connection lost. Reconnecting…",
-  keepsPlace: "You keep your place.",
-  dates: "Date",
-  seats: "Seats left",
-  left: (count: number): string => `${groupDigits(count)} left`,
-  held: (count: number): string => `${groupDigits(count)} on hold`,
-  dateStates: { BEFORE_SALE: "Not on sale yet", PAUSED: "Paused", SOLD_OUT: "Sold out", CLOSED: "Sales ended" },
-  verifiable: (arrival: number, count: number, round: string): string =>
-    `The draw can be verified: round ${round} of the public drand beacon decides it. You were arrival ${groupDigits(arrival)} of ${groupDigits(count)}.`,
-  local: "The ticket server made the draw. It cannot be verified independently.",
-  afterDraw: "You joined after the draw, so your number follows the order of arrival.",
-  chooseSeats: "Choose seats",
-  waitForWaitlist: "Join the waitlist for this date",
-  leave: "Leave the queue",
-  askLeave: "Leave the queue? You will lose your place.",
-  confirmLeave: "Yes, leave",
-  stay: "Stay in the queue",
-  rejoin: "Join the queue again",
-  failures: {
-    WAITING_ROOM_NOT_FOUND: "Waiting room not found.",
-    LIMIT_REACHED: "The queue cannot take more customers right now. Keep this page open to try again.",
-    ACCESS_CODE_INVALID: "This access code is not valid for this performance.",
-    ACCESS_CODE_USED: "This access code has already been used.",
-    PERMISSION_DENIED: "Your session is not valid for this queue. Please reload the page.",
-    UNAUTHENTICATED: "Your session has expired. Please reload the page.",
-    TOKEN_EXPIRED: "Your session has expired. Please reload the page.",
-  } as Record<string, string>,
-  failed: "Something went wrong. Still trying…",
+export type Language = keyof typeof BUILT_IN;
+export type Scene = Exclude<keyof Group<Key, "scenes_">, `${string}Note`>;
+
+export type Words = Omit<Group<Key, "">, Filled | "about"> & Record<Filled, (...values: (string | number)[]) => string> & {
+  scenes: Record<Scene, [title: string, text: string]>;
+  dateStates: Group<Key, "date_states_">;
+  failures: Record<string, string>;
+  about(minutes: number): string;
 };
 
-export type Words = typeof en;
-
-const ko: Words = {
-  waitingRoom: "예매 대기실",
-  scenes: {
-    joining: ["대기열에 접속하는 중…", ""],
-    notOpen: ["아직 대기열이 열리지 않았습니다", "이 페이지를 열어 두시면 자동으로 입장합니다."],
-    beforeDraw: ["대기 번호 추첨에 참여하셨습니다", "추첨 전에 접속한 모든 고객에게 대기 번호를 무작위로 드립니다. 새로고침해도 확률은 달라지지 않습니다."],
-    drawing: ["대기 번호를 추첨하고 있습니다", "추첨이 끝나면 대기 번호가 표시됩니다."],
-    beforeSale: ["접속 대기 중입니다", "아직 예매가 시작되지 않았습니다. 이 페이지를 열어 두세요."],
-    waiting: ["접속 대기 중입니다", "이 페이지를 열어 두시면 순서대로 입장합니다. 페이지를 닫아도 대기 번호는 유지됩니다."],
-    called: ["곧 입장합니다", "이 페이지에서 기다려 주세요. 자리가 나는 대로 좌석을 선택할 수 있습니다."],
-    paused: ["입장이 일시 중지되었습니다", "대기 번호는 유지됩니다. 예매가 재개되면 자동으로 이어집니다."],
-    soldOut: ["매진되었습니다", "대기 번호는 유지됩니다. 취소표가 나오면 입장이 재개됩니다."],
-    dateSoldOut: ["이 회차는 매진되었습니다", "대기 번호는 유지됩니다. 다른 회차를 선택하거나 취소표를 기다려 주세요."],
-    waitlist: ["매진되었지만 예매 대기를 신청할 수 있습니다", "이 페이지를 열어 두세요. 차례가 되면 취소표 예매 대기를 신청할 수 있습니다."],
-    dateClosed: ["이 회차는 예매가 마감되었습니다", "대기 번호는 유지됩니다. 다른 회차를 선택해 주세요."],
-    admitted: ["입장하실 차례입니다", "남은 시간 안에 좌석을 선택해 주세요."],
-    over: ["좌석 선택 시간이 끝났습니다", "예매하시려면 다시 대기해 주세요. 맨 뒤의 새 대기 번호를 받게 됩니다."],
-    left: ["대기를 취소했습니다", "다시 대기하시면 맨 뒤의 새 대기 번호를 받게 됩니다."],
-    notEligible: ["회원 선예매 기간입니다", "대기열에 입장하려면 인증 코드가 필요합니다."],
-    closed: ["예매가 마감되었습니다", ""],
-    failed: ["대기열에 접속하지 못했습니다", ""],
-  },
-  number: "대기 번호",
-  position: "나의 대기 순서",
-  wait: "예상 대기 시간",
-  waitUnknown: "계산 중",
-  waitShort: "1분 미만",
-  about: minutes => (minutes < 90 ? `약 ${minutes}분` : `약 ${Math.round(minutes / 60)}시간`),
-  untilOpen: "후 대기열 오픈",
-  untilDraw: "후 추첨",
-  untilSale: "후 예매 시작",
-  toChoose: "이내 좌석 선택",
-  opensOn: time => `${time}에 대기열이 열립니다.`,
-  drawOn: time => `${time}에 추첨합니다.`,
-  saleOn: time => `${time}에 예매가 시작됩니다.`,
-  unlikely: "예매가 어려울 것으로 보입니다. 현재 속도라면 입장 전에 매진됩니다. 계속 기다리실 수는 있습니다.",
-  allHeld: "남은 좌석은 모두 다른 고객이 선점 중입니다. 일부는 다시 풀릴 수 있습니다.",
-  offline: "연결이 끊겼습니다. 다시 연결하는 중…",
-  keepsPlace: "대기 순서는 유지됩니다.",
-  dates: "회차",
-  seats: "잔여석",
-  left: count => `잔여 ${groupDigits(count)}석`,
-  held: count => `선점 ${groupDigits(count)}석`,
-  dateStates: { BEFORE_SALE: "예매 예정", PAUSED: "일시 중지", SOLD_OUT: "매진", CLOSED: "예매 마감" },
-  verifiable: (arrival, count, round) =>
-    `검증 가능한 추첨입니다. 공개 난수 비콘 drand의 ${round}번 라운드로 결정됩니다. 고객님은 ${groupDigits(count)}명 중 ${groupDigits(arrival)}번째로 접속하셨습니다.`,
-  local: "예매 서버가 자체 추첨했습니다. 외부에서는 검증할 수 없습니다.",
-  afterDraw: "추첨 이후에 접속하여 접속 순서대로 대기 번호를 받으셨습니다.",
-  chooseSeats: "좌석 선택하기",
-  waitForWaitlist: "이 회차 예매 대기 신청하기",
-  leave: "대기 취소",
-  askLeave: "대기를 취소할까요? 지금의 대기 순서는 사라집니다.",
-  confirmLeave: "네, 취소합니다",
-  stay: "계속 대기",
-  rejoin: "다시 대기하기",
-  failures: {
-    WAITING_ROOM_NOT_FOUND: "대기실을 찾을 수 없습니다.",
-    LIMIT_REACHED: "지금은 대기열에 더 입장할 수 없습니다. 이 페이지를 열어 두시면 다시 시도합니다.",
-    ACCESS_CODE_INVALID: "이 공연에 사용할 수 없는 인증 코드입니다.",
-    ACCESS_CODE_USED: "이미 사용된 인증 코드입니다.",
-    PERMISSION_DENIED: "이 대기열에 사용할 수 없는 세션입니다. 페이지를 새로고침해 주세요.",
-    UNAUTHENTICATED: "세션이 만료되었습니다. 페이지를 새로고침해 주세요.",
-    TOKEN_EXPIRED: "세션이 만료되었습니다. 페이지를 새로고침해 주세요.",
-  },
-  failed: "오류가 발생했습니다. 다시 시도하는 중…",
-};
-
-export const WORDS = { en, ko };
-
-export type Language = keyof typeof WORDS;
-export type Scene = keyof Words["scenes"];
+/** `own` is the attribute `texts`. */
+export function readWords(language: Language, own: string = "", locale: string = language): Words {
+  const texts = new Texts(BUILT_IN[language], own, locale);
+  const scenes = texts.group("scenes_");
+  const names = Object.keys(scenes).filter(name => !name.endsWith("Note")) as Scene[];
+  return {
+    ...texts.group(""),
+    scenes: Object.fromEntries(names.map(name => [name, [scenes[name], scenes[`${name}Note`]]])) as Words["scenes"],
+    dateStates: texts.group("date_states_"),
+    failures: texts.group("failures_"),
+    about: minutes => (minutes < 90 ? texts.filler("about", "count")(minutes) : texts.filler("about_hours", "count")(Math.round(minutes / 60))),
+    opensOn: texts.filler("opens_on", "time"),
+    drawOn: texts.filler("draw_on", "time"),
+    saleOn: texts.filler("sale_on", "time"),
+    left: texts.filler("left", "count"),
+    held: texts.filler("held", "count"),
+    verifiable: texts.filler("verifiable", "arrival", "count", "round"),
+  };
+}

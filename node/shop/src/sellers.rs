@@ -1,0 +1,99 @@
+//! The seller on a page: its profile in the node, and over that the shop's own settings.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use earlybird_proto::v1;
+
+use crate::cache::Cache;
+use crate::node::NodeClient;
+use crate::settings::{Settings, find_system_time_zone};
+
+/// A profile is kept this many times longer than seat counts.
+const SELDOM: u32 = 5;
+/// Pages that need no node must not wait long for one.
+const READ_TIME_MAX: Duration = Duration::from_secs(1);
+const KNOWN_MAX: usize = 1_024;
+
+pub(crate) struct ShownSeller {
+    /// `logo` is a path of the shop.
+    pub(crate) shown: v1::Seller,
+    pub(crate) stored: v1::Seller,
+}
+
+pub(crate) struct SellerCache {
+    node: NodeClient,
+    age_max: Duration,
+    settings: v1::Seller,
+    system_time_zone: String,
+    fresh: Cache<ShownSeller>,
+    /// For the time in which the node does not answer.
+    last_known: quick_cache::sync::Cache<String, Arc<ShownSeller>>,
+}
+
+impl SellerCache {
+    pub(crate) fn new(node: NodeClient, age_max: Duration, own: &Settings) -> Self {
+        let settings = v1::Seller {
+            display_name: own.name.clone(),
+            address: own.address.clone(),
+            contact: own.contact.clone(),
+            logo: own.logo.clone(),
+            colour: own.accent.clone(),
+            time_zone: own.time_zone.clone(),
+            ..Default::default()
+        };
+        Self {
+            node,
+            age_max: age_max * SELDOM,
+            settings,
+            system_time_zone: find_system_time_zone(),
+            fresh: Cache::default(),
+            last_known: quick_cache::sync::Cache::new(KNOWN_MAX),
+        }
+    }
+
+    /// An empty `organiser` is that of the shop's key, or else the house.
+    pub(crate) async fn read(&self, organiser: &str) -> Arc<ShownSeller> {
+        let read = async {
+            let request = v1::GetSellerRequest { organiser: organiser.into(), as_shown: true };
+            let stored = self.node.call_within(request, READ_TIME_MAX).await?;
+            if organiser.is_empty()
+                && stored.display_name.is_empty()
+                && !self.settings.display_name.is_empty()
+                && self.last_known.get("").is_none()
+            {
+                tracing::warn!(
+                    "only the shop knows the venue's name. For mail and tickets, run: earlybirdctl seller --name"
+                );
+            }
+            self.last_known.insert(organiser.to_owned(), Arc::new(self.apply_settings(stored.clone())));
+            Ok(self.apply_settings(stored))
+        };
+        self.fresh.get(organiser, self.age_max, read).await.unwrap_or_else(|_| self.recall(organiser))
+    }
+
+    /// Without a call of the node.
+    pub(crate) fn recall(&self, organiser: &str) -> Arc<ShownSeller> {
+        let known = self.last_known.get(organiser).or_else(|| self.last_known.get(""));
+        known.unwrap_or_else(|| Arc::new(self.apply_settings(v1::Seller::default())))
+    }
+
+    fn apply_settings(&self, stored: v1::Seller) -> ShownSeller {
+        let first =
+            |texts: [&str; 3]| texts.into_iter().find(|text| !text.is_empty()).unwrap_or_default().to_owned();
+        let (own, logo) = (
+            &self.settings,
+            if stored.logo.is_empty() { String::new() } else { format!("/{}", stored.logo) },
+        );
+        let shown = v1::Seller {
+            display_name: first([&own.display_name, &stored.display_name, "earlybird"]),
+            address: first([&own.address, &stored.address, ""]),
+            contact: first([&own.contact, &stored.contact, ""]),
+            logo: first([&own.logo, &logo, "/icon.svg"]),
+            colour: first([&own.colour, &stored.colour, ""]),
+            time_zone: first([&own.time_zone, &stored.time_zone, &self.system_time_zone]),
+            ..Default::default()
+        };
+        ShownSeller { shown, stored }
+    }
+}
