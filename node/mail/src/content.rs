@@ -248,10 +248,14 @@ impl<'l> LetterWriter<'l> {
                 | Kind::RefundFailed
                 | Kind::Postponed
         );
-        for seat in seats {
+        // The message with a gift does not name its price.
+        let is_gift =
+            *kind == Kind::TransferReceived || order.as_ref().is_some_and(|order| order.name.is_empty());
+        let gifts = tickets.iter().filter(|_| has_tickets && is_gift).map(|ticket| &ticket.line.seat);
+        for seat in seats.iter().chain(gifts) {
             rows.push(TableRow { place: self.split_seat(seat)?, ..self.row("seat", self.seat(seat)?)? });
         }
-        for ticket in tickets.iter().filter(|_| has_tickets) {
+        for ticket in tickets.iter().filter(|_| has_tickets && !is_gift) {
             rows.push(self.describe_line(&ticket.line)?);
         }
         if matches!(kind, Kind::Offer | Kind::BallotWon | Kind::BallotReminder | Kind::Reservation) {

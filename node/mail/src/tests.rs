@@ -99,7 +99,7 @@ fn missing_script_is_reported_and_the_ticket_is_still_made() {
 fn amounts_have_the_decimals_of_their_currency() {
     let english = Texts::built_in(&BUILT_IN).choose(&["en"]).templates;
     for (minor, currency, written) in
-        [(123_456_789, "GBP", "GBP 1,234,567.89"), (-100_000, "KRW", "KRW -100,000"), (5, "EUR", "EUR 0.05")]
+        [(123_456_789, "GBP", "£1,234,567.89"), (-100_000, "KRW", "₩-100,000"), (5, "EUR", "€0.05")]
     {
         assert_eq!(formats::write_money(&english, minor, currency).unwrap(), written);
     }

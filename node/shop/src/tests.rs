@@ -75,8 +75,9 @@ async fn wrong_settings_are_refused_with_their_key() {
 
 #[tokio::test]
 async fn example_settings_open_also_as_windows_saves_them() {
-    let example =
-        include_str!("../shop.example.toml").replace("\"earlybird\"", "\"소극장\"").replace('\n', "\r\n");
+    let example = include_str!("../shop.example.toml")
+        .replace("# name = \"My venue\"", "name = \"소극장\"")
+        .replace('\n', "\r\n");
     let utf16: Vec<u8> = format!("\u{feff}{example}").encode_utf16().flat_map(u16::to_le_bytes).collect();
     for config in [format!("\u{feff}{example}").as_bytes(), &utf16] {
         let shop = open(config, &[("shop.secret", &"s".repeat(32))], Some(Simulator::Toss)).unwrap();

@@ -27,7 +27,7 @@ const PERSISTENCE_LAYERS: Layers = &[
     &["open", "shared", "testing"],
     &["memory", "postgres", "sqlite"],
     &["store"],
-    &["access_codes", "shows"],
+    &["access_codes", "sellers", "shows"],
     &["admin_changes"],
     &["coupons", "erasures", "members"],
     &["commits", "seals"],

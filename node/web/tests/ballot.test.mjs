@@ -87,6 +87,7 @@ test("a ballot goes from the console through the shop to a paid booking and a ch
   await comeBack(browsers[winner], (await inbox.take(winner, /You have won/)).text.match(/http:\S+/)[0]);
   await eventually("win", async () => (await page.reload()) && page.getByRole("link", { name: "Pay for my seats" }).isVisible());
   await reads("You have won");
+  await page.locator(".ballot summary").click();
   const [file] = await Promise.all([page.waitForEvent("download"), follow("Download the record")]);
   const verdict = execFileSync(join(PROGRAMS, "earlybirdctl"), ["verify-ballot", await file.path(), "--receipt", `${won.receipt}`], { encoding: "utf8" });
   assert.match(verdict, /Applications: 2\n.*It won late-set/s);

@@ -45,7 +45,7 @@ async function inspect(name) {
 }
 
 async function enterCode(code) {
-  if (!(await page.getByLabel("Access code").isVisible())) await page.getByText("Have an access code?").click();
+  if (!(await page.getByLabel("Access code").isVisible())) await page.getByText("Have a code?").click();
   await page.getByLabel("Access code").fill(code);
   await Promise.all([page.waitForEvent("load"), click("Use code")]);
 }
@@ -81,6 +81,7 @@ async function buySeats(performance, ...labels) {
 }
 
 async function startExchange() {
+  await page.getByText("Change or return tickets").click();
   await page.getByRole("link", { name: "Exchange seats" }).click();
   await page.waitForURL(/\/exchange\//);
 }
@@ -100,7 +101,7 @@ test("the list has posters, a calendar and a search by day", async () => {
   const saturdays = page.locator(".calendar td:nth-child(6) a");
   assert.equal(await page.locator(".calendar a").count(), 12);
   assert.equal(await saturdays.count(), 4);
-  assert.match(await saturdays.first().textContent(), /^14:00, Saturday.*400 seats left$/);
+  assert.match(await saturdays.first().textContent(), /^14:00, Saturday.*from ₩34,000$/);
   await page.getByLabel("Date").fill((await saturdays.first().getAttribute("href")).replace(/.*(\d{4})(\d\d)(\d\d)-1400$/, "$1-$2-$3"));
   await click("Search");
   await page.waitForURL(/date=\d/);
@@ -118,7 +119,7 @@ test("a fan buys the first entry numbers in the presale, with the printed codes"
   await visit(shop.url, PHONE);
   await page.getByRole("link", { name: /Members-only presale/ }).click();
   await enterCode("<guess>");
-  await warns("This access code is not valid");
+  await warns("This code is not valid");
   await findMap();
   await inspect("presale-phone");
   await enterCode(` ${accessCode.toLowerCase()} `);
@@ -129,14 +130,14 @@ test("a fan buys the first entry numbers in the presale, with the printed codes"
   assert.deepEqual(await readTickets(), ["Floor/1", "Floor/2"]);
   await page.getByLabel("Promo code").fill("NEON99");
   await click("Use code");
-  await warns("This promo code is not valid");
+  await warns("This code is not valid");
   await page.getByLabel("Promo code").fill(promoCode.toLowerCase());
   await click("Pay ₩312,000");
-  await page.getByText("−₩30,800").waitFor();
+  await page.getByText("discount of ₩30,800").waitFor();
   await inspect("checkout-phone");
   await pay();
   assert.deepEqual(await readTickets(), ["Floor/1", "Floor/2"]);
-  assert.equal(await page.getByRole("link", { name: "Exchange seats" }).count(), 0);
+  assert.equal(await page.getByRole("link", { name: "Exchange seats", includeHidden: true }).count(), 0);
   await inspect("order-phone");
   const [order] = (await shop.api.orders.listOrders({ parent: SECOND_NIGHT })).orders;
   assert.deepEqual([order.amountMinor, order.charges[0].allotment], [281_200n, "fan-club"]);
@@ -144,10 +145,10 @@ test("a fan buys the first entry numbers in the presale, with the printed codes"
   await page.goto(`${shop.url}/${FIRST_NIGHT}`);
   await page.getByText("Access code tide-fan is applied.").waitFor();
   await click("Remove");
-  await page.getByText("Have an access code?").waitFor();
+  await page.getByText("Have a code?").waitFor();
   await holdStanding();
   assert.deepEqual(await readTickets(), ["Floor/301", "Floor/302"]);
-  assert.deepEqual(await page.getByLabel("Coupon").locator("option").allTextContents(), ["No coupon", "Welcome: 10% off"]);
+  assert.deepEqual(await page.locator(".offer b").allTextContents(), ["Welcome: 10% off"]);
   await page.getByLabel("Promo code").fill(promoCode);
   await page.keyboard.press("Enter");
   await warns("You have already used this promo code.");
@@ -161,7 +162,7 @@ test("a Korean buyer without a code buys standing places in the general sale", a
   await page.getByRole("link", { name: "한국어" }).click();
   await page.getByLabel("할인 코드").fill("없는 코드");
   await click("코드 등록");
-  await warns("사용할 수 없는 할인 코드입니다.");
+  await warns("사용할 수 없는 코드입니다.");
   await click(/원 결제하기$/);
   await reads("예매 완료");
   const numbers = await page.locator("dt:text('입장 번호') + dd").allTextContents();
@@ -224,7 +225,7 @@ test("theatre seats are bought from the calendar and exchanged once", async () =
   await click("Confirm exchange");
   await page.getByText(/^Seats exchanged on /).waitFor();
   assert.deepEqual((await readTickets()).sort(), ["Stalls/D/9", "Stalls/L/9"]);
-  assert.equal(await page.getByRole("link", { name: "Exchange seats" }).count(), 0);
+  assert.equal(await page.getByRole("link", { name: "Exchange seats", includeHidden: true }).count(), 0);
 
   const send = fields => page.request.post(address, { form: { ...form, ...fields }, headers: { origin: shop.url } }).then(answer => answer.text());
   assert.doesNotMatch(await send({}), /role="alert"/, "a form that is sent twice is no error");

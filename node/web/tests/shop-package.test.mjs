@@ -43,7 +43,7 @@ test("a member signs in on a phone, queues, pays with 3-D Secure, gets the mail,
   const [folder, inbox, status] = [await mkdtemp(join(tmpdir(), "earlybird-deb-")), await openInbox(), `127.0.0.1:${await findFreePort()}`];
   context.after(inbox.close);
   const venue = `name = "${NAME}"\nlogo = "/logo.svg"\naccent = "#f0c000"\naddress = "1 Example Street"\nfiles_dir = "shop"\nstatus_listen = "${status}"`;
-  const config = (await unpack(folder)).replace('"optional"\n', '"required"\n').replace('name = "earlybird"', venue);
+  const config = (await unpack(folder)).replace('"optional"\n', '"required"\n').replace('# name = "My venue"', venue);
   await writeVenueFiles(folder);
   const programs = join(folder, "usr/bin");
   const house = await openHouse({ folder, programs, port: await findFreePort(), stripe: {}, config, nodeSettings: inbox.nodeSettings });

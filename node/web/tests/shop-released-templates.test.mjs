@@ -60,10 +60,11 @@ before(async () => {
   ];
 });
 
-/** Template code that prints the path of each variable. A template cannot list its variables, so each name in the shop's source is tried. */
+/** Template code that prints the path of each variable. A template cannot list its variables, so each released name and each in the shop's source is tried. */
 function writeProbe() {
   const sources = readdirSync(join(SHOP, "src"), { recursive: true }).filter(file => file.endsWith(".rs"));
   const names = new Set(sources.flatMap(file => readFileSync(join(SHOP, "src", file), "utf8").match(/\b[a-z][a-z_]*(?= =>|,| \})/g) ?? []));
+  for (const name of releases.flatMap(release => readFileSync(join(RELEASED, release, "shop-variables.txt"), "utf8").match(/(?<=html )\w+$/gm))) names.add(name);
   for (const word of ["true", "false", "none", "not", "self", "loop", "if", "in", "is", "or", "and", "parts"]) names.delete(word);
   return `{% macro probe(path, value) %}<var>{{ probed_page }} {{ path }}</var>
     {% if path == "event.places" %}{{ probe(path ~ "[]", value[0]) }}{% elif path is endingwith(".ranks") or path is endingwith(".places") %}

@@ -170,8 +170,8 @@ test("a used ticket says so, keeps its code, and is neither refunded nor exchang
   const explanation = page.getByRole("alert").getByText("used at the door cannot be refunded or exchanged");
   await page.getByRole("link", { name: "Order details" }).click();
   await page.getByText("Change or return tickets").click();
-  await page.getByLabel("Refund this ticket").first().check();
-  await page.getByRole("button", { name: "Request a refund" }).click();
+  assert.equal(await page.getByLabel("Refund this ticket").getAttribute("value"), "1");
+  await page.goto(`${house.url}/refund/${order}?seat=0`);
   await explanation.waitFor();
   await page.goto(`${house.url}/exchange/${order}?old=0&new=5`);
   await page.getByRole("button", { name: "Confirm exchange" }).click();
@@ -258,7 +258,7 @@ test("the calendar file has the time, the seats and no code, and a later one rep
   });
   assert.deepEqual([event.summary, event.location, event.startDate.toUnixTime()], ["Neon Tide", "Annex", Number(START.seconds)]);
   const { bookingReference } = await house.api.orders.getOrder({ name: order });
-  assert.equal(event.description, `Booking reference ${bookingReference}\nBlock Stalls, Row A, Seat 1\nStanding area Floor, Entry number 1\n${page.url()}`);
+  assert.equal(event.description, `Booking reference: ${bookingReference}\nStalls, row A, seat 1: ₩50,000\nFloor, entry 1: ₩40,000\n\n${page.url()}`);
   for (const code of await listCodes(order)) assert.ok(!text.replaceAll("\r\n ", "").includes(code));
   await house.api.orders.exchangeSeats({ name: order, buyerId, oldSeats: [0], newSeats: [4] });
   const later = await eventually("higher sequence", async () => {
@@ -266,7 +266,7 @@ test("the calendar file has the time, the seats and no code, and a later one rep
     return file.event.sequence > event.sequence && file.event;
   });
   assert.equal(later.uid, event.uid);
-  assert.match(later.description, /Row A, Seat 5/);
+  assert.match(later.description, /row A, seat 5/);
 });
 
 test("an organiser's text stays text in the page and the calendar file, and fits a small phone", async () => {

@@ -48,7 +48,7 @@ test("two seats are bought with a coupon, after a declined card, and one is give
   await page.getByLabel("Refund this ticket").first().check();
   await page.getByRole("button", { name: "Request a refund" }).click();
   await page.getByRole("heading", { name: "Your refund: ₩180,200" }).waitFor();
-  await page.getByText("−₩19,800").waitFor();
+  await page.getByText("discount of ₩19,800").waitFor();
   await checkPage(page);
   await page.getByRole("button", { name: "Confirm refund" }).click();
   await page.getByRole("heading", { name: "Partially refunded" }).waitFor();

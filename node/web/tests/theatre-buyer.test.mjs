@@ -43,7 +43,9 @@ for (const [locale, first, second] of [["en", /21 March 2099(,| at) 19:30/, /4 A
   test(`an order with a fee, a coupon, tax and a postponement reads the same everywhere (${locale})`, async () => {
     const [date, email] = [await house.stage(`play-${locale}`), `${locale}@example.com`];
     const page = await browser.newPage({ locale, viewport: { width: 390, height: 844 }, baseURL: house.url });
-    const has = (what, text, ...facts) => facts.forEach(fact => assert.match(text.replace(/\s+/g, " "), new RegExp(fact), what));
+    const has = (what, text, ...facts) => {
+      for (const fact of facts) assert.match(text.replace(/\s+/g, " "), new RegExp(fact), what);
+    };
     const keep = (what, content) => process.env.SCREENSHOTS && writeFile(join(process.env.SCREENSHOTS, `${locale}-${what}`), content);
     const look = async (what, ...facts) => {
       has(what, `${await page.locator("body").innerText()} ${await page.locator(".panel").allInnerTexts()}`, SELLER, ...facts);
@@ -114,14 +116,14 @@ test("an order offers the refund that it was promised, and gives the reason agai
   for (const refundPolicy of [{ buyersForbidden: true }, { closeTime: inDays(-1) }]) {
     await house.update(date, { refundPolicy }, "refund_policy");
     const { text } = await buyer.open(order);
-    assert.match(text, /Request a refund[^]*only while their category is sold out/);
+    assert.match(text, /Request a refund[\s\S]*only while their category is sold out/);
     assert.doesNotMatch(text, /non-refundable|deadline has passed|href="\/resell/);
   }
   await buyer.open(`refund/${order}`, { seat: 0, request: "1" });
   await house.inbox.take("terms@example.com", /Refund/);
   const { messages } = await house.api.mail.listMail({ performance: date });
   await house.api.mail.resendMail({ name: messages.find(message => message.kind === 1).name });
-  assert.match((await house.inbox.take("terms@example.com", /Your booking/)).text, /seat 1 \(Refunded\): £33.50\n.*seat 2: £33.50[^]*Bought on[^]*Refunded: £33.50/);
+  assert.match((await house.inbox.take("terms@example.com", /Your booking/)).text, /seat 1 \(Refunded\): £33.50\n.*seat 2: £33.50[\s\S]*Bought on[\s\S]*Refunded: £33.50/);
   const { tickets: [{ code }] } = await house.api.tickets.listTickets({ parent: order });
   await house.api.checkIns.checkIn({ performance: date, scans: [{ id: randomUUID(), ticket: { case: "code", value: code } }] });
   const { text } = await buyer.open(order);
@@ -170,7 +172,7 @@ test("a birthday coupon is announced if the venue wishes, and the checkout offer
   const hold = await member.hold(date, [0]);
   const [, use] = (await member.open(`pay/${hold}`)).text.match(/Treat true<.*?name="use" value="(.*?)"/);
   assert.match((await member.open(`choice/${hold}`, { use })).text, /Pay £32</);
-  assert.match((await member.open(`choice/${hold}`, { coupon: use, promo: "party-friend" })).text, /party-friend is applied[^]*Pay £32</);
+  assert.match((await member.open(`choice/${hold}`, { coupon: use, promo: "party-friend" })).text, /party-friend is applied[\s\S]*Pay £32</);
   assert.deepEqual(house.inbox.listUnread(email), []);
   for (const path of ["", "events/party-1"]) assert.equal((await member.open(path)).text, (await new HttpBrowser(house).open(path)).text);
 });
@@ -180,7 +182,7 @@ test("the list leads with posters, wraps long titles, and counts only the last s
   const performance = await house.stage("kana", { title: "きゃりーぱみゅぱみゅわーるどつあーふぁいなるこうえん" });
   await house.api.admin.blockSeats({ performance, seats: [...Array(189).keys()] });
   const page = await browser.newPage({ viewport: { width: 360, height: 640 } });
-  await eventually("the count", async () => (await page.goto(house.url), page.getByText("3 seats left").count()));
+  await eventually("the count", async () => (await page.goto(house.url)) && page.getByText("3 seats left").count());
   assert.deepEqual([await page.getByText(/ left/).count(), await page.locator(".shows ~ .search").count(), await page.evaluate(() => document.documentElement.scrollWidth)], [1, 1, 360]);
   await page.getByRole("banner").getByRole("link", { name: "Sign in" }).click();
   await page.close();
@@ -198,7 +200,7 @@ test("an organiser has its own profile, the venue's files win, and its texts rea
   await house.write("blue.md", "Blue terms.");
   await house.ctl("seller", "--organiser", "blue", "--name", "Blue Tours", "--terms", "blue.md");
   const [date, guest] = [await house.stage("blue--tour"), new HttpBrowser(house)];
-  assert.match((await guest.open("events/blue--tour-1")).text, /Blue Tours[^]*terms\?organiser=blue/);
+  assert.match((await guest.open("events/blue--tour-1")).text, /Blue Tours[\s\S]*terms\?organiser=blue/);
   assert.match((await guest.open("terms?organiser=blue")).text, /No resale/);
   await rm(join(house.folder, "terms.md"));
   assert.match((await guest.open("terms?organiser=blue")).text, /Blue terms/);

@@ -70,10 +70,10 @@ export async function openTheatre(settings) {
   await write("hall.csv", ["zone,row,seat,category", ...listRows("Lower 106", "ABCDEF", 22, "Premium"), ...listRows("Circle", "ABC", 30, "Upper")].join("\n"));
   await write("logo.png", drawPicture(96, 96, (x, y) => [200, 120, 20, Math.hypot(x - 0.5, y - 0.5) < 0.5 ? 255 : 0]));
   await write("poster.png", drawPicture(200, 280, (x, y) => [20, 60 + 120 * y, y > 0.6 + Math.sin(x * 12) / 20 ? 200 : 110, 255]));
-  const apply = async text => (await write("sale", text), ctl("apply", "sale"));
+  const apply = text => write("sale", text).then(() => ctl("apply", "sale"));
   return {
     ...house, ctl, write, apply,
-    stage: async (id, options) => (await apply(writeSale(id, options)), `performances/${id}-1`),
+    stage: (id, options) => apply(writeSale(id, options)).then(() =>  `performances/${id}-1`),
     setProfile: () => ctl("seller", "--name", SELLER, "--postal-address", "1 Quay Street\nBristol", "--tax-number", "GB123", "--logo", "logo.png", "--colour", "#7a1f3d", "--time-zone", "Europe/London"),
     update: (name, fields, ...paths) => house.api.admin.updatePerformance({ performance: { name, ...fields }, updateMask: { paths } }),
   };

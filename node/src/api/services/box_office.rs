@@ -6,11 +6,12 @@ use earlybird_proto::v1::{self, box_office_server::BoxOffice};
 use tonic::{Request, Response, Status};
 
 use super::order_contacts::counter::CounterContact;
-use crate::api::Services;
 use crate::api::auth::{Caller, Role};
+use crate::api::errors::Problem;
 use crate::api::response::wire_hold;
 use crate::api::wire::names;
 use crate::api::wire::page::Listing;
+use crate::api::{Api, Services};
 
 const LONG_HOLDS: Listing = Listing { name: "long-holds", size_default: 200, size_max: 1_000 };
 
@@ -49,9 +50,7 @@ impl BoxOffice for Services {
         if let Some(contact) = contact {
             contact.store_for_new_hold(&self.0, &hold.get_ref().name, &hold.get_ref().buyer_id).await?;
         }
-        let v1::Hold { name, buyer_id, .. } = hold.get_ref();
-        let queued = self.0.node.mail.confirm_reservation(names::hold("name", name)?, buyer_id).await;
-        queued.map_err(|error| crate::api::errors::Problem::from(error).after_execution())?;
+        confirm_reservation(&self.0, hold.get_ref()).await.map_err(Problem::after_execution)?;
         Ok(hold)
     }
 
@@ -107,4 +106,17 @@ impl BoxOffice for Services {
         caller.require_role(Role::Cashier)?;
         Ok(Response::new(self.0.get_cash_up(&caller, request.get_ref()).await?))
     }
+}
+
+/// A late retry queues nothing, because its buyer may have been erased.
+async fn confirm_reservation(api: &Api, v1::Hold { name, buyer_id, .. }: &v1::Hold) -> Result<(), Problem> {
+    let (id, hold) = names::hold("name", name)?;
+    if api
+        .find_shard(id)
+        .await?
+        .read_state(|state| state.hold(hold).is_some_and(|held| held.buyer.0 == **buyer_id))
+    {
+        api.node.mail.confirm_reservation((id, hold), buyer_id).await?;
+    }
+    Ok(())
 }

@@ -47,25 +47,19 @@ async fn one_command_resends_all_that_failed() {
     theatre.inbox.take("bob@example.com", "Your booking").await;
 }
 
-/// Announces to ticket holders behind a server that takes three messages a second. Returns the share of that rate, and the uploads.
-async fn announce_throttled(settings: &[(&str, &str)]) -> Option<(f64, u32)> {
+/// Confirms reservations behind a server that takes three messages a second. Returns the share of that rate, and the uploads.
+async fn send_throttled(settings: &[(&str, &str)]) -> Option<(f64, u32)> {
     let mut theatre = Theatre::open_unreachable(settings).await?;
     let tomorrow = (jiff::Timestamp::now() + std::time::Duration::from_secs(86_400)).to_string();
     theatre.inbox.start(&["--rate", "3"]).await;
-    // A reservation gets no confirmation.
+
     for seat in 0..90 {
         let (buyer, contact) = (format!("fan{seat}"), json!({"email": format!("fan{seat}@example.com")}));
         theatre.call("BoxOffice/CreateLongHold", json!({"performance": CARMEN, "buyer_id": buyer, "seats": [seat], "expire_time": tomorrow, "contact": contact})).await;
     }
-    theatre
-        .call(
-            "Mail/SendAnnouncement",
-            json!({"performance": CARMEN, "subject": "Doors", "text": "At seven."}),
-        )
-        .await;
     let mut arrived = Vec::new();
     for seat in 0..90 {
-        arrived.push(theatre.inbox.take(&format!("fan{seat}@example.com"), "Doors").await);
+        arrived.push(theatre.inbox.take(&format!("fan{seat}@example.com"), "Your reservation").await);
     }
     arrived.sort_by_key(|mail| mail.uploads);
     // The first three need not wait.
@@ -82,7 +76,7 @@ async fn announce_throttled(settings: &[(&str, &str)]) -> Option<(f64, u32)> {
 #[tokio::test]
 async fn mail_leaves_at_the_rate_of_a_throttling_server() {
     let (found, set) =
-        tokio::join!(announce_throttled(&[]), announce_throttled(&[("MESSAGES_PER_MINUTE_MAX", "174")]));
+        tokio::join!(send_throttled(&[]), send_throttled(&[("MESSAGES_PER_MINUTE_MAX", "174")]));
     for (share, uploads) in found.into_iter().chain(set) {
         // A stall of the machine costs rate. The test of the pace requires 0.9, on a clock of its own.
         assert!(share >= 0.7 && uploads < 180, "{share} {uploads}");

@@ -267,13 +267,7 @@ async fn winners_of_a_cancelled_date_win_again_and_a_postponed_date_keeps_its_wi
     theatre.close_ballot().await;
     theatre.pay_win("cat").await;
     let won = theatre.inbox.take("ann@example.com", "You have won").await;
-    won.assert_says(&[
-        "Fans <first>",
-        "Aida",
-        "seat ",
-        "KRW 100,000",
-        "https://tickets.example/ballots/fans",
-    ]);
+    won.assert_says(&["Fans <first>", "Aida", "seat ", "₩100,000", "https://tickets.example/ballots/fans"]);
     theatre.call("Admin/CancelPerformance", json!({"name": AIDA, "reason": "The tenor is ill."})).await;
     theatre
         .call(

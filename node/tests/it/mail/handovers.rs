@@ -139,8 +139,8 @@ async fn pair_goes_to_a_waiting_pair_and_the_seller_is_refunded_with_tax() {
             .await;
     }
     theatre.list(&order, &[0, 1]).await;
-    theatre.inbox.take(ANN, "Your seats are on sale").await.assert_says(&["KRW 90,000"]);
-    theatre.inbox.take(BOB, "Seats are free").await.assert_says(&["seat 1", "seat 2", "KRW 100,000"]);
+    theatre.inbox.take(ANN, "Your seats are on sale").await.assert_says(&["₩90,000"]);
+    theatre.inbox.take(BOB, "Seats are free").await.assert_says(&["seat 1", "seat 2", "₩100,000"]);
     assert_eq!(
         theatre.refusal_of("Orders/WithdrawFromResale", json!({"name": order, "buyer_id": "ann"})).await,
         "SEAT_TAKEN"
@@ -150,7 +150,7 @@ async fn pair_goes_to_a_waiting_pair_and_the_seller_is_refunded_with_tax() {
 
     let refund = theatre.wait_for_refund(&order, "COMPLETED").await["refunds"][0].clone();
     assert_eq!((&refund["reason"], &refund["taxes"][0]["gross_minor"]), (&json!("RESALE"), &json!("90000")));
-    theatre.inbox.take(ANN, "Refund").await.assert_says(&["resold", "KRW 90,000"]);
+    theatre.inbox.take(ANN, "Refund").await.assert_says(&["resold", "₩90,000"]);
     let report = theatre
         .call("Payments/GetReport", json!({"performance": CARMEN, "compare": true, "compare_journals": true}))
         .await;

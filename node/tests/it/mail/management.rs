@@ -115,7 +115,7 @@ async fn mail_about_a_cash_refund_names_the_box_office_and_no_card() {
     theatre
         .call("Orders/SettleRefund", json!({"name": order["name"], "refund": 1, "outcome": "MOVED"}))
         .await;
-    theatre.inbox.take(ANN, "Refund").await.assert_says(&["refunded KRW 50,000 at the box office."]);
+    theatre.inbox.take(ANN, "Refund").await.assert_says(&["refunded ₩50,000 at the box office."]);
 }
 
 #[tokio::test]

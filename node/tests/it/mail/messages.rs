@@ -32,14 +32,14 @@ async fn buyer_is_told_of_each_change_of_an_order() {
         "Hello Ann,",
         TITLE,
         "Friday 1 January 2100, 19:30 KST",
-        "Floor, row A, seat 2: KRW 50,000",
-        "Total: KRW 100,000",
+        "Floor, row A, seat 2: ₩50,000",
+        "Total: ₩100,000",
     ]);
     assert_eq!(
         (&*mail.headers["from"], &*mail.headers["to"]),
         ("Box office <tickets@hall.example>", "Ann <ann@example.com>")
     );
-    assert!(mail.html.contains("KRW 100,000"));
+    assert!(mail.html.contains("₩100,000"));
     assert!(
         String::from_utf8(mail.read_file(".ics").expect("an entry"))
             .expect("text")
@@ -56,11 +56,7 @@ async fn buyer_is_told_of_each_change_of_an_order() {
     theatre
         .call("Orders/RefundOrder", json!({"name": order["name"], "seats": [1], "fee_minor": 2_000}))
         .await;
-    theatre.inbox.take(ANN, "Refund").await.assert_says(&[
-        "refunded KRW 48,000",
-        "fee of KRW 2,000",
-        "seat 2",
-    ]);
+    theatre.inbox.take(ANN, "Refund").await.assert_says(&["refunded ₩48,000", "fee of ₩2,000", "seat 2"]);
 
     theatre.call("Tickets/ReissueTicket", json!({"performance": CARMEN, "seat": 8})).await;
     assert_has_tickets(&theatre, &theatre.inbox.take(ANN, "Your new ticket").await, &order).await;
@@ -69,7 +65,7 @@ async fn buyer_is_told_of_each_change_of_an_order() {
 }
 
 #[tokio::test]
-async fn each_ticket_holder_is_told_once_of_a_new_date_an_announcement_and_a_cancellation() {
+async fn each_order_hears_of_a_new_date_and_each_holder_once_of_an_announcement_and_a_cancellation() {
     let Some(theatre) = Theatre::open().await else { return };
     for (email, seat) in [(ANN, 0), (ANN, 1), (BOB, 2)] {
         theatre.buy_as(email, seat).await;
@@ -80,8 +76,10 @@ async fn each_ticket_holder_is_told_once_of_a_new_date_an_announcement_and_a_can
 
     theatre.update_performance("displayName", json!({"display_name": "Aida"})).await;
     theatre.update_performance("startTime", json!({"start_time": "2100-02-01T10:30:00Z"})).await;
-    let mail = theatre.inbox.take(ANN, "New date: Aida").await;
-    mail.assert_says(&["Old date: Friday 1 January 2100", "New date: Monday 1 February 2100"]);
+    for _order in 0..2 {
+        let mail = theatre.inbox.take(ANN, "New date: Aida").await;
+        mail.assert_says(&["Old date: Friday 1 January 2100", "New date: Monday 1 February 2100"]);
+    }
 
     theatre
         .call(
@@ -95,7 +93,7 @@ async fn each_ticket_holder_is_told_once_of_a_new_date_an_announcement_and_a_can
     theatre.call("Admin/CancelPerformance", json!({"name": CARMEN, "reason": "The tenor is ill."})).await;
     theatre.inbox.take(ANN, "Cancelled: Aida").await.assert_says(&["The tenor is ill."]);
     for _ in 0..2 {
-        theatre.inbox.take(ANN, "Refund").await.assert_says(&["KRW 50,000"]);
+        theatre.inbox.take(ANN, "Refund").await.assert_says(&["₩50,000"]);
     }
     theatre.wait_until_idle().await;
     theatre.inbox.assert_empty();
@@ -134,7 +132,7 @@ async fn offer_has_seat_price_deadline_and_link() {
     theatre.call("Waitlist/JoinWaitlist", json!({"performance": CARMEN, "buyer_id": "ann", "seat": 6})).await;
     theatre.call("Seating/ReleaseHold", json!({"name": held["name"], "buyer_id": "bob"})).await;
     let mail = theatre.inbox.take(ANN, "A seat is free").await;
-    mail.assert_says(&["seat 7", "Price: KRW 50,000", "Pay by: ", "https://tickets.example/events/carmen"]);
+    mail.assert_says(&["seat 7", "Price: ₩50,000", "Pay by: ", "https://tickets.example/events/carmen"]);
 }
 
 #[tokio::test]
@@ -147,7 +145,7 @@ async fn deposit_has_its_account_and_later_its_confirmation_or_its_end() {
             json!({"hold": held["name"], "buyer_id": "ann", "amount_minor": 50_000, "payment_key": key});
         let order = theatre.call("Orders/PayHold", payment).await;
         let account = text_of(&order["virtual_account"]["account_number"]);
-        theatre.inbox.take(ANN, "Please pay").await.assert_says(&[account, "Amount: KRW 50,000", "Pay by: "]);
+        theatre.inbox.take(ANN, "Please pay").await.assert_says(&[account, "Amount: ₩50,000", "Pay by: "]);
         order
     };
     let order = await_deposit(0, "sim.virtual-account.1").await;

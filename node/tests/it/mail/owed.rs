@@ -53,7 +53,7 @@ async fn refund_that_stripe_holds_is_owed_until_the_top_up() {
         theatre.call("Orders/RefundOrder", json!({"name": order, "seats": [0]})).await["state"],
         "REFUNDING"
     );
-    theatre.inbox.take(ANN, "Tickets cancelled").await.assert_says(&["We owe you KRW 50,000"]);
+    theatre.inbox.take(ANN, "Tickets cancelled").await.assert_says(&["We owe you ₩50,000"]);
     theatre.assert_prints("differences", &["Top up", "000 KRW"]).await;
 
     theatre.call("Admin/CancelPerformance", json!({"name": CARMEN, "reason": "The tenor is ill."})).await;
@@ -67,7 +67,7 @@ async fn refund_that_stripe_holds_is_owed_until_the_top_up() {
     stripe.provider().behave(Behaviour { lacks_funds: false, ..stripe.provider().behaviour() }).unwrap();
     stripe.provider().change(Account::top_up);
     theatre.wait_for_money(&order, "0", "100000").await;
-    theatre.inbox.take(ANN, "Refund for").await.assert_says(&["have refunded KRW 50,000"]);
+    theatre.inbox.take(ANN, "Refund for").await.assert_says(&["have refunded ₩50,000"]);
     theatre.wait_for_differences(&[]).await;
     assert_eq!(stripe.provider().read(Account::list_books).totals.refunded_amount, 100_000);
     theatre.assert_clean().await;
@@ -81,7 +81,7 @@ async fn cash_seller_hears_of_the_sale_and_can_use_the_other_tickets() {
     let order = theatre.call("BoxOffice/SellHold", sale).await["name"].clone();
     theatre.list(&order, &[0]).await;
     theatre.buy_with("bob", 0, "key").await;
-    theatre.inbox.take(ANN, "Your seats are resold").await.assert_says(&["KRW 45,000", "box office"]);
+    theatre.inbox.take(ANN, "Your seats are resold").await.assert_says(&["₩45,000", "box office"]);
 
     theatre.give_to_bob(&order, 1).await;
     theatre.list(&order, &[2]).await;

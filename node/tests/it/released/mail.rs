@@ -35,7 +35,7 @@ async fn waiting_mail_of_a_release_is_sent() {
             assert_eq!(try_call(&server, "OrderContacts/OpenOrder", visit).await.is_ok(), opens);
         }
         for (subject, text) in [
-            ("Refund", "KRW 90,000"),
+            ("Refund", "₩90,000"),
             ("Your new ticket", "Mailed"),
             ("Doors", "They open at six."),
             ("New date", "A storm"),
