@@ -11,7 +11,7 @@ use icalendar::{Calendar, Component as _, Event, EventLike as _};
 pub(crate) const FILE_NAME: &str = "event.ics";
 
 pub(crate) fn is_attached(letter: &Letter) -> bool {
-    matches!(letter.kind, Kind::Confirmation | Kind::Postponed)
+    matches!(letter.kind, Kind::Confirmation | Kind::Postponed | Kind::Exchange | Kind::TransferReceived)
         && letter.performance.as_ref().is_some_and(|performance| performance.start.is_some())
 }
 

@@ -258,6 +258,9 @@ impl<'l> LetterWriter<'l> {
         for ticket in tickets.iter().filter(|_| has_tickets && !is_gift) {
             rows.push(self.describe_line(&ticket.line)?);
         }
+        if self.letter.reserved_until.is_some() {
+            rows.push(self.row("deadline", self.time(self.letter.reserved_until)?)?);
+        }
         if matches!(kind, Kind::Offer | Kind::BallotWon | Kind::BallotReminder | Kind::Reservation) {
             rows.extend([
                 self.row("price", self.money(self.letter.amount_minor)?)?,

@@ -130,19 +130,32 @@ test("an order offers the refund that it was promised, and gives the reason agai
   assert.ok(text.includes("used at the door") && !text.includes("Change or return"));
 });
 
+test("terms that change during a checkout must be accepted again", async () => {
+  const buyer = new HttpBrowser(house);
+  const hold = await buyer.hold(await house.stage("small-print"), [0]);
+  const [, terms] = (await buyer.open(`pay/${hold}`)).text.match(/name="terms" value="(.*?)"/);
+  const form = { ...(await buyer.fillCheckout(hold, "print@example.com")), terms, paymentKey: `ctoken_sim.card.${randomUUID()}` };
+  await house.write("terms.md", "No resale, and no dogs.");
+  assert.match((await buyer.open(`pay/${hold}`, form)).text, /Please accept the terms/);
+  await house.write("empty.md", "\n");
+  await assert.rejects(house.ctl("seller", "--terms", "empty.md"), /empty.md is empty/);
+});
+
 test("a letter that no font has leaves a visible gap on the ticket", async () => {
   const [, order] = await buy(await house.stage("gap", { title: "Ab\u{10E80}cd" }), [0], "gap@example.com");
   const { content, missingScripts } = await house.api.tickets.getTicketsPdf({ order });
   assert.match(await readPdf(content), missingScripts.length ? /Ab[□?]cd/ : /\u{10E80}/u);
 });
 
-test("a reservation is mailed, and a postponement repeats its deadline", async () => {
+test("a reservation is mailed, and hears of a postponement with its deadline, and of a cancellation", async () => {
   const performance = await house.stage("phone");
   await house.api.boxOffice.createLongHold({ performance, buyerId: "caller", seats: [0], expireTime: inDays(3), contact: { email: "caller@example.com" } });
   const [, deadline] = (await house.inbox.take("caller@example.com", /Your reservation/)).text.match(/Pay by: (.*)/);
   await house.ctl("postpone", performance, "--to", "2099-04-18 19:30", "--reason", "A storm");
   const { text } = await house.inbox.take("caller@example.com", /New date/);
   assert.ok(text.includes(`only until ${deadline}`) && !text.includes("stays valid"), text);
+  await house.ctl("cancel", performance, "--reason", "A flood");
+  assert.match((await house.inbox.take("caller@example.com", /^Cancelled/)).text, /A flood/);
 });
 
 test("a free event speaks of no money, and its cancellation is one mail", async () => {

@@ -35,6 +35,19 @@ test("an edit, a postponement and a copy move a file's relative times alike, and
   assert.deepEqual(listTimes(await read(`${date}-20990329-1930`)), timesOn("03-28", "03-29"));
 });
 
+test("a file with a later start leaves an open sale open", async () => {
+  const [date, inDays] = ["performances/open-1", days => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10)];
+  const apply = days => house.apply(writeSale("open").replace("2099-03-21", inDays(days)).replace("2020-01-01 00:00", '"30days before start"'));
+  await apply(10);
+  const { openTime } = (await read(date)).phases[0];
+  await house.ctl("postpone", date, "--to", `${inDays(100)} 19:30`, "--reason", "A tour");
+  assert.doesNotMatch((await apply(100)).stdout, /open-1/);
+  await house.api.seating.holdSeats({ performance: date, buyerId: "ann", seats: [0] });
+  await apply(200);
+  const { phases: [phase], startTime } = await read(date);
+  assert.deepEqual([phase.openTime, phase.closeTime], [openTime, startTime]);
+});
+
 test("a copy joins its show, and only the codes for the whole show", async () => {
   const [date, { api }] = [await house.stage("run"), house];
   await house.ctl("copy", date, "--to", "2099-04-01 19:30", "--id", "run-2");
@@ -46,7 +59,9 @@ test("a copy joins its show, and only the codes for the whole show", async () =>
     assert.equal((await api.accessCodes.redeemAccessCode({ performance, buyerId: "ann", code: "run-friend" })).grade, "friend");
   }
   assert.deepEqual((await api.coupons.getCampaign({ name: "campaigns/premiere" })).performances, [date]);
-  assert.doesNotMatch((await house.apply(writeSale("run"))).stderr, /other terms/);
+  assert.doesNotMatch((await house.apply(writeSale("run").replace('"run-friend"', '"run-friend", "run-late"'))).stderr, /other terms/);
+  assert.equal((await api.accessCodes.redeemAccessCode({ performance: "performances/run-4", buyerId: "bob", code: "run-late" })).grade, "friend");
+  await assert.rejects(house.ctl("copy", date, "--to", "2099-04-01 19:30"), /run-2 already sells/);
 });
 
 test("a file with a taken code or a wrong poster creates nothing", async () => {
@@ -102,7 +117,7 @@ test("the node adds up a show and a period, in the house's time zone", async () 
   const [date, { api }] = [await house.stage("sums"), house];
   await api.catalog.updateVenue({ venue: { name: "venues/club", timeZone: "UTC" }, updateMask: { paths: ["time_zone"] } });
   assert.doesNotMatch((await house.ctl("report", "--month", "2027-01", "--quick")).stderr, /Seoul/);
-  await house.ctl("copy", date, "--to", "2099-04-01 19:30", "--id", "sums-2");
+  await house.ctl("copy", date, "--to", "2099-05-01 19:30", "--id", "sums-2");
   for (const performance of [date, "performances/sums-2"]) {
     const { name } = await api.seating.holdSeats({ performance, buyerId: "ann", seats: [0] });
     await api.boxOffice.sellHold({ hold: name, buyerId: "ann", amountMinor: 3350n, channel: 1 });

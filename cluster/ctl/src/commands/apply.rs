@@ -11,6 +11,7 @@ mod ballot;
 mod campaign;
 mod code_set;
 mod dates;
+mod past_times;
 mod performance;
 mod phase_rooms;
 mod scope;

@@ -5,7 +5,7 @@ use earlybird_proto::v1::{CopyPerformanceRequest, Performance, UpdatePerformance
 use prost_types::{FieldMask, Timestamp};
 use uuid::Uuid;
 
-use super::catalog::{VenueZones, read_performance};
+use super::catalog::{VenueZones, read_performance, read_performances};
 use super::retry::call_until_known;
 use super::target::Target;
 use crate::cli::{CopyTerms, Manner};
@@ -17,7 +17,8 @@ use crate::rows::{Publication, write_local};
 use crate::sale_file::read_time;
 
 pub(super) async fn copy(on: &Node, manner: Manner, terms: CopyTerms) -> Result<(), Failure> {
-    let zone = VenueZones::default().read(on, &read_performance(on, &terms.performance).await?.venue).await?;
+    let venue = read_performance(on, &terms.performance).await?.venue;
+    let zone = VenueZones::default().read(on, &venue).await?;
     let start = read_time(&terms.to, &zone).map_err(|cause| Failure::usage(format!("--to: {cause}")))?;
     let request = CopyPerformanceRequest {
         name: terms.performance,
@@ -26,6 +27,14 @@ pub(super) async fn copy(on: &Node, manner: Manner, terms: CopyTerms) -> Result<
         draft: terms.draft,
         request_id: Uuid::new_v4().to_string(),
     };
+    for other in read_performances(on).await? {
+        if other.venue == venue && other.start_time == request.start_time && other.cancellation.is_none() {
+            return Err(Failure::failed(format!(
+                "{} already sells this venue's seats for that time",
+                short(&other.name)
+            )));
+        }
+    }
     confirm(
         manner,
         &format!("Copy {} to {}?", short(&request.name), write_local(request.start_time, &zone)),

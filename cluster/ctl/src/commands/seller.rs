@@ -19,7 +19,11 @@ const TERMS_BYTES_MAX: u64 = 1 << 20;
 
 pub(super) async fn seller(on: &Node, output: Output, mut given: SellerFields) -> Result<(), Failure> {
     if let Some(file) = given.terms.as_mut().filter(|file| !file.is_empty()) {
-        *file = read_text(Path::new(file), TERMS_BYTES_MAX).map_err(Failure::usage)?;
+        let text = read_text(Path::new(file), TERMS_BYTES_MAX).map_err(Failure::usage)?;
+        if text.trim().is_empty() {
+            return Err(Failure::usage(format!("{file} is empty; to remove the terms, pass --terms \"\"")));
+        }
+        *file = text;
     }
     if let Some(file) = given.logo.as_mut().filter(|file| !file.is_empty()) {
         let content = read_bytes(Path::new(file), PICTURE_BYTES_MAX).map_err(Failure::usage)?;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use earlybird_engine::{OrderId, OrderStateName, OrderView, State, Timestamp};
+use earlybird_engine::{HoldId, LONG_HOLD_MAX, OrderId, OrderStateName, OrderView, State, Timestamp};
 use earlybird_persistence::{MailFilter, MailRow, PerformanceId, StoreError, UnixMillis};
 use earlybird_proto::v1::mail_message::Kind;
 use earlybird_text::contacts::email_key;
@@ -34,9 +34,7 @@ impl Mail {
             next = shard.read_state(|state| add_holders(state, (id, first), at, &mut holders));
             tokio::task::yield_now().await;
         }
-        if kind_of(row) == Kind::Announcement {
-            self.add_former_recipients(&shard, &mut holders).await?;
-        }
+
         // Only the copy for a payer names the refund, so payers come first.
         holders.sort_by_cached_key(|holder| {
             let is_free = kind_of(row) == Kind::Cancelled
@@ -47,6 +45,7 @@ impl Mail {
             let earlier = state.long_holds().filter(|hold| hold.created_at <= at);
             holders.extend(earlier.map(|hold| TicketHolder::of_hold(id, hold.hold, &hold.buyer.0)));
         });
+        self.add_former_holders(&shard, kind_of(row), &mut holders).await?;
         let mut addresses = BTreeSet::new();
         for holders in holders.chunks(ORDERS_PER_LOCK) {
             let mut copies = Vec::new();
@@ -77,10 +76,12 @@ impl Mail {
         Ok(())
     }
 
-    /// A cancellation takes the recipients of transfers out of the state. The messages that told them of it still name them.
-    async fn add_former_recipients(
+    /// A cancellation takes reservations and the recipients of transfers out of the state. Their messages still name them, also for a
+    /// reservation that had ended before.
+    async fn add_former_holders(
         &self,
         shard: &Shard,
+        kind: Kind,
         holders: &mut Vec<TicketHolder>,
     ) -> Result<(), StoreError> {
         let Some(cancelled_at) = shard.read_state(State::cancelled_at) else { return Ok(()) };
@@ -89,15 +90,27 @@ impl Mail {
         loop {
             let mut rows =
                 self.parts.store.list_mail(&filter, (before.0, &before.1), ORDERS_PER_LOCK).await?;
-            rows.retain(|row| from_store(row.created_at) >= cancelled_at);
+            rows.retain(|row| from_store(row.created_at).plus(LONG_HOLD_MAX) >= cancelled_at);
             let Some(last) = rows.last() else { return Ok(()) };
             before = (last.created_at, last.id.clone());
-            let told = rows.iter().filter(|row| kind_of(row) == Kind::TransferVoid);
+            let told = rows.iter().filter(|row| {
+                kind == Kind::Announcement
+                    && kind_of(row) == Kind::TransferVoid
+                    && from_store(row.created_at) >= cancelled_at
+            });
             shard.read_state(|state| {
                 holders.extend(told.filter_map(|row| {
                     Some(TicketHolder::of_order(id, &state.order(OrderId(row.order))?, &row.buyer))
                 }))
             });
+            for row in rows.iter().filter(|row| kind_of(row) == Kind::Reservation) {
+                if let MailDetails::For(Addressee { hold, .. }, _) = MailDetails::read(row)? {
+                    let holder = TicketHolder::of_hold(id, HoldId(hold), &row.buyer);
+                    holders.extend(
+                        shard.read_state(|state| find_order(state, &holder)).is_none().then_some(holder),
+                    );
+                }
+            }
         }
     }
 

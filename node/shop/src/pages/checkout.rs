@@ -15,6 +15,7 @@ use super::share::link_with_choice;
 use crate::access::{find_order_of_hold, open_hold};
 use crate::answer::Answer;
 use crate::catalogue::{id_of, performance_of};
+use crate::documents::read_version;
 use crate::node::Outcome;
 use crate::settings::SignInRule;
 use crate::values::show;
@@ -98,6 +99,7 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
         sign_in => visit.offer_sign_in(&visit.path).filter(|_| failure.starts_with("MAILBOX_")),
         seal => write_seal(visit),
         access_code => access.code,
+        terms_version => visit.find_document("terms").as_ref().map(read_version).transpose()?,
         stripe => context! { methods => shop.settings.stripe_methods.as_str(), decimals => count_stripe_decimals(currency) },
         coupon,
         failure,

@@ -3,11 +3,11 @@
 use std::collections::{BTreeSet, HashMap};
 
 use earlybird_proto::Reason;
-use earlybird_proto::names::organiser_of;
+use earlybird_proto::names::{of_performance, organiser_of};
 use earlybird_proto::v1::{AccessCode, CreateAccessCodesRequest, ValidateAccessCodesRequest};
 use earlybird_text::names::find_name;
 
-use super::scope::find_scope;
+use super::scope::{PERFORMANCES_MAX, find_scope};
 use super::steps::{Review, Wanted};
 use crate::code_list::check_code;
 use crate::code_list::folded_key;
@@ -39,6 +39,9 @@ pub(super) async fn compare_codes<'f>(
     };
     let by_key: HashMap<String, &AccessCode> =
         present.iter().map(|code| (folded_key(&code.code), code)).collect();
+    if let Some(known) = wanted.codes.iter().find_map(|code| by_key.get(&folded_key(code))) {
+        follow_copies(file, known, &mut wanted, review);
+    }
     let differing = wanted
         .codes
         .iter()
@@ -99,14 +102,33 @@ async fn validate_codes(
     Ok(())
 }
 
-/// A code may have more dates than the file names, because copies of a date join it.
+/// Copies of a date have joined a known code for the whole show, so the new codes of its set get them too.
+fn follow_copies(
+    file: &SaleFile,
+    known: &AccessCode,
+    wanted: &mut CreateAccessCodesRequest,
+    review: &mut Review,
+) {
+    let is_for_show = !file.performances.is_empty()
+        && file.performances.iter().all(|date| wanted.performances.contains(&of_performance(&date.id)));
+    if !is_for_show || !(1..=PERFORMANCES_MAX).contains(&known.performances.len()) {
+        return;
+    }
+    match wanted.performances.iter().find(|date| !known.performances.contains(date)) {
+        Some(date) => review.notes.push(format!(
+            "warning: {} does not open {date}; only a date from `earlybirdctl copy` joins existing codes",
+            known.code
+        )),
+        None => wanted.performances.clone_from(&known.performances),
+    }
+}
+
 fn has_terms(code: &AccessCode, wanted: &CreateAccessCodesRequest) -> bool {
     code.revoke_time.is_none()
         && code.buyers_max == wanted.buyers_max
         && (code.tickets_max, code.frees_when_unused) == (wanted.tickets_max, wanted.frees_when_unused)
         && find_name(&[&code.grade], &wanted.grade).is_some()
-        && code.performances.is_empty() == wanted.performances.is_empty()
-        && BTreeSet::from_iter(&code.performances).is_superset(&BTreeSet::from_iter(&wanted.performances))
+        && BTreeSet::from_iter(&code.performances) == BTreeSet::from_iter(&wanted.performances)
 }
 
 fn describe_addition(wanted: &CreateAccessCodesRequest) -> FieldChange {

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::time::SystemTime;
 
 use earlybird_proto::time::unix_ms;
-use earlybird_proto::v1::{Campaign, GetSeatMapRequest, Performance, Show};
+use earlybird_proto::v1::{Campaign, GetSeatMapRequest, Performance, SeatCounts, Show};
 
 use super::steps::{Review, Wanted};
 use crate::commands::catalog::read_performances;
@@ -69,18 +69,19 @@ fn find_run(name: &str) -> Option<&str> {
     (is_number(day, 8) && is_number(time, 4)).then_some(run)
 }
 
-/// Warns if buyers have orders for a date that gets another start.
-pub(super) async fn warn_of_moved_orders(on: &Node, name: &str, review: &mut Review) -> Result<(), Failure> {
+pub(super) async fn read_counts(on: &Node, name: &str) -> Result<SeatCounts, Failure> {
     let request = GetSeatMapRequest { performance: name.to_owned() };
-    let counts = on.seating().get_seat_map(on.quick(request)).await?.into_inner().counts.unwrap_or_default();
+    Ok(on.seating().get_seat_map(on.quick(request)).await?.into_inner().counts.unwrap_or_default())
+}
+
+/// Warns if buyers have orders for a date that gets another start.
+pub(super) fn warn_of_moved_orders(name: &str, counts: &SeatCounts, review: &mut Review) {
     let seats = counts.sold + counts.paying;
     if seats > 0 {
         review.notes.push(format!(
             "warning: {name} gets a new start_time, but has orders for {seats} of its seats. They stay valid for the new time: \
-             tell the buyers"
-        ));
+             tell the buyers, unless the node sends mail" ));
     }
-    Ok(())
 }
 
 /// Keeps the dates that the file has dropped in a campaign for the file's show. A node never takes a performance from a campaign.

@@ -12,7 +12,8 @@ use prost_types::FieldMask;
 use tonic::Code;
 
 use super::allotments::VenueSeats;
-use super::dates::warn_of_moved_orders;
+use super::dates::{read_counts, warn_of_moved_orders};
+use super::past_times::keep_past_times;
 use super::spelling::respell_performance;
 use super::steps::{Review, Wanted, late_refusal, mask, request_id};
 use super::terms::{change_performance, follow_venue_zone, list_relative_times, to_stored_form};
@@ -134,13 +135,19 @@ pub(super) async fn compare_performance<'f>(
     respell_performance(&mut wanted, &venue.categories);
     follow_venue_zone(section, &before, &mut wanted, &venue.time_zone);
     let allotted = hosts.allot_seats(on, section, &before, &mut wanted, review).await?;
+    let (rules, is_moved) =
+        (list_relative_times(section, &wanted), exists && wanted.start_time != before.start_time);
+    let counts = if is_moved { read_counts(on, &name).await? } else { Default::default() };
+    if !is_moved || counts.sold + counts.paying + counts.held > 0 {
+        keep_past_times(&before, &mut wanted, &rules);
+    }
     let stored = to_stored_form(&wanted, &before);
     let changes = [allotted.clone(), section.compare(&before, &stored)?].concat();
     if before.cancellation.is_some() && !changes.is_empty() {
         review.notes.push(format!("note: {name} is cancelled and cannot change, so it is skipped"));
         return Ok((Wanted { section, name, exists, wanted: before, changes: Vec::new() }, Vec::new()));
     }
-    wanted.relative_times = list_relative_times(section, &wanted);
+    wanted.relative_times = rules;
     let readable = [allotted, section.compare_readably(&before, &stored)?].concat();
 
     let is_fixed = |field: &str| exists && FIXED_FIELDS.contains(&field);
@@ -169,8 +176,8 @@ pub(super) async fn compare_performance<'f>(
             "warning: {name} has a resale_policy without return_policy.rest_max and return_policy.draw, so a seller can pass a seat to a partner"
         ));
     }
-    if exists && wanted.start_time != before.start_time {
-        warn_of_moved_orders(on, &name, review).await?;
+    if is_moved {
+        warn_of_moved_orders(&name, &counts, review);
         if section.has_field("phases")
             && changes.iter().all(|change| change.outer_field() != "phases")
             && wanted.phases.iter().any(|phase| phase.close_time == before.start_time)
