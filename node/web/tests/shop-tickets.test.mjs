@@ -174,7 +174,6 @@ test("a used ticket says so, keeps its code, and is neither refunded nor exchang
   await page.goto(`${house.url}/refund/${order}?seat=0`);
   await explanation.waitFor();
   await page.goto(`${house.url}/exchange/${order}?old=0&new=5`);
-  await page.getByRole("button", { name: "Confirm exchange" }).click();
   await explanation.waitFor();
   // The second ticket enters while its refund waits for the confirmation.
   await page.goto(`${house.url}/refund/${order}?seat=1`);

@@ -24,13 +24,18 @@ const FINAL_FAILURES: [&str; 5] =
 
 pub(crate) async fn show_exchange(visit: &Visit) -> Outcome<Answer> {
     let (order, event) = read_order(visit).await?;
+    let chosen = visit.form.seats("old");
+    let lines =
+        order.actions.iter().flat_map(|actions| &actions.lines).filter(|line| chosen.contains(&line.seat));
+    if let Some(refused) = lines.filter_map(|line| line.exchange.as_ref()).find(|action| !action.allowed) {
+        return Ok(return_to_order(visit, &refused.reason));
+    }
     let (mut old_seats, mut new_seats) =
         (list_allowed_seats(&order, |line| &line.exchange), visit.form.seats("new"));
     if old_seats.is_empty() {
         return Ok(return_to_order(visit, ""));
     }
     if old_seats.len() > 1 {
-        let chosen = visit.form.seats("old");
         old_seats.retain(|seat| chosen.contains(seat));
     }
     if old_seats.is_empty() {

@@ -43,6 +43,7 @@ const BY_THE_CLOCK: [(&str, &[&str]); 3] = [
             "state",
             "update_time",
             "decline_reason",
+            "failure",
             "virtual_account",
         ],
     ),
