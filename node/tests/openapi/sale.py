@@ -167,6 +167,10 @@ class Sale:
         return self.change("Mail/SendAnnouncement", performance=self.performance, **ANNOUNCEMENT)["name"]
 
     @cached_property
+    def picture(self):
+        return self.server.call("Catalog/UploadPicture", content=PICTURE)["name"]
+
+    @cached_property
     def job(self):
         return self.change("Jobs/StartJob", kind="coupon-expiry")["name"]
 
@@ -228,8 +232,6 @@ class Sale:
                 return {"seller": {"displayName": "Opera"}, "updateMask": "displayName"}
             case "UploadPicture" | "ValidatePicture":
                 return {"content": PICTURE}
-            case "GetPicture":
-                return {"name": self.server.call("Catalog/UploadPicture", content=PICTURE)["name"]}
             case "GetSettlementSheet":
                 assert self.order
                 return {"name": self.performance}
@@ -239,7 +241,7 @@ class Sale:
                 return {"creation": {"parent": self.set, "grade": "fan", "count": 2}}
             case "FindPromoCode":
                 campaign = {"name": self.campaign, "claimable": True, "promoCode": new_id()}
-                self.server.call("Coupons/UpdateCampaign", campaign=campaign, updateMask="claimable,promoCode")
+                self.change("Coupons/UpdateCampaign", campaign=campaign, updateMask="claimable,promoCode")
                 return {"promoCode": campaign["promoCode"]}
             case "PostponePerformance":
                 return {"startTime": in_days(40), "reason": "A storm"}

@@ -45,15 +45,19 @@ async fn a_malformed_plan_is_refused_by_its_field_and_nothing_is_stored() {
 #[tokio::test]
 async fn a_plan_of_100_mb_is_refused_before_it_is_read() {
     let server = Server::start().await;
+    let read_peak_kb = || {
+        let process = std::fs::read_to_string(format!("/proc/{}/status", server.id())).ok()?;
+        let peak = process.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
+        peak.trim().trim_end_matches(" kB").parse::<u64>().ok()
+    };
+    let before_kb = read_peak_kb();
     let status =
         catalog(&server).import_venue(import("hall", vec![b'['; 100_000_000])).await.expect_err("too long");
     assert_eq!(reason(&status), (Code::InvalidArgument, Reason::InvalidVenue), "{status:?}");
     assert!(status.message().starts_with("seating_plan: "), "{}", status.message());
-    // The peak of the server's memory, in kilobytes: it never held the plan.
-    let process = std::fs::read_to_string(format!("/proc/{}/status", server.id())).unwrap_or_default();
-    let peak = process.lines().find_map(|line| line.strip_prefix("VmHWM:"));
-    let peak_kb = peak.and_then(|peak| peak.trim().trim_end_matches(" kB").parse::<u64>().ok());
-    assert!(peak_kb.is_none_or(|peak_kb| peak_kb < 90_000), "{peak_kb:?} kB");
+    // It never held the plan.
+    let growth_kb = read_peak_kb().zip(before_kb).map(|(after, before)| after.saturating_sub(before));
+    assert!(growth_kb.is_none_or(|growth_kb| growth_kb < 40_000), "{growth_kb:?} kB");
     // And it serves on.
     catalog(&server).import_venue(import("hall", CLUB)).await.expect("a good plan");
 }
