@@ -157,7 +157,9 @@ pub(super) async fn compare_performance<'f>(
     let mut update_mask = mask(&changes);
     update_mask.paths.retain(|field| !is_fixed(field));
     if review.can_validate && !update_mask.paths.is_empty() {
-        update_mask.paths.extend(review.can_validate_codes.then(|| RELATIVE_TIMES.to_owned()));
+        if review.can_validate_codes {
+            add_relative_times(section, &wanted, &mut update_mask);
+        }
         let mut performance = Performance { name: name.clone(), ..wanted.clone() };
         // The file's waiting rooms may not exist yet, so `check_named_rooms` checks them.
         performance.phases.iter_mut().for_each(|phase| phase.waiting_room.clear());
@@ -210,7 +212,9 @@ pub(super) async fn put_performance(
         return created.map(drop).map_err(|status| late_refusal(section, status));
     }
     let update = async |performance: Performance, mut update_mask: FieldMask| {
-        update_mask.paths.extend(stores_relative_times.then(|| RELATIVE_TIMES.to_owned()));
+        if stores_relative_times {
+            add_relative_times(section, &performance, &mut update_mask);
+        }
         let request = UpdatePerformanceRequest {
             performance: Some(performance),
             update_mask: Some(update_mask),
@@ -226,6 +230,17 @@ pub(super) async fn put_performance(
         update(Performance { etag: updated.etag, ..wanted }, FieldMask { paths }).await?;
     }
     Ok(())
+}
+
+/// A relative time names a position in the file's list, which the node may store in another order. So that list is sent along.
+fn add_relative_times(section: &Section, wanted: &Performance, FieldMask { paths }: &mut FieldMask) {
+    for list in ["phases", "allotments"] {
+        let is_named = wanted.relative_times.iter().any(|time| time.field.starts_with(list));
+        if is_named && section.has_field(list) && paths.iter().all(|path| path != list) {
+            paths.push(list.to_owned());
+        }
+    }
+    paths.push(RELATIVE_TIMES.to_owned());
 }
 
 /// When the start moves, a node moves the closing times that equal the former start. Those that the file states have to be set again.
