@@ -109,7 +109,7 @@ impl Victim {
 
     /// Waits until every node owns a share.
     pub(super) async fn shared_out(&self) {
-        self.cluster.shared_out(self.servers.iter().flatten()).await;
+        self.cluster.settled(self.servers.iter().flatten()).await;
     }
 
     /// An on-sale at all nodes.

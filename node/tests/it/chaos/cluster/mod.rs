@@ -135,7 +135,7 @@ impl Cluster {
     /// Starts all nodes, and waits until every node owns a share.
     async fn start(&self) -> Vec<ChaosServer> {
         let servers = self.start_uneven().await;
-        self.shared_out(&servers).await;
+        self.settled(&servers).await;
         servers
     }
 

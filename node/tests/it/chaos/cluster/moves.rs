@@ -15,6 +15,7 @@ use super::{Cluster, PERFORMANCES, disperse, until_acknowledged};
 use crate::chaos::eventually;
 use crate::chaos::house::reason;
 use crate::chaos::sale::{self, Marks};
+use crate::chaos::server::ChaosServer;
 
 /// Moves of the performance in one on-sale.
 const MOVES: u64 = 8;
@@ -29,6 +30,18 @@ impl Cluster {
     ) -> Result<Rebalancing, Status> {
         let request = ApplyRebalanceRequest { max_moves: 0, concurrency };
         Ok(self.operator(asked).apply_rebalance(request).await?.into_inner())
+    }
+
+    /// Waits until each of these nodes owns its share, and no bucket is on the move. The shares look fair well before a rebalance
+    /// has made its last moves, which would change the owners that a test relies on.
+    pub(super) async fn settled(&self, servers: impl IntoIterator<Item = &ChaosServer>) {
+        self.shared_out(servers).await;
+        let is_over = async || {
+            // It is refused while another rebalance is under way.
+            let summary = finished(self.begin_rebalance(0, 4).await.ok()?).await;
+            (summary.failed == 0).then_some(())
+        };
+        eventually("the rebalance is over", is_over).await;
     }
 
     /// The performances that there are.

@@ -172,7 +172,7 @@ async fn a_node_that_is_cut_off_from_the_database_is_replaced() {
         until_acknowledged(&crowds, 5).await;
         check_cut_off(&network, &cluster, &mut servers[1], &crowds, cut).await;
         servers[1] = cluster.sites[1].start().await;
-        cluster.shared_out(&servers).await;
+        cluster.settled(&servers).await;
     }
     cluster.recovers(&crowds).await;
     let done = disperse(crowds).await;
