@@ -37,7 +37,7 @@ impl Cluster {
     pub(super) async fn settled(&self, servers: impl IntoIterator<Item = &ChaosServer>) {
         self.shared_out(servers).await;
         let is_over = async || {
-            // It is refused while another rebalance is under way.
+            // The coordinator refuses a rebalance while another is under way.
             let summary = finished(self.begin_rebalance(0, 4).await.ok()?).await;
             (summary.failed == 0).then_some(())
         };
