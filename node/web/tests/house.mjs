@@ -1,16 +1,15 @@
 // A real node with a performance, and a shop beside it: a page that shows the element, and a backend that knows who buys.
 
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
-import { createServer as listen } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createClient } from "@connectrpc/connect";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
 import { Earlybird } from "@earlybird/sdk";
+import { findFreeAddress, findFreePort } from "../../../sdk/typescript/tests/ports.mjs";
 import { Admin } from "../api/earlybird/v1/admin_pb.js";
 import { Browsers } from "../api/earlybird/v1/browsers_pb.js";
 import { Catalog } from "../api/earlybird/v1/catalog_pb.js";
@@ -61,11 +60,7 @@ export async function checkPage(page, what = page.url()) {
   assert.deepEqual(violations, [], what);
 }
 
-/** A port for what has to be known before it listens. It is below the ephemeral ports, which the system may give to another test meanwhile. */
-export const findFreePort = () => eventually("free port", () => new Promise(resolve => {
-  const [probe, port] = [listen(), randomInt(12_000, 32_000)];
-  probe.once("error", () => resolve(0)).listen(port, "127.0.0.1", () => probe.close(() => resolve(port)));
-}));
+export { findFreePort };
 
 /** Opens the shop that people copy, with a concert in the club, a payment provider and the console. */
 export async function openShopHouse(settings = {}) {
@@ -96,12 +91,12 @@ export async function openHouse({ plan = "club", change = () => {}, limits = {},
   const shop = await openShop();
   const provider = payments && (await start(join(PROGRAMS, "toss-sim"), ["--listen", "127.0.0.1:0", "--median", "1ms", "--sigma", "0"], join(folder, "provider.json"), { RUST_LOG: "error" }));
   const gateway = provider && { EARLYBIRD_PAYMENTS__GATEWAY: "toss", EARLYBIRD_PAYMENTS__TOSS__BASE_URL: provider.url, EARLYBIRD_PAYMENTS__TOSS__SECRET_KEY: "test_sk_simulator" };
-  const startNode = (ports = { grpc: "127.0.0.1:0", browsers: "127.0.0.1:0" }) => {
+  const startNode = ports => {
     const args = ["serve", "--grpc-listen", ports.grpc, "--http-listen", "127.0.0.1:0", "--store", `sqlite://${folder}/earlybird.db`];
     const ofBrowsers = { EARLYBIRD_BROWSERS__LISTEN: ports.browsers, EARLYBIRD_BROWSERS__ORIGINS: JSON.stringify([shop.url]) };
     return start(join(PROGRAMS, "earlybird"), args, join(folder, "ready.json"), { EARLYBIRD_LOG__LEVEL: "error", ...ofBrowsers, ...gateway, ...settings });
   };
-  let node = await startNode();
+  let node = await startNode({ grpc: await findFreeAddress(), browsers: await findFreeAddress() });
   const transport = createGrpcWebTransport({ baseUrl: `http://${node.grpc}` });
   const client = service => createClient(service, transport);
   const sdk = new Earlybird(`http://${node.grpc}`);

@@ -8,6 +8,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { Earlybird, fromJson, RefundPolicySchema } from "@earlybird/sdk";
+import { findFreeAddress } from "../../../sdk/typescript/tests/ports.mjs";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const START_MS_MAX = 30_000;
@@ -117,11 +118,11 @@ export async function startShop(program, args, env) {
 /**
  * Starts node, provider and shop, with a folder for their files and another one for their programs. `config` is the shop's settings file.
  * By default the shop caches nothing, so that a test sees its changes at once. `nodeSettings` gives further variables of the node.
+ * `url` and `browsersUrl` are the addresses of proxies.
  */
-export async function openHouse({ folder, programs, port, tossClientKey, stripe, store = `sqlite://${folder}/earlybird.db`, config = "cache_ms = 0", nodeSettings = () => ({}) }) {
-  const url = `http://127.0.0.1:${port}`;
+export async function openHouse({ folder, programs, port, tossClientKey, stripe, store = `sqlite://${folder}/earlybird.db`, config = "cache_ms = 0", nodeSettings = () => ({}), url = `http://127.0.0.1:${port}`, browsersUrl }) {
   const provider = await start(join(programs, stripe ? "stripe-sim" : "toss-sim"), ["--listen", "127.0.0.1:0"], join(folder, "provider.json"), { RUST_LOG: "error" });
-  const startNode = (ports = { grpc: "127.0.0.1:0", browsers: "127.0.0.1:0" }) =>
+  const startNode = ports =>
     start(join(programs, "earlybird"), ["serve", "--grpc-listen", ports.grpc, "--http-listen", "127.0.0.1:0", "--store", store], join(folder, "node.json"), {
       EARLYBIRD_LOG__LEVEL: "error",
       EARLYBIRD_BROWSERS__LISTEN: ports.browsers,
@@ -130,10 +131,10 @@ export async function openHouse({ folder, programs, port, tossClientKey, stripe,
       ...(stripe ? payThroughStripe : payThrough)(provider),
       ...nodeSettings(url),
     });
-  let node = await startNode();
+  let node = await startNode({ grpc: await findFreeAddress(), browsers: await findFreeAddress() });
   await writeFile(join(folder, "shop.toml"), config);
   const flags = ["--config", join(folder, "shop.toml"), ...(tossClientKey || stripe?.key ? [] : ["--simulate-payments", stripe ? "stripe" : "toss"])];
-  const variables = { NODE: `http://${node.grpc}`, BROWSERS: `http://${node.browsers}`, PORT: port, TOSS_CLIENT_KEY: tossClientKey ?? "", STRIPE_KEY: stripe?.key ?? "" };
+  const variables = { NODE: `http://${node.grpc}`, BROWSERS: browsersUrl ?? `http://${node.browsers}`, SHOP_URL: browsersUrl ? url : "", PORT: port, TOSS_CLIENT_KEY: tossClientKey ?? "", STRIPE_KEY: stripe?.key ?? "" };
   const openShop = () => startShop(join(programs, "earlybird-shop"), flags, variables);
   let shop = await openShop();
   return {

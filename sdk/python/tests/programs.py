@@ -2,6 +2,7 @@
 
 import json
 import os
+import random
 import socket
 import subprocess
 import threading
@@ -12,6 +13,13 @@ from pathlib import Path
 
 CHECKOUT = Path(os.environ["CHECKOUT"])
 PROGRAMS = Path(os.environ["PROGRAMS"])
+
+
+def find_free_port():
+    """Below the ephemeral ports, which the system may give to a client during a restart."""
+    while True:
+        with suppress(OSError), socket.create_server(("127.0.0.1", port := random.randrange(12_000, 32_000))):
+            return port
 
 
 def wait_until(condition):
@@ -67,7 +75,7 @@ class Node(Program):
     def __init__(self, folder, **settings):
         super().__init__(folder)
         self.variables = {f"EARLYBIRD_{name.upper()}": str(value) for name, value in settings.items()}
-        self.address = "127.0.0.1:0"
+        self.address = f"127.0.0.1:{find_free_port()}"
 
     def start(self):
         arguments = ["serve", "--grpc-listen", self.address, "--http-listen", "127.0.0.1:0"]

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { Earlybird, SalePhase_Kind, timestampFromDate } from "@earlybird/sdk";
+import { findFreeAddress } from "./ports.mjs";
 
 export const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const PROGRAMS = process.env.PROGRAMS ?? join(ROOT, "target/debug");
@@ -53,7 +54,7 @@ export async function openNode({ settings = {}, options = {}, payments = true, p
     const args = ["serve", "--grpc-listen", address, "--http-listen", "127.0.0.1:0", "--store", `sqlite://${folder}/earlybird.db`];
     return start("earlybird", args, folder, { EARLYBIRD_LOG__LEVEL: "error", EARLYBIRD_WEBHOOKS__PRIVATE_ADDRESSES: "true", ...gateway, ...settings });
   };
-  let running = await serve("127.0.0.1:0");
+  let running = await serve(await findFreeAddress());
   const url = `${options.tls ? "https" : "http"}://${running.grpc}`;
   const retries = [];
   const client = new Earlybird(url, { timeoutMs: PATIENCE_MS, onRetry: error => retries.push(error), ...options });
