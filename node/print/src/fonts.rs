@@ -2,11 +2,12 @@
 
 use std::collections::HashMap;
 use std::path::Path;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use fontdb::{Database, FaceInfo, ID, Stretch, Style, Weight};
 use parking_lot::Mutex;
-use rustybuzz::ttf_parser;
+use rustybuzz::script::UNKNOWN;
+use rustybuzz::{Direction, GlyphBuffer, Script, ShapePlan, UnicodeBuffer, ttf_parser};
 
 /// These families are tried first, and then all others by name.
 const PREFERRED: [&str; 7] = [
@@ -31,6 +32,26 @@ pub struct Fonts {
 pub(crate) struct LoadedFont {
     pub(crate) shaper: rustybuzz::Face<'static>,
     pub(crate) pdf: krilla::text::Font,
+    plans: Mutex<HashMap<(Direction, Script), Arc<ShapePlan>>>,
+}
+
+impl LoadedFont {
+    /// Keeps the plan of each script, which takes longer to make than a line takes to shape.
+    pub(crate) fn shape(&self, mut text: UnicodeBuffer) -> GlyphBuffer {
+        text.guess_segment_properties();
+        let (direction, script) = (text.direction(), text.script());
+        let make_plan = || {
+            Arc::new(ShapePlan::new(
+                &self.shaper,
+                direction,
+                Some(script).filter(|&script| script != UNKNOWN),
+                None,
+                &[],
+            ))
+        };
+        let plan = Arc::clone(self.plans.lock().entry((direction, script)).or_insert_with(make_plan));
+        rustybuzz::shape_with_plan(&self.shaper, &plan, text)
+    }
 }
 
 impl Fonts {
@@ -86,6 +107,7 @@ impl Fonts {
             Some(LoadedFont {
                 shaper: rustybuzz::Face::from_slice(data, index)?,
                 pdf: krilla::text::Font::new(data.into(), index)?,
+                plans: Mutex::default(),
             })
         };
         self.faces.get(&id)?.get_or_init(|| self.database.with_face_data(id, load).flatten()).as_ref()

@@ -9,7 +9,7 @@ use krilla::image::Image;
 use krilla::page::PageSettings;
 use krilla::paint::Fill;
 use krilla::surface::Surface;
-use qrcodegen::{QrCode, QrCodeEcc};
+use qrcodegen::{Mask, QrCode, QrCodeEcc, QrSegment, Version};
 
 use crate::typeset::{TextLine, Typesetter, measure_line};
 use crate::{PrintError, TicketBrand, TicketPage};
@@ -151,8 +151,8 @@ pub(crate) fn add_page(
             outline_box([plate_left, tear + GAP, plate_left + plate_side, bottom - GAP], [0.0; 2]),
             [u8::MAX; 3],
         ),
-        (Some(outline_code(&ticket.code, tear + GAP + CODE_MARGIN).ok_or(PrintError::Code)?), [0; 3]),
     ];
+    let (code, modules) = outline_code(&ticket.code).ok_or(PrintError::Code)?;
     let mut page =
         document.start_page_with(PageSettings::from_wh(WIDTH, content.bottom + MARGIN).unwrap_or_default());
     let mut surface = page.surface();
@@ -160,6 +160,18 @@ pub(crate) fn add_page(
         set_colour(&mut surface, colour);
         path.iter().for_each(|path| surface.draw_path(path));
     }
+    let side = CODE_SIDE / modules;
+    surface.push_transform(&Transform::from_row(
+        side,
+        0.0,
+        0.0,
+        side,
+        plate_left + CODE_MARGIN,
+        tear + GAP + CODE_MARGIN,
+    ));
+    set_colour(&mut surface, [0; 3]);
+    surface.draw_path(&code);
+    surface.pop();
     content.draw(&mut surface);
     Ok(())
 }
@@ -192,20 +204,25 @@ fn outline_tear(top: f32) -> Option<Path> {
 }
 
 /// One path for all dark modules, since viewers draw pale seams between separate squares.
-fn outline_code(text: &str, top: f32) -> Option<Path> {
-    let code = QrCode::encode_text(text, QrCodeEcc::Medium).ok()?;
-    let (side, left, mut path) =
-        (CODE_SIDE / code.size() as f32, (WIDTH - CODE_SIDE) / 2.0, PathBuilder::new());
+/// The unit is a module, because whole numbers make a shorter file. Also returns the modules of one side.
+fn outline_code(text: &str) -> Option<(Path, f32)> {
+    // Most of a ticket's code is a signature, which looks random under any mask. Rating all eight would take most of the time.
+    let segments = QrSegment::make_segments(text);
+    let code = QrCode::encode_segments_advanced(
+        &segments,
+        QrCodeEcc::Medium,
+        Version::MIN,
+        Version::MAX,
+        Some(Mask::new(2)),
+        true,
+    )
+    .ok()?;
+    let mut path = PathBuilder::new();
     for y in 0..code.size() {
         for x in (0..code.size()).filter(|&x| code.get_module(x, y) && !code.get_module(x - 1, y)) {
             let length = (x..).take_while(|&x| code.get_module(x, y)).count();
-            path.push_rect(Rect::from_xywh(
-                left + x as f32 * side,
-                top + y as f32 * side,
-                length as f32 * side,
-                side,
-            )?);
+            path.push_rect(Rect::from_xywh(x as f32, y as f32, length as f32, 1.0)?);
         }
     }
-    path.finish()
+    Some((path.finish()?, code.size() as f32))
 }

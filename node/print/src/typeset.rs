@@ -113,7 +113,7 @@ fn shape_run<'f>(font: &'f LoadedFont, text: &str, is_rtl: bool) -> GlyphRun<'f>
     let mut buffer = UnicodeBuffer::new();
     buffer.push_str(text);
     buffer.set_direction(if is_rtl { Direction::RightToLeft } else { Direction::LeftToRight });
-    let shaped = rustybuzz::shape(&font.shaper, &[], buffer);
+    let shaped = font.shape(buffer);
     let scale = |units: i32| units as f32 / font.shaper.units_per_em() as f32;
     // Each glyph names the characters that it shows, so that the text can be copied and read aloud.
     let starts: BTreeSet<usize> = shaped.glyph_infos().iter().map(|glyph| glyph.cluster as usize).collect();
