@@ -19,6 +19,7 @@ inputs:
       - earlybird.v1.Waitlist.ListWaitlistEntries
       - earlybird.v1.Waitlist.WatchOffers
       - earlybird.v1.Allotments.ListAllotments
+      - earlybird.v1.PublicTerms
       - google.rpc.ErrorInfo
       - google.rpc.RetryInfo
     exclude_types:
@@ -32,6 +33,8 @@ inputs:
       - earlybird.v1.CloseBeforeStart
       - earlybird.v1.ResalePolicy
       - earlybird.v1.HoldAck
+      - earlybird.v1.FreeSeats
+      - earlybird.v1.SeatCounts
 plugins:
   - local: protoc-gen-es
     out: src/api

@@ -142,6 +142,9 @@ pub trait MailStore: Debug + Send + Sync {
     /// The number of waiting rows that are ready, and the earliest `ready_at` among them.
     async fn mail_backlog(&self, now: UnixMillis) -> Result<(u64, Option<UnixMillis>), StoreError>;
 
+    /// The number of waiting messages in a queue that were ready at a time.
+    async fn count_ready_mail(&self, queue: u64, ready_by: UnixMillis) -> Result<u64, StoreError>;
+
     /// Deletes up to `limit` finished rows that were ready earlier. Returns their number.
     async fn prune_mail(&self, before: UnixMillis, limit: usize) -> Result<u64, StoreError>;
 

@@ -1,5 +1,7 @@
 //! Commands as the generator keeps them (small, without strings), and how they are written for the wire.
 
+use std::sync::Arc;
+
 use earlybird_proto::names;
 use earlybird_proto::v1::session_request::Command as Wire;
 use earlybird_proto::v1::{
@@ -125,12 +127,22 @@ pub struct Names {
     ticket_type: String,
     /// Whether payment keys are Stripe's confirmation tokens.
     has_tokens: bool,
+    /// The ids that a shop has given to the buyers, if they are not our own.
+    buyer_ids: Arc<[String]>,
 }
 
 impl Names {
     /// Names for `performance` (`performances/{performance}`) and the run marked `run`; buyers below `members` carry `grade`.
     pub fn new(performance: String, run: u64, members: u32, grade: String) -> Names {
-        Names { performance, run, members, grade, ticket_type: String::new(), has_tokens: false }
+        Names {
+            performance,
+            run,
+            members,
+            grade,
+            ticket_type: String::new(),
+            has_tokens: false,
+            buyer_ids: Arc::default(),
+        }
     }
 
     /// The same, with the name of the tickets at the lower price.
@@ -148,7 +160,14 @@ impl Names {
         &self.performance
     }
 
+    pub(crate) fn with_buyer_ids(self, buyer_ids: Arc<[String]>) -> Names {
+        Names { buyer_ids, ..self }
+    }
+
     pub fn buyer(&self, buyer: Buyer) -> String {
+        if let Some(id) = self.buyer_ids.get(buyer.0 as usize) {
+            return id.clone();
+        }
         format!("r{:06x}-{}", self.run & 0xff_ffff, buyer.0)
     }
 
@@ -193,7 +212,10 @@ impl Names {
     }
 
     fn wire(&self, command: &Command) -> Wire {
-        let buyer_id = self.buyer(command.buyer);
+        self.wire_as(command, self.buyer(command.buyer))
+    }
+
+    pub(crate) fn wire_as(&self, command: &Command, buyer_id: String) -> Wire {
         let request_id = self.request_id(command.serial);
         let performance = || self.performance.clone();
         let grade = || if command.buyer.0 < self.members { self.grade.clone() } else { String::new() };

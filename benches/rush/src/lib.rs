@@ -1,6 +1,7 @@
 //! Open-loop load generator for earlybird, with a check from outside.
 //!
-//! It speaks the public gRPC API alone. Every request has an intended moment from a precomputed arrival curve, and its
+//! It speaks the public API alone, or plays browsers ([`website`]).
+//! Every request has an intended moment from a precomputed arrival curve, and its
 //! latency counts from there, so that a server that falls behind cannot hide it by slowing the generator down.
 //!
 //! [`onsale::run`] is the whole: it sells a house to ten times more buyers than seats, keeps a [`ledger`] of what was
@@ -35,3 +36,4 @@ pub mod stats;
 pub mod tariff;
 pub mod transport;
 pub mod unary;
+pub mod website;

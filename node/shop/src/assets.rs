@@ -1,6 +1,6 @@
 //! Scripts, styles and pictures: the built-in ones, and those of the venue's folder `public/`.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::path::Path;
 
 use anyhow::{Context as _, ensure};
@@ -8,11 +8,13 @@ use bytes::Bytes;
 use data_encoding::HEXLOWER;
 use earlybird_text::colours::{choose_text_colour, parse_colour};
 use http::header::{CACHE_CONTROL, ETAG};
-use ring::digest::{SHA256, digest};
+use ring::digest::{Context, SHA256, digest};
 
 use crate::answer::Answer;
 use crate::settings::Settings;
 
+pub(crate) const IMMUTABLE: &str = "public, max-age=31536000, immutable";
+const HASHED_FOLDER: &str = "/files-";
 const FILE_BYTES_MAX: u64 = 10 << 20;
 
 macro_rules! embed {
@@ -22,7 +24,7 @@ macro_rules! embed {
 }
 
 pub(crate) const BUILT_IN_FILES: &[(&str, &[u8])] = embed! {
-    "../public/": "shop.css", "exchange.js", "print.js", "queue.js", "seats.js", "turn.js", "waitlist.js";
+    "../public/": "shop.css", "exchange.js", "print.js", "queue.js", "retry.js", "seats.js", "turn.js", "waitlist.js";
     "../public/": "posters/first-light.svg", "posters/neon-tide.svg", "posters/paper-orchard.svg";
     "../../web/dist/checkout/": "pay.js", "pay-form.js", "payment.js", "stripe.js";
     "../../web/dist/demo/": "icon.svg";
@@ -48,6 +50,26 @@ pub(crate) fn load_files(settings: &Settings) -> anyhow::Result<HashMap<String, 
         settings.logo
     );
     Ok(files.into_iter().map(|(path, content)| (path.clone(), serve_file(&path, content))).collect())
+}
+
+/// The folder under which all files have a second address, which browsers keep for good. It is the same for all, so that relative imports work.
+pub(crate) fn name_hashed_folder(files: &HashMap<String, Answer>) -> String {
+    let mut hash = Context::new(&SHA256);
+    for (path, file) in BTreeMap::from_iter(files) {
+        hash.update(path.as_bytes());
+        hash.update(file.body());
+    }
+    format!("{HASHED_FOLDER}{}", HEXLOWER.encode(&hash.finish().as_ref()[..6]))
+}
+
+/// During an upgrade, a page may name the folder of another shop. It gets this shop's file, which no cache keeps.
+pub(crate) fn find_file(files: &HashMap<String, Answer>, hashed_folder: &str, path: &str) -> Option<Answer> {
+    files.get(path).cloned().or_else(|| {
+        let (folder, path) =
+            path.split_at_checked(hashed_folder.len()).filter(|_| path.starts_with(HASHED_FOLDER))?;
+        let file = files.get(path)?.clone();
+        Some(if folder == hashed_folder { file.with(CACHE_CONTROL, IMMUTABLE) } else { file })
+    })
 }
 
 pub(crate) fn serve_file(path: &str, content: Bytes) -> Answer {

@@ -10,6 +10,10 @@ impl Form {
         Self(form_urlencoded::parse(encoded).into_owned().collect())
     }
 
+    pub(crate) fn fields(&self) -> &[(String, String)] {
+        &self.0
+    }
+
     pub(crate) fn find(&self, name: &str) -> Option<&str> {
         self.0.iter().find(|(key, _)| key == name).map(|(_, value)| value.as_str())
     }

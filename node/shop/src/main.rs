@@ -7,6 +7,9 @@ use clap::{CommandFactory as _, Parser};
 use earlybird_shop::settings::{Settings, Simulator, VARIABLES};
 use earlybird_shop::{ShopServer, list_routes, run_runtime, wait_for_stop};
 
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 /// A restart does not repair wrong settings.
 const WRONG_SETTINGS: u8 = 2;
 

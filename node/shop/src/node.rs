@@ -1,24 +1,25 @@
 //! Calls of the node's public API.
 
 use std::collections::HashMap;
+use std::error::Error as _;
+use std::iter::successors;
+use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
 use bytes::Bytes;
-use earlybird_proto::{BytesCodec, Reason, v1};
+use earlybird_proto::{Reason, v1};
 use futures::future::BoxFuture;
-use http::uri::PathAndQuery;
 use tokio::time::{Instant, sleep, timeout_at};
 use tonic::metadata::AsciiMetadataValue;
-use tonic::transport::{Channel, ClientTlsConfig, Endpoint};
-use tonic::{Code, Status};
+use tonic::{Code, ConnectError, Status};
 use tonic_types::StatusExt as _;
+
+use crate::nodes::{NodeLink, NodeLinks};
 
 /// A page waits this long for a call, with its retries.
 const CALL_TIME_MAX: Duration = Duration::from_secs(10);
-const CONNECT_TIME_MAX: Duration = Duration::from_secs(2);
 const RETRY_PAUSES_MS: [u64; 4] = [50, 200, 600, 1_200];
-const RESPONSE_BYTES_MAX: usize = 64 << 20;
 
 /// A request, and the method that takes it.
 pub trait Rpc: prost::Message + Clone + 'static {
@@ -155,6 +156,11 @@ impl ShopError {
         self.metadata.get(key).map_or("", String::as_str)
     }
 
+    /// Whether the node was busy or away, so that the same request may succeed later.
+    pub(crate) fn is_temporary(&self) -> bool {
+        self.is_passing() || matches!(self.code, Code::DeadlineExceeded | Code::Cancelled)
+    }
+
     fn is_passing(&self) -> bool {
         self.reason == Reason::Overloaded
             || self.code == Code::Unavailable
@@ -182,30 +188,19 @@ impl std::error::Error for ShopError {}
 
 #[derive(Clone)]
 pub struct NodeClient {
-    channel: Channel,
+    links: Arc<NodeLinks>,
     authorization: Option<AsciiMetadataValue>,
 }
 
 impl NodeClient {
-    /// Connects at the first call. `token` is empty for a node that asks for none.
+    /// Connects at the first call. `address` may list several nodes. `token` is empty for a node that asks for none.
     ///
     /// # Errors
     /// The address or the token has a wrong form.
     pub fn new(address: &str, token: &str) -> anyhow::Result<Self> {
-        let mut endpoint = Endpoint::from_shared(address.to_owned())
-            .context("node (NODE)")?
-            .connect_timeout(CONNECT_TIME_MAX);
-        if address.starts_with("https:") {
-            endpoint = endpoint.tls_config(ClientTlsConfig::new().with_native_roots())?;
-        }
-        // Pings find a node that has vanished without closing the connection.
-        let channel = endpoint
-            .http2_keep_alive_interval(CALL_TIME_MAX)
-            .keep_alive_timeout(CALL_TIME_MAX)
-            .connect_lazy();
         let authorization = (!token.is_empty()).then(|| format!("Bearer {token}").parse()).transpose();
         Ok(Self {
-            channel,
+            links: Arc::new(NodeLinks::new(address)?),
             authorization: authorization.context("token_file (TOKEN): must be one line of ASCII")?,
         })
     }
@@ -268,25 +263,52 @@ impl NodeClient {
         })
     }
 
+    /// Goes on to the next node if a node has certainly not begun the call.
     async fn send(&self, path: &'static str, message: Bytes, deadline: Instant) -> Outcome<Bytes> {
+        let mut nodes_left = self.links.count();
+        loop {
+            let link = self.links.choose_link();
+            let status = match self.send_to(link, path, message.clone(), deadline).await {
+                Ok(reply) => return Ok(reply),
+                Err(status) => status,
+            };
+            let mut causes = successors(status.source(), |&cause| cause.source());
+            let (is_broken, is_unconnected) =
+                (status.source().is_some(), causes.any(|cause| cause.is::<ConnectError>()));
+            let mut error = ShopError::from(status);
+            let is_unsent = is_unconnected || error.reason == Reason::Draining;
+            if is_broken || is_unsent || error.code == Code::DeadlineExceeded {
+                self.links.suspect_link(link);
+            }
+            if is_broken {
+                error.code = Code::Unavailable;
+            }
+            nodes_left -= 1;
+            if !is_unsent || nodes_left == 0 {
+                return Err(error);
+            }
+        }
+    }
+
+    async fn send_to(
+        &self,
+        link: &NodeLink,
+        path: &'static str,
+        message: Bytes,
+        deadline: Instant,
+    ) -> Result<Bytes, Status> {
         let mut request = tonic::Request::new(message);
         request.set_timeout(deadline.saturating_duration_since(Instant::now()));
         if let Some(authorization) = &self.authorization {
             request.metadata_mut().insert("authorization", authorization.clone());
         }
-        let mut grpc =
-            tonic::client::Grpc::new(self.channel.clone()).max_decoding_message_size(RESPONSE_BYTES_MAX);
-        let call = async {
-            grpc.ready().await.map_err(|error| Status::unavailable(error.to_string()))?;
-            grpc.unary(request, PathAndQuery::from_static(path), BytesCodec).await
-        };
-        let outcome = timeout_at(deadline, call)
+        let outcome = timeout_at(deadline, link.call(path, request))
             .await
             .unwrap_or_else(|_| Err(Status::deadline_exceeded("the node did not answer in time")));
         let code = format!("{:?}", outcome.as_ref().map_or_else(Status::code, |_| Code::Ok));
         let method = path.trim_start_matches("/earlybird.v1.");
         metrics::counter!("earlybird_shop_node_calls_total", "method" => method, "code" => code).increment(1);
-        Ok(outcome?.into_inner())
+        outcome
     }
 }
 

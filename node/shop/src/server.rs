@@ -26,10 +26,13 @@ use tonic::Code;
 
 use crate::access::PAYER_ONLY;
 use crate::answer::Answer;
+use crate::assets::find_file;
 use crate::catalogue::performance_of;
 use crate::form::{Form, add_query};
 use crate::node::{Outcome, ShopError};
 use crate::pages::entrance::explain_refusal;
+use crate::pages::retry::show_retry;
+use crate::priorities::Priority;
 use crate::routes::{Audience, ROUTES, Route};
 use crate::settings::{Settings, SignInRule, Simulator};
 use crate::shop::Shop;
@@ -169,9 +172,13 @@ async fn answer(shop: Arc<Shop>, route: Option<&'static Route>, head: Parts, bod
     }
     // A venue may have its own folder `pictures/`.
     if (route.is_none() || path.starts_with("/pictures/"))
-        && let Some(file) = shop.files.get(&*percent_encoding::percent_decode_str(path).decode_utf8_lossy())
+        && let Some(file) = find_file(
+            &shop.files,
+            &shop.hashed_folder,
+            &percent_encoding::percent_decode_str(path).decode_utf8_lossy(),
+        )
     {
-        return file.clone().into_response(&head.headers);
+        return file.into_response(&head.headers);
     }
     let is_post = route.is_some_and(|route| route.is_post);
     let is_foreign = is_post && head.headers.get(ORIGIN).is_none_or(|origin| *origin != settings.url);
@@ -180,7 +187,12 @@ async fn answer(shop: Arc<Shop>, route: Option<&'static Route>, head: Parts, bod
     } else {
         Some(query.to_owned().into())
     };
-    let mut visit = Visit::new(shop, path, &head.headers, Form::parse(fields.as_deref().unwrap_or_default()));
+    let mut visit = Visit::new(
+        Arc::clone(&shop),
+        path,
+        &head.headers,
+        Form::parse(fields.as_deref().unwrap_or_default()),
+    );
     if route.is_some_and(|route| route.audience != Audience::Public)
         && let (Some(proxies), Some(ConnectInfo::<SocketAddr>(peer))) =
             (&visit.shop.proxies, head.extensions.get())
@@ -197,7 +209,13 @@ async fn answer(shop: Arc<Shop>, route: Option<&'static Route>, head: Parts, bod
         Some(_) if fields.is_none() => {
             visit.tell(StatusCode::PAYLOAD_TOO_LARGE, "form_too_large", context! {})
         }
-        Some(route) => admit(&mut visit, route).await,
+        Some(route) => {
+            let priority = Priority::of_request(is_post, route.path, visit.form.find("offer").is_some());
+            match shop.queues.wait_for_place(priority).await {
+                Some(place) => place.run(Box::pin(admit(&mut visit, route))).await,
+                None => show_retry(&visit, is_post),
+            }
+        }
     };
     let failed = |error| {
         Answer::new("text/plain", format!("{error}\n")).with_status(StatusCode::INTERNAL_SERVER_ERROR)
@@ -263,6 +281,16 @@ fn explain_failure(visit: &Visit, route: Option<&Route>, error: &ShopError) -> O
         "{}: {error}",
         route.map(|route| route.path).filter(|path| path.contains("{token}")).unwrap_or(&visit.path)
     );
+    // The steps of a purchase are safe to repeat.
+    let is_of_purchase = |route: &&Route| {
+        route.path.contains("{hold}")
+            || route.path.starts_with("/sign-in") && !route.path.contains("openid")
+            || !route.is_post
+                && ["/events/", "/performances/", "/queue/"].iter().any(|start| route.path.starts_with(start))
+    };
+    if let Some(route) = route.filter(is_of_purchase).filter(|_| error.is_temporary()) {
+        return show_retry(visit, route.is_post);
+    }
     let note = error.is_outcome_unknown().then_some("unreachable");
     let may_leave =
         route.is_some_and(|route| route.path == "/orders" || route.audience == Audience::SignedIn);

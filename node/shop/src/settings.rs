@@ -12,6 +12,7 @@ use serde::de::{MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 use url::Url;
 
+use crate::nodes::split_addresses;
 use crate::payment_keys::PaymentKeys;
 
 pub const VARIABLES: [&str; 11] = [
@@ -32,6 +33,8 @@ const FILE_BYTES_MAX: u64 = 64 * 1024;
 #[derive(Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Settings {
+    /// Addresses with commas between them.
+    #[serde(deserialize_with = "read_addresses")]
     pub node: String,
     pub browsers: String,
     #[serde(skip)]
@@ -42,6 +45,7 @@ pub struct Settings {
     pub port: u16,
     pub status_listen: String,
     pub cache_ms: u32,
+    pub visits_at_once_max: usize,
     pub toss_client_key: String,
     pub stripe_key: String,
     pub stripe_methods: String,
@@ -83,6 +87,19 @@ pub struct OpenIdSettings {
     pub client_id: String,
     pub client_secret_file: Option<PathBuf>,
     pub scopes: Option<Vec<String>>,
+}
+
+fn read_addresses<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
+    #[derive(Deserialize)]
+    #[serde(untagged, expecting = "expected an address, or a list of addresses")]
+    enum Addresses {
+        One(String),
+        Several(Vec<String>),
+    }
+    Ok(match Addresses::deserialize(deserializer)? {
+        Addresses::One(address) => address,
+        Addresses::Several(addresses) => addresses.join(","),
+    })
 }
 
 /// Reads one `[openid]` or several `[[openid]]`. An untagged enum would not name a wrong key.
@@ -128,6 +145,7 @@ impl Default for Settings {
             port: 8000,
             status_listen: String::new(),
             cache_ms: 1_000,
+            visits_at_once_max: 32,
             toss_client_key: String::new(),
             stripe_key: String::new(),
             stripe_methods: "card".into(),
@@ -207,7 +225,9 @@ impl Settings {
         let url = parse_address("url (SHOP_URL)", &self.url)?;
         ensure!(url.path() == "/", "url (SHOP_URL): the shop needs a host of its own, without a path");
         self.url = url.origin().ascii_serialization();
-        parse_address("node (NODE)", &self.node)?;
+        split_addresses(&self.node)
+            .try_for_each(|address| parse_address("node (NODE)", address).map(drop))?;
+        ensure!((1..=1_000).contains(&self.visits_at_once_max), "visits_at_once_max: must be 1 to 1,000");
         self.browsers =
             parse_address("browsers (BROWSERS)", &self.browsers)?.as_str().trim_end_matches('/').to_owned();
 

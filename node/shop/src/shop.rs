@@ -9,7 +9,7 @@ use earlybird_proto::v1::{self, CheckSessionResponse};
 use earlybird_templates::Texts;
 
 use crate::answer::Answer;
-use crate::assets::load_files;
+use crate::assets::{load_files, name_hashed_folder};
 use crate::bank::SimulatedBank;
 use crate::budgets::Budgets;
 use crate::cache::Cache;
@@ -19,6 +19,7 @@ use crate::cookies::Signer;
 use crate::node::NodeClient;
 use crate::openid::IdentityProvider;
 use crate::payment_keys::{PaymentAccount, PaymentKeys};
+use crate::priorities::RequestQueues;
 use crate::settings::{Settings, SignInRule, Simulator, read_secret};
 use crate::texts::BUILT_IN_TEXTS;
 
@@ -42,6 +43,8 @@ pub(crate) struct Shop {
     pub(crate) texts: Texts,
     pub(crate) built_in_texts: Texts,
     pub(crate) files: HashMap<String, Answer>,
+    pub(crate) hashed_folder: String,
+    pub(crate) queues: RequestQueues,
     pub(crate) public_pages: Cache<Answer>,
     pub(crate) pictures: quick_cache::sync::Cache<String, Answer>,
     pub(crate) sessions: Cache<CheckSessionResponse>,
@@ -66,6 +69,7 @@ impl Shop {
         ensure!(faults.is_empty(), "files_dir: {}", faults.join("\n"));
         let cache_age_max = Duration::from_millis(settings.cache_ms.into());
         let proxies = settings.trusted_proxies.as_deref().map(TrustedProxies::parse).transpose()?;
+        let files = load_files(&settings)?;
         Ok(Self {
             house_keys: settings.house_keys(),
             simulates_stripe: simulator == Some(Simulator::Stripe),
@@ -83,7 +87,9 @@ impl Shop {
             budgets: Budgets::new(&settings),
             texts,
             built_in_texts: Texts::built_in(&BUILT_IN_TEXTS),
-            files: load_files(&settings)?,
+            hashed_folder: name_hashed_folder(&files),
+            files,
+            queues: RequestQueues::new(settings.visits_at_once_max),
             public_pages: Cache::default(),
             pictures: quick_cache::sync::Cache::new(PICTURES_MAX),
             sessions: Cache::default(),

@@ -38,6 +38,7 @@ pub(crate) const BUILT_IN_TEXTS: BuiltInTexts = BuiltInTexts {
         "queue.html",
         "refund.html",
         "resale.html",
+        "retry.html",
         "seats.html",
         "sign-in.html",
         "tickets.html",

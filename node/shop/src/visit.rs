@@ -150,6 +150,7 @@ impl Visit {
 
     /// The texts of an element that the venue has changed or translated, as JSON. The element has the built-in ones.
     pub(crate) fn list_own_texts(&self, section: &str) -> Option<String> {
+        self.shop.settings.files_dir.as_ref()?;
         let built_in = self.shop.built_in_texts.choose(&[&self.language.tag]);
         let own = self.language.templates.templates().filter_map(|(name, template)| {
             let key = name.strip_prefix(section)?.strip_prefix('.')?;
@@ -198,7 +199,7 @@ impl Visit {
     fn describe_shop(&self) -> Value {
         let (settings, account) = (&self.shop.settings, self.shop.choose_account(&self.path));
         let name_language = |other: Language| context! { name => fill_in(&other.templates, "words.language_name", context! {}).ok(), tag => other.tag };
-        let ShownSeller { shown, stored } = &*self.seller;
+        let (ShownSeller { shown, stored }, files) = (&*self.seller, self.shop.hashed_folder.as_str());
         // Only a page of the purchase is one to come back to.
         let next = if self.path.starts_with("/performances/")
             || self.path.starts_with("/queue/")
@@ -210,7 +211,9 @@ impl Visit {
         };
         context! {
             seller => context! { name => stored.display_name.as_str(), address => stored.address.as_str(), tax_number => stored.tax_number.as_str() },
-            style => shown.colour.strip_prefix('#').filter(|_| settings.accent.is_empty()).map(|digits| format!("/seller-style?colour={digits}")),
+            style => shown.colour.strip_prefix('#').filter(|_| settings.accent.is_empty()).map(|digits| format!("/seller-style?colour={digits}&of={files}")),
+            cached_logo => format!("{}{}", if self.shop.files.contains_key(&shown.logo) { files } else { "" }, shown.logo),
+            files,
             terms_link => add_query("/terms", &[("organiser", &stored.organiser)]),
             sign_in_link => self.offer_sign_in(next).filter(|_| !self.path.starts_with("/sign-in")),
             name => shown.display_name.as_str(),

@@ -58,6 +58,7 @@ use super::pipeline::{Pipeline, ServiceRoutes};
 use super::services::browsers::BrowsersService;
 use super::services::catalog::CatalogService;
 use super::services::seating::{SeatingCalls, seating_service};
+use super::viewers::Viewers;
 use crate::tls::Tls;
 
 /// The prefix of a gRPC message: a flag for compression, and the length.
@@ -92,6 +93,7 @@ impl Health {
 pub(crate) struct GrpcServer {
     pub(super) config: GrpcConfig,
     pub(super) pipeline: Pipeline,
+    pub(super) viewers: Arc<Viewers>,
     health: Health,
 }
 
@@ -114,7 +116,14 @@ impl GrpcServer {
             Arc::clone(&node.directory),
             node.waiting_rooms.clone(),
         );
-        let browsers = BrowsersService { node: Arc::clone(&node), sessions, config: config.browsers.clone() };
+        let viewers =
+            Arc::new(Viewers::new(config.browsers.seat_map_streams_max, config.browsers.session_ttl));
+        let browsers = BrowsersService {
+            viewers: Arc::clone(&viewers),
+            node: Arc::clone(&node),
+            sessions,
+            config: config.browsers.clone(),
+        };
         let catalog = CatalogService::new(node);
         let shows = ShowsServer::new(catalog.clone());
         let catalog = CatalogServer::new(catalog);
@@ -156,6 +165,7 @@ impl GrpcServer {
         Self {
             config: config.grpc.clone(),
             pipeline: Pipeline { gate, recorder, router, routes },
+            viewers,
             health: Health { reporter, names: api.names },
         }
     }

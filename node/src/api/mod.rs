@@ -39,6 +39,7 @@ pub(crate) mod running;
 pub mod services;
 mod session;
 mod stream_end;
+mod viewers;
 mod watch;
 pub(crate) mod web;
 pub mod wire;

@@ -28,7 +28,7 @@ beforeEach(() => {
   holds = [];
   states = new Uint8Array(4);
   api.seating.listHolds = answer;
-  sale = { performance: { name: "performances/tonight" }, states, liveSince: 0, allotmentOf: () => undefined, wheelchairPlaceOf: () => -1 };
+  sale = { performance: { name: "performances/tonight" }, states, liveSince: 0, lagMs: 2_000, markTaken() {}, allotmentOf: () => undefined, wheelchairPlaceOf: () => -1 };
   buyer = new Buyer(api, sale, "ann", () => {});
 });
 

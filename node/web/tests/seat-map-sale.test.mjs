@@ -217,7 +217,7 @@ test("a page whose tokens are all for somebody else is told so", async () => {
 test("a hall that does not come is told of", async () => {
   await open();
   await page.clock.install();
-  await page.route("**/GetPerformance", () => {});
+  await page.route("**/terms", () => {});
   await element().evaluate(map => map.setAttribute("buyer", "ben"));
   await page.clock.runFor(6_000);
   await element().getByText("taking longer than usual").waitFor();
@@ -227,5 +227,5 @@ test("a page on an origin that is not allowed names CORS as a cause", async () =
   await openWithoutPage();
   // The node allows this server only as 127.0.0.1.
   await visit(house.page().replace("127.0.0.1", "localhost"));
-  await element().getByText("cannot be reached, or it does not allow this origin (CORS)").waitFor();
+  await page.waitForEvent("console", message => /browsers.origins lists http:..localhost.*CORS/.test(message.text()));
 });

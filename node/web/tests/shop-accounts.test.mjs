@@ -202,7 +202,8 @@ test("a guest who signs in during the checkout still pays that hold, also after 
   const address = page.url();
   await house.withoutNode(async () => {
     await click(/^Pay ₩/);
-    await page.getByText("The ticket system does not answer.").waitFor();
+    await page.getByText("The ticket system does not answer yet.").waitFor();
+    await page.goto("about:blank");
   });
   await page.goto(`${house.url}/sign-in`);
   await inbox.signIn(page, "late@example.com");
@@ -221,4 +222,16 @@ test("a file adds a language, and English fills its gaps", async () => {
   await reads("Spectacles");
   await follow("My tickets");
   assert.equal(await page.locator("html").getAttribute("lang"), "fr");
+});
+
+test("a payment during an outage of the node is sent again by its page, and is charged once", async () => {
+  await visit(house.url);
+  const buyerId = await checkOut("patient@example.com");
+  await house.withoutNode(async () => {
+    await click(/^Pay ₩/);
+    await reads("One moment, please");
+  });
+  await reads("Booking confirmed");
+  assert.equal((await listOrders(buyerId)).length, 1);
+  await inbox.take("patient@example.com", /Your booking/);
 });

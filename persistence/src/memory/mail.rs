@@ -187,6 +187,18 @@ impl MailStore for MemoryStore {
         .await
     }
 
+    async fn count_ready_mail(&self, queue: u64, ready_by: UnixMillis) -> Result<u64, StoreError> {
+        let is_ready = |row: &&MailRow| {
+            row.queue == queue
+                && row.progress.state == MailState::Waiting
+                && row.progress.ready_at <= ready_by
+        };
+        self.read("count_ready_mail", |tables, _| {
+            Ok(tables.mail.rows.values().filter(is_ready).count() as u64)
+        })
+        .await
+    }
+
     async fn mail_backlog(&self, now: UnixMillis) -> Result<(u64, Option<UnixMillis>), StoreError> {
         self.read("mail_backlog", |tables, _| {
             let waiting = tables.mail.rows.values().filter(|row| row.progress.state == MailState::Waiting);

@@ -180,6 +180,14 @@ with_own_statements!(
             run!(self.readers, query.fetch_all)?.into_iter().map(read_mail).collect()
         }
 
+        async fn count_ready_mail(&self, queue: u64, ready_by: UnixMillis) -> Result<u64, StoreError> {
+            let sql =
+                "SELECT count(*) FROM mail WHERE state = 'WAITING' AND queue = $1 AND ready_at_ms <= $2";
+            let query = sqlx::query_scalar(sql).bind(saturating(queue)).bind(saturating(ready_by.0));
+            let count: i64 = run!(self.readers, query.fetch_one)?;
+            unsigned(count, SUBJECT)
+        }
+
         async fn mail_backlog(&self, now: UnixMillis) -> Result<(u64, Option<UnixMillis>), StoreError> {
             let sql =
                 "SELECT count(*), min(ready_at_ms) FROM mail WHERE state = 'WAITING' AND ready_at_ms <= $1";

@@ -109,6 +109,13 @@ with_own_statements!(
         }
 
         async fn address_rows(&self, ids: &[BuyerId], email_key: Option<&str>) -> Result<Vec<AddressRow>, StoreError> {
+            // Each page of a signed-in buyer asks for one id. PostgreSQL plans a list for a hundred.
+            if let ([id], None) = (ids, email_key) {
+                let sql = "SELECT email_key, buyer_id, former_id, generation, is_separate FROM sign_in_address \
+                           WHERE buyer_id = $1 OR former_id = $1 ORDER BY email_key";
+                let query = sqlx::query_as(sql).bind(id.as_str());
+                return run!(self.readers, query.fetch_all);
+            }
             let sql = with_rows(include_str!("../../sql/shared/address_rows.sql"));
             let query = sqlx::query_as(&sql).bind(encode_rows(ids.iter().map(|id| [id.as_str()]))).bind(email_key);
             run!(self.readers, query.fetch_all)

@@ -75,6 +75,9 @@ pub(crate) async fn lease_hides_rows_and_only_its_holder_settles_them(fixture: &
         assert_eq!(store.mail("b").await.unwrap().unwrap().progress.state, state);
     }
     assert_eq!(store.mail_backlog(UnixMillis(10)).await.unwrap(), (2, Some(UnixMillis(2))));
+    for (ready_by, count) in [(1, 0), (2, 1), (900, 2)] {
+        assert_eq!(store.count_ready_mail(5, UnixMillis(ready_by)).await.unwrap(), count);
+    }
     assert_eq!(store.prune_mail(UnixMillis(1_000), 9).await.unwrap(), 1);
     store.wake_mail(5, "a", "TICKETS", UnixMillis(11)).await.unwrap();
     assert_eq!(store.lease_mail(5, UnixMillis(11), UnixMillis(40), 9).await.unwrap().len(), 2);

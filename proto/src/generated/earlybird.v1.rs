@@ -993,6 +993,16 @@ pub struct ResalePolicy {
     #[prost(int64, tag = "4")]
     pub fee_per_seat_minor: i64,
 }
+/// The body of `GET /v1/performances/{performance}/terms` on the browser port, which needs no token.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PublicTerms {
+    /// Without `relative_times` and `cancellation.cancelled_by`. `allotments` has one empty entry if the performance has any.
+    #[prost(message, optional, tag = "1")]
+    pub performance: ::core::option::Option<Performance>,
+    /// Its venue.
+    #[prost(message, optional, tag = "2")]
+    pub venue: ::core::option::Option<Venue>,
+}
 /// When the reply to a hold leaves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -3548,6 +3558,10 @@ pub struct WatchSeatMapRequest {
     /// To go on after a break: `generation` of the last snapshot received.
     #[prost(uint64, tag = "3")]
     pub resume_generation: u64,
+    /// Whether the page can poll `GET /v1/{performance}/seats` instead. The browser port then refuses the stream with `OVERLOADED` while it
+    /// has `browsers.seat_map_streams_max` of them.
+    #[prost(bool, tag = "4")]
+    pub can_poll: bool,
 }
 /// A snapshot first (unless resumed), then deltas; a snapshot again whenever the server says start over.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -12395,9 +12409,12 @@ pub struct BeginSignInRequest {
 /// Response of `BeginSignIn`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BeginSignInResponse {
-    /// When the code expires.
+    /// When the code expires. If its message has to wait in the queue, the ten minutes start again when it is sent.
     #[prost(message, optional, tag = "1")]
     pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// An estimate of the message's wait behind other codes. Not set below half a minute.
+    #[prost(message, optional, tag = "2")]
+    pub expected_wait: ::core::option::Option<::prost_types::Duration>,
 }
 /// Request of `CompleteSignIn`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -46,6 +46,7 @@ fn view(order: u64, hold: u64, buyer: u32, seats: &[u32]) -> OrderView {
         seats_left: seats.to_vec(),
         reduced: vec![],
         returned: vec![],
+        discount_minor: 0,
         state: OrderState::Paid,
         amount_minor: PRICE * seats.len() as i64,
         refunded_minor: 0,

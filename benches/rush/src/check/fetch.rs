@@ -244,5 +244,6 @@ fn view(order: Order) -> Option<OrderView> {
         state,
         amount_minor: order.amount_minor,
         refunded_minor: order.refunded_minor,
+        discount_minor: order.discount_minor,
     })
 }

@@ -163,6 +163,7 @@ mod tests {
             seats_left: vec![],
             reduced: vec![],
             returned: vec![],
+            discount_minor: 0,
             state,
             amount_minor: 200,
             refunded_minor,

@@ -22,6 +22,7 @@ use serde::Serialize;
 
 use crate::ids::{Buyer, HoldId, Moment, OrderId, Seat};
 use crate::ledger::Ledger;
+use crate::onsale::Facts;
 use crate::onsale::view::Counts;
 use crate::tariff::Tariff;
 
@@ -69,6 +70,7 @@ pub struct OrderView {
     /// What was charged.
     pub amount_minor: i64,
     pub refunded_minor: i64,
+    pub discount_minor: i64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -135,6 +137,22 @@ pub struct Rules {
     pub taken_before: HashSet<Seat>,
 }
 
+impl Rules {
+    /// For a performance that begins empty and keeps its prices.
+    pub(crate) fn of(facts: &Facts) -> Rules {
+        Rules {
+            prices: facts.prices.clone(),
+            categories: facts.categories.clone(),
+            tariff: facts.tariff.clone(),
+            rise_minor: 0,
+            return_policy: facts.return_policy(),
+            memory_ack: facts.memory_ack(),
+            seats_per_buyer_max: facts.seats_per_buyer_max(),
+            taken_before: HashSet::new(),
+        }
+    }
+}
+
 /// All that the check goes by.
 #[derive(Clone, Copy)]
 pub struct Evidence<'a> {
@@ -156,7 +174,13 @@ pub struct Findings {
 
 impl Findings {
     /// Adds what one check looked at and found wrong.
-    fn add(&mut self, id: &'static str, description: &'static str, checked: u64, wrong: Vec<String>) {
+    pub(crate) fn add(
+        &mut self,
+        id: &'static str,
+        description: &'static str,
+        checked: u64,
+        wrong: Vec<String>,
+    ) {
         self.lines.push(CheckLine { id, description, checked, violations: wrong.len() as u64 });
         self.violations.extend(wrong.into_iter().map(|detail| Violation { id, detail }));
     }

@@ -141,11 +141,13 @@ fn check_amounts(evidence: &Evidence<'_>, findings: &mut Findings) {
         let back = match order.state {
             OrderState::Refunded => order.amount_minor - kept,
             OrderState::Declined | OrderState::Paying => 0,
-            OrderState::Paid | OrderState::Refunding => order.amount_minor - price(&order.seats_left) - kept,
+            OrderState::Paid | OrderState::Refunding => {
+                order.amount_minor + order.discount_minor - price(&order.seats_left) - kept
+            }
         };
         let is_known = order.returned.is_empty() || !tariff.has_other_fees;
         let back_fits = order.refunded_minor == back || order.state == OrderState::Refunding || !is_known;
-        if order.amount_minor != price(&order.seats) || !back_fits {
+        if order.amount_minor + order.discount_minor != price(&order.seats) || !back_fits {
             wrong.push(format!("the seats cost {}, {back} is due back, but {order:?}", price(&order.seats)));
         }
     }

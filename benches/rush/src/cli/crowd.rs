@@ -27,6 +27,9 @@ struct CrowdFlags {
     /// Payments per second that the provider accepts, such as 25 for Stripe; further payments queue [default: no limit]
     #[arg(long, value_name = "NUMBER")]
     payment_rate: Option<u32>,
+    /// Messages per second that the mail server accepts; reports how long sign-in codes and tickets then take [default: no limit]
+    #[arg(long, value_name = "NUMBER")]
+    mail_rate: Option<f64>,
     /// Random seed; the draw and timing still differ between runs.
     #[arg(long, default_value_t = 1)]
     seed: u64,
@@ -37,8 +40,8 @@ struct CrowdFlags {
 
 impl CrowdFlags {
     fn to_options(&self) -> anyhow::Result<CrowdOptions> {
-        let Self { buyers, compress, until, payment_rate, seed, .. } = *self;
-        let options = CrowdOptions { buyers, compress, until, payment_rate, seed };
+        let Self { buyers, compress, until, payment_rate, mail_rate, seed, .. } = *self;
+        let options = CrowdOptions { buyers, compress, until, payment_rate, mail_rate, seed };
         options.validate()?;
         Ok(options)
     }

@@ -28,6 +28,7 @@ Examples:
   rush onsale --plan arena.json --report out.json --html out.html
   rush onsale --venue hall --buyers 2000 --duration 30s --compress 1
   rush onsale --performance gala --endpoint http://node-1:50051 --endpoint http://node-2:50051
+  rush onsale --plan arena.json --shop http://127.0.0.1:8000 --seats 100
   rush postpone --plan arena.json --buyers 100000 --by 10m
   rush resale --plan arena.json --toss-sim http://127.0.0.1:8090
   rush ballot --applications 1000000 --seats 100000 --dates 10

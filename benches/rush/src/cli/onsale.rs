@@ -6,10 +6,14 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use clap::Args;
+use clap::builder::ArgPredicate;
 use rush::onsale::{House, OnsaleOptions, run_until};
 use rush::progress::{Bar, Progress, Quiet};
 use rush::report;
 use rush::transport::Mode;
+use rush::website::{self, WebsiteOptions};
+
+use crate::signals::until_signal;
 
 #[derive(Args, Debug)]
 #[command(group = clap::ArgGroup::new("house").required(true))]
@@ -24,6 +28,8 @@ pub(super) struct OnsaleFlags {
     people: People,
     #[command(flatten)]
     output: Output,
+    #[command(flatten)]
+    website: WebsiteOptions,
 }
 
 #[derive(Args, Debug)]
@@ -64,8 +70,8 @@ struct Sold {
     /// Seating plan to import as a venue; rush creates a performance there.
     #[arg(long, group = "house", value_name = "FILE")]
     plan: Option<PathBuf>,
-    /// Time until a hold expires (only if rush creates the performance).
-    #[arg(long, value_parser = super::duration, default_value = "5s")]
+    /// Time until a hold expires (only if rush creates the performance); 60s with --shop.
+    #[arg(long, value_parser = super::duration, default_value = "5s", default_value_if("shop", ArgPredicate::IsPresent, "60s"))]
     hold_ttl: Duration,
     /// Price of the cheapest category in minor units (only if rush creates the performance).
     #[arg(long, default_value_t = 50_000)]
@@ -84,7 +90,7 @@ struct Sold {
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Traffic")]
 struct TrafficFlags {
-    /// Seat count used to calculate the number of buyers [default: the capacity].
+    /// Seat count used to calculate the number of buyers; with --shop, the other seats are blocked [default: the capacity].
     #[arg(long)]
     seats: Option<u32>,
     /// Number of buyers [default: ten per seat].
@@ -192,7 +198,7 @@ struct Output {
 
 impl OnsaleFlags {
     fn options(&self) -> anyhow::Result<OnsaleOptions> {
-        let OnsaleFlags { server, sold, traffic, people, output } = self;
+        let OnsaleFlags { server, sold, traffic, people, output, .. } = self;
         let house = match (&sold.performance, &sold.venue, &sold.plan) {
             (Some(name), _, _) => House::Performance(name.clone()),
             (_, Some(name), _) => House::Venue(name.clone()),
@@ -243,6 +249,27 @@ impl OnsaleFlags {
     }
 }
 
+async fn run_through_website(
+    options: OnsaleOptions,
+    OnsaleFlags { website, output, .. }: OnsaleFlags,
+) -> anyhow::Result<ExitCode> {
+    let say = |stage: &str| {
+        if !output.quiet {
+            eprintln!("{stage}");
+        }
+    };
+    let report =
+        until_signal(website::run(options, website, &say)).await.context("the on-sale could not be run")?;
+    print!("{report}");
+    if let Some(path) = &output.report {
+        std::fs::write(path, serde_json::to_vec_pretty(&report)?)
+            .with_context(|| format!("cannot write {}", path.display()))?;
+    }
+    let has_failed = !report.violations.is_empty()
+        || report.gave_up as f64 > output.max_error_share * f64::from(report.buyers);
+    Ok(ExitCode::from(u8::from(has_failed)))
+}
+
 /// Runs an on-sale, prints and writes its report.
 pub(super) async fn run(flags: OnsaleFlags) -> anyhow::Result<ExitCode> {
     let options = flags.options()?;
@@ -251,6 +278,9 @@ pub(super) async fn run(flags: OnsaleFlags) -> anyhow::Result<ExitCode> {
         (0.0..=1.0).contains(&max_error_share),
         "--max-error-share: {max_error_share} is not a share; 0 to 1 is accepted"
     );
+    if flags.website.shop.is_some() {
+        return run_through_website(options, flags).await;
+    }
     let bar = (!flags.output.quiet).then(Bar::new);
     let progress: &dyn Progress = bar.as_ref().map_or(&Quiet, |bar| bar);
     let outcome = run_until(options, progress, Box::pin(super::wait_for_interrupt())).await;

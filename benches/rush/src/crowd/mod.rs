@@ -39,12 +39,21 @@ pub struct CrowdOptions {
     pub until: Duration,
     /// The payments per second that the provider accepts; none for no limit.
     pub payment_rate: Option<u32>,
+    /// The messages per second that the mail server accepts; none for no limit.
+    pub mail_rate: Option<f64>,
     pub seed: u64,
 }
 
 impl CrowdOptions {
     pub fn new(buyers: u32) -> Self {
-        Self { buyers, compress: None, until: Duration::from_secs(90 * 60), payment_rate: None, seed: 1 }
+        Self {
+            buyers,
+            compress: None,
+            until: Duration::from_secs(90 * 60),
+            payment_rate: None,
+            mail_rate: None,
+            seed: 1,
+        }
     }
 
     /// # Errors
@@ -53,6 +62,10 @@ impl CrowdOptions {
         ensure!((1..=BUYERS_MAX).contains(&self.buyers.into()), "--buyers: must be from 1 to {BUYERS_MAX}");
         let is_in_range = |compress| (1.0..=COMPRESS_MAX).contains(&compress);
         ensure!(self.compress.is_none_or(is_in_range), "--compress: must be from 1 to {COMPRESS_MAX}");
+        ensure!(
+            self.mail_rate.is_none_or(|rate| (0.01..=1e6).contains(&rate)),
+            "--mail-rate: must be from 0.01 to 1000000"
+        );
         ensure!(self.payment_rate != Some(0), "--payment-rate: must be at least 1");
         ensure!((60..=86_400).contains(&self.until.as_secs()), "--until: must be from 1m to 24h");
         Ok(())
@@ -102,6 +115,7 @@ pub fn compare<'a>(
             buyers: options.buyers,
             compress,
             payment_rate,
+            mail_rate: options.mail_rate,
             seed,
             with_room,
             without_room,

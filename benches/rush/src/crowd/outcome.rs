@@ -13,6 +13,9 @@ pub struct Comparison {
     pub compress: f64,
     /// The provider's limit, in payments per second.
     pub payment_rate: Option<u32>,
+    /// The mail server's limit, in messages per second.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub mail_rate: Option<f64>,
     pub seed: u64,
     pub with_room: CrowdOutcome,
     pub without_room: CrowdOutcome,

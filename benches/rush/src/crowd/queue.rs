@@ -4,8 +4,8 @@ use std::time::{Duration, SystemTime};
 
 use anyhow::{Context, ensure};
 use earlybird_proto::v1::{
-    EnterWaitingRoomRequest, Entrant, GetWaitingRoomStatusRequest, UpdateWaitingRoomRequest, WaitingRoom,
-    WaitingRoomStatus,
+    EnterWaitingRoomRequest, Entrant, GetWaitingRoomStatusRequest, QueueDraw, UpdateWaitingRoomRequest,
+    WaitingRoom, WaitingRoomStatus,
 };
 use futures::{StreamExt as _, stream};
 use prost_types::FieldMask;
@@ -64,6 +64,12 @@ pub(super) async fn draw_numbers(
 ) -> anyhow::Result<Vec<u32>> {
     let id_of = |buyer| names.buyer(Buyer(buyer));
     enter_all(wire, room, count, id_of, |entrant| entrant.arrival).await?;
+    start_draw(wire, room).await?;
+    enter_all(wire, room, count, id_of, |entrant| entrant.number).await
+}
+
+/// Has the draw take place now, and waits for its result.
+pub(crate) async fn start_draw(wire: &Wire, room: &str) -> anyhow::Result<QueueDraw> {
     let request = UpdateWaitingRoomRequest {
         name: room.to_owned(),
         waiting_room: Some(WaitingRoom { draw_time: Some(SystemTime::now().into()), ..Default::default() }),
@@ -71,19 +77,20 @@ pub(super) async fn draw_numbers(
     };
     waiting_rooms(wire).update_waiting_room(request).await.context("the time of the draw was not set")?;
     let wait_for_draw = async {
-        while read_status(wire.clone(), room.to_owned())
-            .await?
-            .draw
-            .is_none_or(|draw| draw.randomness.is_empty())
-        {
+        loop {
+            if let Some(draw) = read_status(wire.clone(), room.to_owned())
+                .await?
+                .draw
+                .filter(|draw| !draw.randomness.is_empty())
+            {
+                return anyhow::Ok(draw);
+            }
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
-        anyhow::Ok(())
     };
     tokio::time::timeout(DRAW_WAIT_MAX, wait_for_draw)
         .await
-        .context("the draw did not end within a minute")??;
-    enter_all(wire, room, count, id_of, |entrant| entrant.number).await
+        .context("the draw did not end within a minute")?
 }
 
 /// Describes the first fault, unless `numbers` has each number from 1 to its length once.

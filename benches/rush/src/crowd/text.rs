@@ -39,6 +39,16 @@ impl Display for Comparison {
                 "Stripe accepts fewer payments than this peak. If you use it, run again with --payment-rate {STRIPE_PAYMENTS_PER_SECOND}."
             )?;
         }
+        if let Some(rate) = self.mail_rate {
+            let minutes = (f64::from(*buyers) / rate / 60.0).ceil();
+            writeln!(
+                f,
+                "At {rate} messages a second, the sign-in codes of all buyers take {minutes} min. Invite buyers to sign in at least that long before the opening."
+            )?;
+            if peak > rate {
+                writeln!(f, "Orders come faster than that at the peak, so their ticket mail queues.")?;
+            }
+        }
         if self.faults().is_empty() {
             let refused = with_room.unadmitted_refused;
             writeln!(

@@ -299,14 +299,9 @@ impl<'a> Director<'a> {
         match reader.read(ledger).await {
             Ok(state) => {
                 let rules = Rules {
-                    prices: shared.facts.prices.clone(),
-                    categories: shared.facts.categories.clone(),
-                    tariff: shared.facts.tariff.clone(),
                     rise_minor: shared.options.dearer_after.map_or(0, |_| RISE_MINOR),
-                    return_policy: shared.facts.return_policy(),
-                    memory_ack: shared.facts.memory_ack(),
-                    seats_per_buyer_max: shared.facts.seats_per_buyer_max(),
                     taken_before: self.taken_before.clone(),
+                    ..Rules::of(&shared.facts)
                 };
                 let name_of = |buyer| shared.names.buyer(buyer);
                 let evidence = Evidence { ledger, state: &state, rules: &rules, name_of: &name_of };

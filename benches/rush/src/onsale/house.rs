@@ -112,10 +112,7 @@ pub async fn prepare(wire: &Wire, options: &OnsaleOptions, run: u64) -> anyhow::
             read_performance(wire, options, &full_name(name, names::of_performance)).await?
         }
         House::Venue(name) => {
-            let name = full_name(name, names::of_venue);
-            let get = || async { catalog(wire).get_venue(GetVenueRequest { name: name.clone() }).await };
-            let venue = until_reachable(options.patience, get).await.context("--venue: it cannot be read")?;
-            create_performance(wire, options, &venue.into_inner(), run).await?
+            create_performance(wire, options, &read_venue(wire, options, name).await?, run).await?
         }
         House::Plan(path) => {
             let venue = import_venue(wire, options, path).await?;
@@ -136,7 +133,13 @@ async fn read_performance(wire: &Wire, options: &OnsaleOptions, name: &str) -> a
     Ok(until_reachable(options.patience, get).await.context("--performance: it cannot be read")?.into_inner())
 }
 
-async fn import_venue(wire: &Wire, options: &OnsaleOptions, path: &Path) -> anyhow::Result<Venue> {
+pub(crate) async fn read_venue(wire: &Wire, options: &OnsaleOptions, name: &str) -> anyhow::Result<Venue> {
+    let name = full_name(name, names::of_venue);
+    let get = || async { catalog(wire).get_venue(GetVenueRequest { name: name.clone() }).await };
+    Ok(until_reachable(options.patience, get).await.context("--venue: it cannot be read")?.into_inner())
+}
+
+pub(crate) async fn import_venue(wire: &Wire, options: &OnsaleOptions, path: &Path) -> anyhow::Result<Venue> {
     let seating_plan =
         std::fs::read(path).with_context(|| format!("--plan: {} cannot be read", path.display()))?;
     let venue_id = slug(path.file_stem().and_then(|stem| stem.to_str()).unwrap_or("venue"));

@@ -4,14 +4,15 @@
 //! prepare ──► connect ──► curve ──► settle ──► check ──► report
 //! ```
 
-mod appeal;
+pub(crate) mod appeal;
+pub(crate) mod choices;
 mod desk;
 mod director;
 pub mod house;
 mod lane;
 pub mod options;
 mod series;
-mod settle;
+pub(crate) mod settle;
 pub(crate) mod shared;
 pub mod view;
 

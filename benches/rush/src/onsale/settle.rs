@@ -14,7 +14,7 @@ const SALES_PER_ROUND_MAX: u32 = 512;
 const CHOSEN_MAX: Duration = Duration::from_secs(120);
 
 /// How long settling may take: every hold and offer may lapse twice, and its seats rest each time.
-pub(super) fn settle_max(options: &OnsaleOptions, facts: &Facts) -> Duration {
+pub(crate) fn settle_max(options: &OnsaleOptions, facts: &Facts) -> Duration {
     let rest = facts.return_policy().rest_max.and_then(|rest| Duration::try_from(rest).ok());
     let lapses = (facts.hold_ttl + facts.offer_ttl + rest.unwrap_or_default() * 2) * 2;
     options.settle_max.unwrap_or_else(|| (lapses + MARGIN).min(CHOSEN_MAX))

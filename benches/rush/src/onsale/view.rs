@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use earlybird_proto::SeatChanges;
 use earlybird_proto::v1::watch_seat_map_response::Update;
-use earlybird_proto::v1::{SeatMap, SeatMapDelta, WatchSeatMapRequest};
+use earlybird_proto::v1::{SeatMap, SeatMapDelta, SeatState, WatchSeatMapRequest};
 
 use crate::connect::{Wire, seating};
 use crate::ids::Seat;
@@ -66,6 +66,16 @@ impl View {
         self.states.get(seat.0 as usize).is_some_and(|state| state.load(Ordering::Relaxed) == HELD)
     }
 
+    pub(crate) fn is_sold(&self, seat: Seat) -> bool {
+        self.states
+            .get(seat.0 as usize)
+            .is_some_and(|state| state.load(Ordering::Relaxed) == SeatState::Sold as u8)
+    }
+
+    pub(crate) fn version(&self) -> u64 {
+        self.version.load(Ordering::Relaxed)
+    }
+
     /// The first of `seats` that looks free.
     pub fn find_free(&self, mut seats: impl Iterator<Item = Seat>) -> Option<Seat> {
         if self.counts().free == 0 {
@@ -111,6 +121,7 @@ impl View {
     pub async fn watch(&self, wire: Wire, performance: String) {
         loop {
             let request = WatchSeatMapRequest {
+                can_poll: false,
                 performance: performance.clone(),
                 resume_version: self.version.load(Ordering::Relaxed),
                 resume_generation: self.generation.load(Ordering::Relaxed),

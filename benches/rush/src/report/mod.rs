@@ -6,7 +6,7 @@ mod hall;
 mod html;
 #[cfg(test)]
 mod sample_for_tests;
-mod table;
+pub(crate) mod table;
 
 use std::path::Path;
 

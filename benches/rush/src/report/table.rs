@@ -196,7 +196,7 @@ pub fn checks_table<'a>(rows: impl IntoIterator<Item = (&'a str, &'a str, u64, u
     table
 }
 
-fn table(header: &[&str]) -> Table {
+pub(crate) fn table(header: &[&str]) -> Table {
     let mut table = Table::new();
     table.load_preset(UTF8_FULL_CONDENSED);
     if header.iter().any(|name| !name.is_empty()) {
@@ -205,7 +205,7 @@ fn table(header: &[&str]) -> Table {
     table
 }
 
-fn right(text: String) -> Cell {
+pub(crate) fn right(text: String) -> Cell {
     Cell::new(text).set_alignment(CellAlignment::Right)
 }
 
@@ -233,7 +233,7 @@ pub fn grouped(number: u64) -> String {
 }
 
 /// Milliseconds with as many digits as matter.
-pub(super) fn milliseconds(ms: f64) -> String {
+pub(crate) fn milliseconds(ms: f64) -> String {
     if ms < 10.0 {
         format!("{ms:.2}")
     } else if ms < 100.0 {

@@ -23,6 +23,7 @@ pub struct BrowsersConfig {
     pub connections_max: usize,
     /// Any number if it is 0.
     pub connections_per_address_max: usize,
+    pub seat_map_streams_max: usize,
 }
 
 impl Default for BrowsersConfig {
@@ -34,6 +35,7 @@ impl Default for BrowsersConfig {
             session_ttl: Duration::from_secs(600),
             connections_max: 20_000,
             connections_per_address_max: 0,
+            seat_map_streams_max: 100,
         }
     }
 }
@@ -54,6 +56,7 @@ impl BrowsersConfig {
             0,
             1_000_000,
         );
+        checks.require_number("browsers.seat_map_streams_max", self.seat_map_streams_max, 0, 1_000_000);
         if let Some(wrong) = self.origins.iter().find(|origin| !is_origin(origin)) {
             checks.add_fault(
                 "browsers.origins",

@@ -12,6 +12,7 @@
 mod addressee;
 mod ballot;
 mod birthday;
+mod code_queue;
 mod compose;
 mod correction;
 mod error;
@@ -84,6 +85,7 @@ pub struct Mail {
     server_health: server_health::ServerHealth,
     sign_in_key: hmac::Key,
     code_budgets: sign_in_limits::CodeBudgets,
+    code_queue: code_queue::CodeQueue,
 }
 
 impl Mail {
@@ -96,6 +98,7 @@ impl Mail {
                     RateQueue::with_interval("mail".to_owned(), interval, parts.store.clone())
                 }),
             ),
+            code_queue: code_queue::CodeQueue::new(parts.config.messages_per_minute_max),
             sign_in_key: parts.ticket_keys.derive_key("sign-in codes"),
             code_budgets: sign_in_limits::CodeBudgets::new(parts.config.sign_ins_per_minute_max),
             parts,

@@ -10,6 +10,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::Mail;
+use super::code_queue::queue_of_codes;
 use super::error::MailError;
 use super::mailer::{Mailer, SmtpAnswer, SmtpOutcome};
 use super::row::{MailDetails, Urgency, id_of, is_for_all_holders, new_row, split_queue};
@@ -85,7 +86,10 @@ impl Mail {
             .await?
             .into_iter()
             .filter(|&(queue, due_at)| due_at <= now && is_own(queue) && !self.is_paused(queue));
-        let Some((queue, _)) = due.min_by_key(|&(queue, due_at)| (split_queue(queue).0, due_at)) else {
+        // An offer expires while it waits, and a code does not.
+        let Some((queue, _)) =
+            due.min_by_key(|&(queue, due_at)| (split_queue(queue).0, queue == queue_of_codes(), due_at))
+        else {
             return Ok(None);
         };
         let until = self.time_after(BATCH_TIME_MAX + self.parts.config.timeout + LEASE_MARGIN);
@@ -118,12 +122,17 @@ impl Mail {
             return self.fan_out(row).await.map(|()| None);
         }
         self.copy_for_recipients(row).await?;
+        self.renew_code(row).await?;
         let letter = self.compose(row, ContactReader::House).await?;
         self.copy_for_account(row, &letter).await?;
         if let Some(reveal_time) = letter.reveal_time {
             self.queue_tickets(row, reveal_time).await?;
         }
-        let rendered = self.render(letter, |mailer, letter| mailer.render(letter)).await?;
+        let rendered = match letter.kind {
+            // A buyer waits for this short text, and a busy machine gives little time to work at low priority.
+            Kind::SignIn => mailer.render(&letter).map_err(MailError::Unrenderable)?,
+            _ => self.render(letter, |mailer, letter| mailer.render(letter)).await?,
+        };
         let turn = self.server_health.wait_for_turn(split_queue(row.queue).0 == Urgency::Bulk as u64);
         timeout(BATCH_TIME_MAX, turn)
             .await

@@ -2,6 +2,8 @@
 //!
 //! Browsers that have signed in with an address share a second row, with a code and attempts that no stranger can use up.
 
+use std::time::Duration;
+
 use data_encoding::HEXLOWER;
 use earlybird_engine::{Form, Millis, Timestamp};
 use earlybird_persistence::{BuyerId, ContactRow, MailRow, SignInRow};
@@ -14,14 +16,18 @@ use ring::hmac;
 use subtle::ConstantTimeEq as _;
 
 use super::Mail;
+use super::code_queue::CODE_WAIT_MAX;
 use super::error::MailError;
 use super::letter::Letter;
 use super::row::{MailDetails, new_row};
 use super::sign_in_limits::{ATTEMPTS_MAX, COUNTED_FOR, CodeBudget, check_delay, check_pace};
 use crate::contacts::fill_gaps;
+use crate::runtime::clock::millis;
 use crate::runtime::time::{from_store, to_store};
 
 const CODE_LIFE: Millis = Millis(10 * 60_000);
+/// A shorter wait in the queue is not worth a write.
+const RENEWED_AFTER: Millis = Millis(5_000);
 
 /// The address, purpose and organiser that a code is bound to.
 pub struct SignInScope {
@@ -92,6 +98,9 @@ impl Mail {
             };
             if self.parts.store.put_sign_in(&id, &row).await? {
                 self.queue(Vec::from_iter(is_mailed.then_some(mail))).await?;
+                if scope.purpose != SignInPurpose::SignInStaff {
+                    self.code_queue.count_code();
+                }
                 return answer(now, is_mailed);
             }
         }
@@ -204,6 +213,27 @@ impl Mail {
                 .contacts
                 .put(&ContactRow { updated_at: to_store(self.parts.clock.now()), ..contact })
                 .await?;
+        }
+        Ok(())
+    }
+
+    /// How long a code that is requested now may wait for the mail server; none for a short wait.
+    #[must_use]
+    pub fn estimate_code_wait(&self) -> Option<Duration> {
+        self.code_queue.estimate_wait()
+    }
+
+    /// Starts the life of a code again, if its message has waited in the queue. Its attempts stay as they are.
+    pub(super) async fn renew_code(&self, mail: &MailRow) -> Result<(), MailError> {
+        let now = self.parts.clock.now();
+        let is_late =
+            (RENEWED_AFTER..Millis(millis(CODE_WAIT_MAX))).contains(&now.since(from_store(mail.created_at)));
+        if is_late && let MailDetails::SignIn(id) = MailDetails::read(mail)? {
+            while let Some(row) = self.parts.store.sign_in(&id).await?.filter(|row| row.attempts_left > 0) {
+                if self.parts.store.put_sign_in(&id, &SignInRow { issued_at: to_store(now), ..row }).await? {
+                    break;
+                }
+            }
         }
         Ok(())
     }

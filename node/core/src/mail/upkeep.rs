@@ -33,6 +33,7 @@ impl Mail {
         metrics::gauge!("earlybird_mail_waiting").set(waiting as f64);
         metrics::gauge!("earlybird_mail_oldest_seconds")
             .set(oldest.map_or(0, |at| now.0.saturating_sub(at.0)) as f64 / 1e3);
+        self.code_queue.measure(&**store, now).await?;
         if is_postmaster && prunes {
             store
                 .prune_sign_ins(

@@ -36,7 +36,7 @@ pub(crate) async fn save_account(visit: &Visit) -> Outcome<Answer> {
     let Some(email) = read_email(visit).filter(is_new) else { return Ok(Answer::go_to(SAVED)) };
     let Ok(signer) = require_codes(visit) else { return Ok(return_to_account("ADDRESS_FIXED")) };
     match request_code(visit, signer, &email, v1::SignInPurpose::SignInNewAddress).await {
-        Ok(()) => Ok(Answer::go_to("/account/address")),
+        Ok(_) => Ok(Answer::go_to("/account/address")),
         Err(error) if error.is_outcome_unknown() => Err(error),
         Err(error) => Ok(return_to_account(if error.reason == Reason::LimitReached {
             "TOO_MANY_SIGN_INS"

@@ -82,10 +82,10 @@ async fn read_progress(visit: &Visit, performance: &v1::Performance, buyer: &str
 /// Whether the buyer has a hold, and whether a waitlist entry, in the performance in the path.
 pub(super) async fn read_claims(visit: &Visit, buyer: &str) -> Outcome<(bool, bool)> {
     let (node, parent) = (&visit.shop.node, visit.name());
-    let (holds, waiting) = tokio::try_join!(
-        node.call(v1::ListHoldsRequest { parent: parent.into(), buyer_id: buyer.into() }),
-        node.call(v1::ListWaitlistEntriesRequest { parent: parent.into(), buyer_id: buyer.into() }),
-    )?;
+    // In this order, a place that becomes an offer meanwhile is in one of the lists.
+    let waiting =
+        node.call(v1::ListWaitlistEntriesRequest { parent: parent.into(), buyer_id: buyer.into() }).await?;
+    let holds = node.call(v1::ListHoldsRequest { parent: parent.into(), buyer_id: buyer.into() }).await?;
     Ok((!holds.holds.is_empty(), !waiting.entries.is_empty() || !waiting.group_entries.is_empty()))
 }
 

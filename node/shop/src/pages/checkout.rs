@@ -59,6 +59,7 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
         .await;
     let mut quote = match &chosen {
         Ok(quote) => quote.clone(),
+        Err(error) if error.is_temporary() => return Err(error.clone()),
         // A choice that is no longer possible is left out.
         Err(error) => {
             (coupon, failure) = ("", &error.reason);
@@ -146,6 +147,7 @@ async fn claim_coupon(visit: &Visit, buyer: &str, coupon: &str, promo_code: &str
     };
     Ok(match visit.shop.node.call(claim).await {
         Ok(claimed) => return_to_checkout(visit, &claimed.name, ""),
+        Err(error) if error.is_temporary() => return Err(error),
         Err(error) => {
             let failure = match (promo_code.is_empty(), error.reason.as_str()) {
                 (false, "PROMO_CODE_INVALID") => match apply_access_code(visit, buyer, promo_code).await {

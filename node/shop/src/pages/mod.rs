@@ -20,6 +20,7 @@ mod payment_links;
 pub(crate) mod payment_progress;
 pub(crate) mod refunds;
 pub(crate) mod resale;
+pub(crate) mod retry;
 mod seal;
 pub(crate) mod seats;
 pub(crate) mod share;

@@ -67,6 +67,8 @@ pub(crate) async fn pay(visit: &Visit) -> Outcome<Answer> {
             Ok(Answer::go_to(&link_to_attempt(visit)))
         }
         Err(error) if error.reason == Reason::HoldNotFound => leave_hold(visit).await,
+        // The page that retries keeps the payment key.
+        Err(error) if error.reason == Reason::Overloaded => Err(error),
         // The order has the cause.
         Err(error)
             if error.reason == Reason::PaymentDeclined

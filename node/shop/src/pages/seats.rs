@@ -1,10 +1,13 @@
 //! The seat map, and the waiting room before it. The node checks each admission, so this only decides which page to show.
 
+use std::time::Duration;
+
 use earlybird_proto::Reason;
 use earlybird_proto::time::duration_ms;
 use earlybird_proto::v1::{self, entrant::State, sale_phase::Kind};
 use minijinja::{Value, context};
 use serde_json::json;
+use tokio::time::timeout;
 
 use super::access_codes::{Access, enter_code_as, find_access, takes_codes};
 use super::buyer_choice::{choose_buyer, find_phase, read_claims, take_turn};
@@ -16,17 +19,26 @@ use crate::node::Outcome;
 use crate::values::has_come;
 use crate::visit::Visit;
 
+/// After this time, the map reads the buyer's holds and waitlists itself.
+const CLAIMS_TIME_MAX: Duration = Duration::from_secs(1);
+
 pub(crate) async fn show_seats(visit: &Visit) -> Outcome<Answer> {
     if let Ok(offer) = visit.form.text("offer").parse::<u64>() {
         return Ok(Answer::go_to(&format!("/pay/{}/holds/{offer}", visit.name())));
     }
     let performance = visit.shop.catalogue.read_performance(visit.name()).await?;
     let buyer = choose_buyer(visit, &performance).await?;
-    let access = find_access(visit, buyer, &performance).await;
+    let (access, claims) = tokio::join!(
+        find_access(visit, buyer, &performance),
+        timeout(CLAIMS_TIME_MAX, read_claims(visit, buyer))
+    );
+    let has_no_claims = matches!(claims, Ok(Ok((false, false))));
     let phase = find_phase(&performance, &access.grade);
     let time_left_ms = read_time_left(visit, buyer, phase).await;
+    // A buyer needs no admission to pay, or to follow a waitlist.
     if let (Some(0), Some(phase)) = (time_left_ms, phase)
-        && !needs_seat_map(visit, buyer, &performance, phase, &access.grade).await?
+        && !has_early_allotment(&performance, phase, &access.grade)
+        && (has_no_claims || read_claims(visit, buyer).await? == (false, false))
     {
         return Ok(Answer::go_to(&add_query(
             &format!("/queue/{}", performance.name),
@@ -38,7 +50,7 @@ pub(crate) async fn show_seats(visit: &Visit) -> Outcome<Answer> {
         open.is_some_and(|phase| phase.kind() == Kind::Presale && !phase.grades.contains(&access.grade));
     visit.render(
         "seats.html",
-        context! { texts => visit.list_own_texts("seat_map"), time_left_ms, is_presale, ..describe_page(visit, buyer, &performance, &access).await? },
+        context! { texts => visit.list_own_texts("seat_map"), time_left_ms, is_presale, has_no_claims, ..describe_page(visit, buyer, &performance, &access).await? },
     )
 }
 
@@ -109,22 +121,11 @@ async fn read_time_left(visit: &Visit, buyer: &str, phase: Option<&v1::SalePhase
     }
 }
 
-/// Whether the buyer needs the seat map without an admission: to pay, to follow a waitlist, or for an allotment that opens before the phase.
-async fn needs_seat_map(
-    visit: &Visit,
-    buyer: &str,
-    performance: &v1::Performance,
-    phase: &v1::SalePhase,
-    grade: &String,
-) -> Outcome<bool> {
-    if !has_come(phase.open_time)
+/// Whether an allotment of the grade is open before the phase.
+fn has_early_allotment(performance: &v1::Performance, phase: &v1::SalePhase, grade: &String) -> bool {
+    !has_come(phase.open_time)
         && performance
             .allotments
             .iter()
             .any(|allotment| allotment.grades.contains(grade) && has_come(allotment.open_time))
-    {
-        return Ok(true);
-    }
-    let (has_hold, is_waiting) = read_claims(visit, buyer).await?;
-    Ok(has_hold || is_waiting)
 }

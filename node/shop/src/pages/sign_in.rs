@@ -35,7 +35,13 @@ pub(crate) async fn send_code(visit: &Visit) -> Outcome<Answer> {
         return render_form(visit, typed, "EMAIL_INVALID", false);
     };
     match request_code(visit, signer, &email, v1::SignInPurpose::SignInBuyer).await {
-        Ok(()) => Ok(Answer::go_to(&add_query("/sign-in/code", &[("next", visit.form.next_page())]))),
+        Ok(wait_minutes) => {
+            let wait = wait_minutes.map(|minutes| minutes.to_string()).unwrap_or_default();
+            Ok(Answer::go_to(&add_query(
+                "/sign-in/code",
+                &[("next", visit.form.next_page()), ("wait", &wait)],
+            )))
+        }
         Err(error) if error.reason == "LIMIT_REACHED" => {
             let wait_s = error.retry_after.unwrap_or_default().as_millis().div_ceil(1_000).max(1) as u64;
             let values = context! { retry_minutes => wait_s.div_ceil(60), ..describe_form(visit, typed, "TOO_MANY_SIGN_INS", false) };
@@ -48,13 +54,13 @@ pub(crate) async fn send_code(visit: &Visit) -> Outcome<Answer> {
     }
 }
 
-/// Has a code mailed within the client's budget, and remembers its address in a cookie.
+/// Has a code mailed within the client's budget, and remembers its address in a cookie. Returns the minutes of a long wait.
 pub(super) async fn request_code(
     visit: &Visit,
     signer: &Signer,
     email: &str,
     purpose: v1::SignInPurpose,
-) -> Outcome<()> {
+) -> Outcome<Option<u64>> {
     let browser_proofs = visit.read_browser_proofs();
     if let Some(Err(wait)) =
         visit.client.map(|client| visit.shop.budgets.count_code(client, !browser_proofs.is_empty()))
@@ -68,9 +74,9 @@ pub(super) async fn request_code(
         language: visit.language.tag.clone(),
         browser_proofs,
     };
-    visit.shop.node.call_once(request).await?;
+    let wait = visit.shop.node.call_once(request).await?.expected_wait;
     visit.cookies.set("address", &signer.sign("address", &email, ATTEMPT_LASTS_S), ATTEMPT_LASTS_S);
-    Ok(())
+    Ok(wait.map(|wait| wait.seconds.unsigned_abs().div_ceil(60)))
 }
 
 pub(crate) async fn show_code_form(visit: &Visit) -> Outcome<Answer> {
@@ -207,6 +213,7 @@ fn describe_form(visit: &Visit, email: &str, failure: &str, has_code: bool) -> V
         provider => providers.first().cloned(),
         providers,
         reason => visit.form.text("reason"),
+        wait_minutes => visit.form.text("wait").parse::<u8>().ok(),
         restart => add_query("/sign-in", &[("next", next)]),
         email,
         failure,

@@ -70,6 +70,7 @@ impl Client {
         let watch = async {
             loop {
                 let request = v1::WatchSeatMapRequest {
+                    can_poll: false,
                     performance: self.target(),
                     resume_version: map.version,
                     resume_generation: map.generation,

@@ -10,6 +10,7 @@ use tonic::{Request, Response, Status};
 
 use crate::api::auth::{BrowserSessions, Caller};
 use crate::api::errors::{Problem, Reason};
+use crate::api::viewers::Viewers;
 use crate::api::wire::time::{remaining, wire_time};
 use crate::api::wire::{names, validate};
 
@@ -17,6 +18,7 @@ pub(crate) struct BrowsersService {
     pub(crate) node: Arc<Node>,
     pub(crate) sessions: Arc<BrowserSessions>,
     pub(crate) config: BrowsersConfig,
+    pub(crate) viewers: Arc<Viewers>,
 }
 
 impl Browsers for BrowsersService {
@@ -37,6 +39,7 @@ impl Browsers for BrowsersService {
             let message = format!("there is no performance named {performance}");
             return Err(Problem::new(Reason::PerformanceNotFound, message).into());
         }
+        self.viewers.count_session();
         let life = self.config.session_ttl;
         let (token, expires_at) = self.sessions.open_session(buyer.0.into(), id.to_string(), origin, life);
         Ok(Response::new(v1::BrowserSession {

@@ -9,6 +9,7 @@ use earlybird_persistence::PerformanceId;
 use earlybird_proto::SeatingService;
 use earlybird_proto::v1;
 use earlybird_proto::v1::seating_server::{Seating, SeatingServer};
+use futures::StreamExt as _;
 use futures::stream::BoxStream;
 use tonic::server::StreamingService;
 use tonic::{Request, Response, Status, Streaming};
@@ -18,6 +19,7 @@ use crate::api::errors::{Problem, Reason};
 use crate::api::forwarding::Origin;
 use crate::api::response::{wire_hold, wire_seat_map};
 use crate::api::session::{ClientReply, SESSION_MESSAGE_BYTES_MAX, Session, SessionCodec};
+use crate::api::viewers::Viewers;
 use crate::api::wire::{names, validate};
 use crate::api::{Api, Services};
 
@@ -42,6 +44,12 @@ impl Seating for Services {
         request: Request<v1::WatchSeatMapRequest>,
     ) -> Result<Response<Self::WatchSeatMapStream>, Status> {
         let origin = Origin::of_request(&request, &self.0.node.cluster);
+        let crowded =
+            || Problem::new(Reason::Overloaded, "too many seat maps are open; poll the resource /seats");
+        let viewers = request.extensions().get::<Arc<Viewers>>();
+        let counted = viewers
+            .map(|viewers| viewers.open_stream(request.get_ref().can_poll).ok_or_else(crowded))
+            .transpose()?;
         let request = request.into_inner();
         let id = PerformanceId::from(names::performance("performance", &request.performance)?);
         origin.caller.may_see(id.as_str())?;
@@ -49,7 +57,14 @@ impl Seating for Services {
         // Versions count from 1, so 0 is "none yet".
         let resume =
             (request.resume_version > 0).then_some((request.resume_generation, request.resume_version));
-        Ok(Response::new(Api::watch_seat_map(&self.0, &id, origin, resume).await?))
+        let stream = Api::watch_seat_map(&self.0, &id, origin, resume).await?;
+        Ok(Response::new(
+            stream
+                .inspect(move |_| {
+                    let _until_dropped = &counted;
+                })
+                .boxed(),
+        ))
     }
 
     async fn hold_seats(&self, request: Request<v1::HoldSeatsRequest>) -> Result<Response<v1::Hold>, Status> {

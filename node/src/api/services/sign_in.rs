@@ -34,7 +34,8 @@ impl SignIn for Services {
         }
         let expires_at =
             self.0.node.mail.begin_sign_in(scope, language, true).await.map_err(Problem::from)?.expires_at;
-        Ok(Response::new(v1::BeginSignInResponse { expire_time: Some(wire_time(expires_at)) }))
+        let expected_wait = self.0.node.mail.estimate_code_wait().and_then(|wait| wait.try_into().ok());
+        Ok(Response::new(v1::BeginSignInResponse { expire_time: Some(wire_time(expires_at)), expected_wait }))
     }
 
     async fn complete_sign_in(

@@ -78,7 +78,8 @@ impl Staff for Services {
         if is_queued {
             note_accounts(&LogNote::of_request(&request), &accounts);
         }
-        Ok(Response::new(v1::BeginSignInResponse { expire_time: Some(wire_time(expires_at)) }))
+        let expected_wait = self.0.node.mail.estimate_code_wait().and_then(|wait| wait.try_into().ok());
+        Ok(Response::new(v1::BeginSignInResponse { expire_time: Some(wire_time(expires_at)), expected_wait }))
     }
 
     async fn complete_staff_sign_in(

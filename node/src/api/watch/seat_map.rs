@@ -84,8 +84,12 @@ impl Watch for SeatMapNews {
     ) -> Result<Streaming<v1::WatchSeatMapResponse>, Status> {
         let (resume_generation, resume_version) = self.client_version.unwrap_or_default();
         let performance = self.performance.clone();
-        let mut request =
-            Request::new(v1::WatchSeatMapRequest { performance, resume_version, resume_generation });
+        let mut request = Request::new(v1::WatchSeatMapRequest {
+            performance,
+            resume_version,
+            resume_generation,
+            can_poll: false,
+        });
         *request.metadata_mut() = metadata;
         let mut client = SeatingClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
         Ok(client.watch_seat_map(request).await?.into_inner())

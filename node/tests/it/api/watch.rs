@@ -23,7 +23,12 @@ impl Watcher {
 
     async fn open_for(mut seating: SeatingClient<Channel>, name: &str, resume: (u64, u64)) -> Self {
         let (resume_generation, resume_version) = resume;
-        let request = v1::WatchSeatMapRequest { performance: name.into(), resume_version, resume_generation };
+        let request = v1::WatchSeatMapRequest {
+            performance: name.into(),
+            resume_version,
+            resume_generation,
+            can_poll: false,
+        };
         let stream = seating.watch_seat_map(request).await.expect("a stream").into_inner();
         let copy = MapCopy { version: resume_version, generation: resume_generation, ..MapCopy::default() };
         Self { stream, copy }

@@ -54,8 +54,6 @@ const OFFERS_RETRY_MS = { first: 200, next: 1_000 };
 const LAPSE_GRACE_MS = 300;
 /** The node is asked again so often. A payment may take days, if it is a bank transfer, and the map shows its end. */
 const ASK_MS = { usual: 1_000, paying: 10_000 };
-/** The map shows what has become of a seat within this time, also to thousands of viewers. */
-const MAP_LAG_MS = 2_000;
 /** So long after its deadline nobody else can have bought a seat. */
 const RESALE_MS = 5_000;
 
@@ -136,10 +134,9 @@ export class Buyer {
   private async read() {
     if (this.isPicking) return;
     const parent = this.performance;
-    const [{ holds }, { entries, groupEntries }] = await Promise.all([
-      send(() => this.api.seating.listHolds({ parent, buyerId: this.id })),
-      send(() => this.api.waitlist.listWaitlistEntries({ parent, buyerId: this.id })),
-    ]);
+    // In this order, a place that becomes an offer meanwhile is in one of the lists.
+    const { entries, groupEntries } = await send(() => this.api.waitlist.listWaitlistEntries({ parent, buyerId: this.id }));
+    const { holds } = await send(() => this.api.seating.listHolds({ parent, buyerId: this.id }));
     const live = new Set(holds.map(hold => hold.name));
     const now = performance.now();
     for (const claim of [...this.claims.values()]) {
@@ -345,8 +342,10 @@ export class Buyer {
     // It may have been paid for: the refresh tells.
     if (failure.reason === "HOLD_EXPIRED" || failure.reason === "HOLD_NOT_FOUND") return;
     const taken = failure.metadata.seats?.split(",").map(Number).filter(seat => this.chosen.has(seat)) ?? [];
-    if (failure.reason === "SEAT_TAKEN" && taken.length > 0) this.lose(taken);
-    else this.notice = { kind: "failed", failure };
+    if (failure.reason === "SEAT_TAKEN" && taken.length > 0) {
+      this.sale.markTaken(taken);
+      this.lose(taken);
+    } else this.notice = { kind: "failed", failure };
   }
 
   private lose(seats: number[]) {
@@ -393,7 +392,7 @@ export class Buyer {
     const now = performance.now();
     const isSold = this.hasState(claim, SeatState.SOLD);
     const isFree = claim.isOnMap && claim.seats.some(seat => this.sale.states[seat] === SeatState.FREE);
-    if (!isSold && !isFree && now < Math.max(claim.goneAt!, this.sale.liveSince) + MAP_LAG_MS) return;
+    if (!isSold && !isFree && now < Math.max(claim.goneAt!, this.sale.liveSince) + this.sale.lagMs) return;
     this.claims.delete(claim.name);
     if (!isSold) this.notice = { kind: "lapsed" };
     else if (claim.isPaying || now < claim.endsAt + RESALE_MS) claim.seats.forEach(seat => this.bought.add(seat));

@@ -11,6 +11,8 @@ export interface SeatMapAttributes {
   token?: string | undefined;
   /** The token's lifetime in seconds. Default: 600. */
   "token-lasts"?: number | string | undefined;
+  /** `none` says that the buyer has no hold and no waitlist place now, which saves two calls. The map removes it once it has loaded. */
+  claims?: "none" | undefined;
   /** The URL of the node's browser port. Default: the page's own origin. */
   server?: string | undefined;
   /** Default: the system's setting. */

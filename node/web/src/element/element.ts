@@ -49,8 +49,8 @@ const LOADING_MS = 5_000;
 
 const NOWHERE: Spot = { seat: -1, block: -1 };
 
-/** An object, so that the compiler reports a missing attribute. `token-lasts` is read each time it is needed. */
-const OBSERVED: Record<Exclude<keyof SeatMapAttributes, "token-lasts">, true> = {
+/** An object, so that the compiler reports a missing attribute. `token-lasts` and `claims` are read when they are needed. */
+const OBSERVED: Record<Exclude<keyof SeatMapAttributes, "token-lasts" | "claims">, true> = {
   server: true, performance: true, buyer: true, lang: true, theme: true, "time-zone": true, token: true,
   "access-code": true, allotment: true, mode: true, "pick-max": true, "pick-prices": true, texts: true, counts: true,
 };
@@ -195,9 +195,10 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     }, CALL_MS_MAX));
     let delayText = words.stillLoading;
     const slow = setTimeout(() => {
-      if (this.message.textContent !== words.loading || this.map) return;
+      // The first picture is public, so it also loads on an origin that may make no call.
+      if (this.state ? this.state.sale.liveSince < Infinity || document.hidden : this.message.textContent !== words.loading) return;
       this.message.textContent = delayText;
-      console.warn(`earlybird-seat-map: the seat map has not loaded. Check that ${server} is reachable, that its browsers.origins lists ${location.origin} (CORS), and that the page sets "token" on the "earlybird-token" event.`);
+      console.warn(`earlybird-seat-map: the seat map has not connected. Check that ${server} is reachable, that its browsers.origins lists ${location.origin} (CORS), and that the page sets "token" on the "earlybird-token" event.`);
     }, LOADING_MS);
     signal.addEventListener("abort", () => clearTimeout(slow));
     try {
@@ -226,7 +227,8 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
       // Lets the browser paint first. Not by waiting for a frame: a hidden page gets none.
       await sleep(0);
       if (signal.aborted) return;
-      this.streams = new Streams(sale, buyer, { seats: seats => this.follow(seats), fail: failure => signal.aborted || this.fail(failure) });
+      this.streams = new Streams(sale, buyer, { seats: seats => this.follow(seats), fail: failure => signal.aborted || this.fail(failure) }, this.getAttribute("claims") === "none");
+      this.removeAttribute("claims");
     } catch (error) {
       if (!signal.aborted) this.fail(error as Failure);
     }

@@ -1,12 +1,13 @@
 // What is sold: the hall with its prices, and the state of each seat as it changes.
 
 import type { AllotmentStatus } from "../api/earlybird/v1/allotments_pb";
-import type { SeatMap as SeatMapMessage, SeatMapDelta } from "../api/earlybird/v1/seating_pb";
-import type { Performance, SalePause, Venue } from "../api/earlybird/v1/catalog_pb";
+import type { SeatMapDelta } from "../api/earlybird/v1/seating_pb";
+import type { Performance, Venue } from "../api/earlybird/v1/catalog_pb";
 import type { Hall } from "../hall/types";
 import { SeatState } from "../seat-state";
 import { toMs } from "../time";
 import { explain, sleep, type Api, type Failure } from "./api";
+import { fetchSeats, fetchTerms, type SeatsSnapshot } from "./resources";
 import { loadVenue } from "./venue";
 
 export interface Price {
@@ -27,6 +28,11 @@ const RETRY_MS = { first: 200, max: 5_000 };
 const REFUSALS_MAX = 6;
 /** Some nodes are a moment behind with what an administrator has changed, or cannot be reached. The pauses double. */
 const TERMS = { attempts: 8, retryMs: 500 };
+
+/** Until the node names an interval. */
+const POLL_MS = 1_500;
+/** A stream or a cache shows what has become of a seat within this time, also to thousands of viewers. */
+const LAG_MS = 2_000;
 
 export class Sale {
   /** The free seats of `allotments` are free here, although the node sends them as blocked. */
@@ -51,17 +57,25 @@ export class Sale {
   /** As it was last read: an administrator may change what is sold, and how. */
   performance!: Performance;
   /** That nobody can hold seats for now. */
-  pause?: SalePause;
+  pause: SeatsSnapshot["pause"];
   /** Whether nobody can any more, as the performance will not take place. */
   isCancelled: boolean;
   /** Since when the seats are followed without a break, by `performance.now()`; infinite while they are not. */
   liveSince = Infinity;
   private version = 0n;
   private generation = 0n;
+  /** A cache may still have the seats as the previous owner knew them. */
+  private formerGeneration = -1n;
+  /** 0 while the seats come by a stream. A map that has begun to poll stays with it. */
+  private pollMs: number;
+  /** The seats that were refused as taken, each with the time until which a poll may still show it as free. */
+  private readonly refused = new Map<number, number>();
+  private readonly loadedAt = performance.now();
+  private onChange?: (seats: number[]) => void;
   /** The `etag` that the performance has, which may be newer than what was read. */
   private etag: string;
 
-  private constructor(private readonly api: Api, performance: Performance, seats: SeatMapMessage, readonly venue: Venue, readonly hall: Hall) {
+  private constructor(private readonly api: Api, private readonly server: string | null, performance: Performance, seats: SeatsSnapshot, readonly venue: Venue, readonly hall: Hall) {
     // No seat is counted as free yet.
     this.states = new Uint8Array(hall.count).fill(SeatState.BLOCKED);
     this.publicStates = new Uint8Array(hall.count);
@@ -71,6 +85,7 @@ export class Sale {
     this.pause = performance.pause;
     this.isCancelled = performance.cancellation !== undefined;
     this.etag = performance.etag;
+    this.pollMs = seats.pollMs ?? 0;
     this.setTerms(performance);
     this.startOver(seats);
   }
@@ -90,6 +105,21 @@ export class Sale {
       const amount = price.case === "amountMinor" ? Number(price.value + performance.bookingFeeMinor) : amounts.get(price.value ?? "") ?? 0;
       return seats.map((seat): [number, number] => [seat, amount]);
     }));
+  }
+
+  /** How far the map may be behind the node. */
+  get lagMs(): number {
+    return LAG_MS + this.pollMs;
+  }
+
+  /** Shows a refusal before the next poll does. */
+  markTaken(seats: number[]): void {
+    if (!this.pollMs) return;
+    for (const seat of seats) {
+      this.refused.set(seat, performance.now() + LAG_MS);
+      this.set(seat, SeatState.HELD);
+    }
+    this.onChange?.(seats);
   }
 
   /** What a seat costs as an ordinary ticket. */
@@ -142,12 +172,15 @@ export class Sale {
     for (let pause = RETRY_MS.first; ; pause = Math.min(pause * 2, RETRY_MS.max)) {
       try {
         // With the states of the seats, or the first picture would show all of them as free.
-        const [performance, seats] = await Promise.all([api.catalog.getPerformance({ name }), api.seating.getSeatMap({ performance: name })]);
-        const coming = loadVenue(api, performance.venue, server);
+        const [terms, cached] = await Promise.all([fetchTerms(server, name), fetchSeats(server, name)]);
+        const [performance, seats] = await Promise.all([terms?.performance ?? api.catalog.getPerformance({ name }), cached ?? api.seating.getSeatMap({ performance: name })]);
+        // The two may be of different moments. The first message is then a snapshot, which corrects the terms.
+        if (seats.performanceEtag !== performance.etag || !seats.pause !== !performance.pause || seats.cancelled) seats.version = 0n;
+        const coming = loadVenue(api, performance.venue, server, terms?.venue);
         // A browser takes long to load its languages. If it has to wait anyway, it does so now, and not after the first picture.
         const idle = setTimeout(() => new Intl.DateTimeFormat().format(), IDLE_MS);
         const { venue, hall } = await coming.finally(() => clearTimeout(idle));
-        return new Sale(api, performance, seats, venue, hall);
+        return new Sale(api, cached && server, performance, seats, venue, hall);
       } catch (error) {
         const failure = explain(error);
         if (failure.isTokenRefused) refusals++;
@@ -165,8 +198,10 @@ export class Sale {
    */
   async follow(signal: AbortSignal, onChange: (seats: number[] | null) => void): Promise<Failure | null> {
     let pause = RETRY_MS.first;
+    this.onChange = onChange;
     while (!signal.aborted) {
-      const request = { performance: this.performance.name, resumeVersion: this.version, resumeGeneration: this.generation };
+      if (this.pollMs) return this.poll(signal, onChange);
+      const request = { performance: this.performance.name, resumeVersion: this.version, resumeGeneration: this.generation, canPoll: this.server !== null };
       let liveSince = 0;
       const onHeader = () => (liveSince = this.liveSince = performance.now());
       try {
@@ -181,6 +216,7 @@ export class Sale {
       } catch (error) {
         const failure = explain(error);
         if (!signal.aborted && !failure.isTransient) return failure;
+        if (failure.reason === "OVERLOADED" && request.canPoll) this.pollMs = POLL_MS;
       } finally {
         if (this.liveSince === liveSince) this.liveSince = Infinity;
       }
@@ -190,8 +226,38 @@ export class Sale {
     return null;
   }
 
+  private async poll(signal: AbortSignal, onChange: (seats: number[] | null) => void): Promise<null> {
+    // The first picture is fresh, and that of a tab which is shown again is not.
+    if (performance.now() < this.loadedAt + POLL_MS) {
+      this.liveSince = this.loadedAt;
+      await sleep(this.pollMs);
+    }
+    while (!signal.aborted) {
+      const map = await fetchSeats(this.server, this.performance.name);
+      if (signal.aborted) break;
+      this.liveSince = map ? Math.min(this.liveSince, performance.now()) : Infinity;
+      if (map && (map.generation === this.generation ? map.version >= this.version : map.generation !== this.formerGeneration)) {
+        this.followTerms(map, onChange);
+        onChange(this.applySnapshot(map));
+        this.pollMs = map.pollMs ?? POLL_MS;
+      }
+      await sleep(this.pollMs);
+    }
+    return null;
+  }
+
+  /** Returns the seats that have changed. */
+  private applySnapshot({ states, version, generation }: SeatsSnapshot): number[] {
+    const isOutdated = (seat: number) => performance.now() < (this.refused.get(seat) ?? 0);
+    const seats = [...this.publicStates.keys()].filter(seat => states[seat] !== this.publicStates[seat] && !isOutdated(seat));
+    for (const seat of seats) this.change(seat, states[seat]);
+    if (generation !== this.generation) this.formerGeneration = this.generation;
+    [this.version, this.generation] = [version, generation];
+    return seats;
+  }
+
   /** What a message says of the performance itself. */
-  private followTerms({ pause, cancelled, performanceEtag }: SeatMapMessage | SeatMapDelta, onChange: (seats: null) => void) {
+  private followTerms({ pause, cancelled, performanceEtag }: SeatsSnapshot | SeatMapDelta, onChange: (seats: null) => void) {
     this.pause = pause;
     // A node of an older release does not tell it, and it cannot be undone.
     this.isCancelled ||= cancelled;
@@ -203,7 +269,8 @@ export class Sale {
   /** Reads anew for how much and when the seats are sold. */
   private async readTerms(onChange: (seats: null) => void) {
     for (let attempt = 1; attempt <= TERMS.attempts; attempt++) {
-      const performance = await this.api.catalog.getPerformance({ name: this.performance.name }).catch(() => null);
+      const { name } = this.performance;
+      const performance = this.pollMs ? (await fetchTerms(this.server, name))?.performance : await this.api.catalog.getPerformance({ name }).catch(() => null);
       if (performance) {
         const isNew = performance.etag !== this.performance.etag;
         this.setTerms(performance);
@@ -214,7 +281,7 @@ export class Sale {
     }
   }
 
-  private startOver({ states, version, generation }: SeatMapMessage): null {
+  private startOver({ states, version, generation }: SeatsSnapshot): null {
     this.publicStates.set(states.subarray(0, this.states.length));
     this.deriveStates();
     this.areAllotmentsStale ||= this.allotments.length > 0;
@@ -232,15 +299,18 @@ export class Sale {
     let seat = -1;
     for (const change of delta.changes) {
       seat += 1 + (change >> 3);
-      const state = change & 7;
-      // A seat has come back to an allotment, or an allotment was released.
-      this.areAllotmentsStale ||= state === SeatState.BLOCKED ? this.allotments.length > 0 : state === SeatState.FREE && this.allotted.has(seat);
-      this.set(seat, state);
+      this.change(seat, change & 7);
       seats.push(seat);
     }
     this.version = delta.version;
     onChange(seats);
     return true;
+  }
+
+  private change(seat: number, state: number) {
+    // A seat has come back to an allotment, or an allotment was released.
+    this.areAllotmentsStale ||= state === SeatState.BLOCKED ? this.allotments.length > 0 : state === SeatState.FREE && this.allotted.has(seat);
+    this.set(seat, state);
   }
 
   private set(seat: number, publicState: number) {

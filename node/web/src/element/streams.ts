@@ -21,18 +21,21 @@ export interface Listener {
 
 export class Streams {
   private current = new AbortController();
+  private offers: AbortController | null = null;
   private drift = Date.now() - performance.now();
   private heardAt = performance.now();
 
-  constructor(private readonly sale: Sale, private readonly buyer: Buyer | null, private readonly on: Listener) {
+  /** With `hasNoClaims`, the page knows that the buyer neither holds nor waits. */
+  constructor(private readonly sale: Sale, private readonly buyer: Buyer | null, private readonly on: Listener, hasNoClaims: boolean) {
     document.addEventListener("visibilitychange", this.resume);
     this.open();
-    this.refresh();
+    if (!hasNoClaims) this.refresh();
   }
 
   close() {
     document.removeEventListener("visibilitychange", this.resume);
     this.current.abort();
+    this.followOffers(false);
   }
 
   /** Opens them anew, as there is another token. What was missed in between is told first. */
@@ -40,7 +43,16 @@ export class Streams {
     this.current.abort();
     const { signal } = (this.current = new AbortController());
     if (!document.hidden) void this.sale.follow(signal, this.on.seats).then(failure => failure && this.on.fail(failure));
-    if (!document.hidden || this.buyer?.waiting.size) void this.buyer?.hearOffers(signal);
+    this.followOffers(false);
+    this.followOffers();
+  }
+
+  /** Only a buyer who waits can get an offer. The stream begins with the offers that are open, so none is missed. */
+  private followOffers(isWanted = !!(this.buyer?.waiting.size || this.buyer?.groups.size)) {
+    if (isWanted === !!this.offers) return;
+    this.offers?.abort();
+    this.offers = isWanted ? new AbortController() : null;
+    if (this.offers) void this.buyer?.hearOffers(this.offers.signal);
   }
 
   /** The page was shown or hidden, or the machine has slept, which ends connections without a word. */
@@ -60,6 +72,7 @@ export class Streams {
     const drift = Date.now() - now;
     if (Math.abs(drift - this.drift) > SLEEP_MS) this.resume();
     this.drift = drift;
+    this.followOffers();
     if (this.sale.liveSince <= now || document.hidden) this.heardAt = now;
     return now > this.heardAt + OFFLINE_MS;
   }

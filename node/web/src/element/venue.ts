@@ -16,11 +16,11 @@ const ROWS_MS_MAX = 20_000;
 const PLACES_PER_LISTED_SEAT = 5;
 
 /** `server` is the node's browser port, or null to use only the API. */
-export async function loadVenue(api: Api, name: string, server: string | null): Promise<{ venue: Venue; hall: Hall }> {
+export async function loadVenue(api: Api, name: string, server: string | null, known?: Venue): Promise<{ venue: Venue; hall: Hall }> {
   // Both start at once, which saves a round trip. The download stops if the venue is mostly standing places.
   const download = new AbortController();
   const coming = server === null ? null : fetchRows(server, name, download);
-  const venue = await api.catalog.getVenue({ name });
+  const venue = known ?? (await api.catalog.getVenue({ name }));
   const seated = venue.standingAreas[0]?.firstSeat ?? venue.capacity;
   if (venue.capacity > seated * PLACES_PER_LISTED_SEAT) download.abort();
   const rows = (!download.signal.aborted && (await coming)) || (await listRows(api, venue, seated));

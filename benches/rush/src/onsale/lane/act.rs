@@ -8,15 +8,12 @@ use rand::Rng;
 
 use super::{Doing, Due, Fate, Lane};
 use crate::command::Action;
-use crate::ids::{Buyer, Moment, Seat, Seats};
+use crate::ids::{Buyer, Moment};
 use crate::ledger::Entry;
-use crate::limits::{BUYER_PROBES_MAX, IMPATIENT_SHARE, SEAT_PROBES_MAX};
+use crate::limits::{BUYER_PROBES_MAX, IMPATIENT_SHARE};
+use crate::onsale::choices::draw_try;
+use crate::onsale::shared::Shared;
 use crate::onsale::shared::{Input, News};
-
-/// How much the best seats are wanted: 1 is evenly, more is more.
-const POPULARITY: i32 = 3;
-/// Share of the buyers who look at the map before they try; the others try the seat they came for.
-const LOOKERS_SHARE: f64 = 0.6;
 
 impl Lane {
     /// When the next try of the curve is due; nothing when all were made.
@@ -39,12 +36,9 @@ impl Lane {
         let presale = due < self.shared.presale_end && self.members > 0;
         let member = presale && !self.rng.random_bool(IMPATIENT_SHARE);
         let local = self.choose_buyer(member);
-        let count = self.seat_count();
-        let action = if self.rng.random_bool(self.shared.options.best_available) {
-            Action::HoldBest(count as u8)
-        } else {
-            Action::Hold(Seats::run(self.choose_seat(), count, self.shared.facts.capacity()))
-        };
+        let Shared { options, appeal, view, facts, clock, opening, .. } = &*self.shared;
+        let wanted = appeal.wanted(clock.now().since(*opening));
+        let action = draw_try(options, wanted, view, facts.capacity(), &mut self.rng);
         self.try_hold(local, action, due);
     }
 
@@ -68,31 +62,6 @@ impl Lane {
         let first = self.rng.random_range(0..count.max(1));
         let idle = |local: &usize| self.people[*local].doing == Doing::Nothing;
         (0..BUYER_PROBES_MAX).map(|step| (first + step) % count.max(1)).find(idle).unwrap_or(first)
-    }
-
-    fn seat_count(&mut self) -> usize {
-        let weights = &self.shared.options.multi;
-        let mut left = self.rng.random_range(0.0..weights.iter().sum::<f64>());
-        for (index, weight) in weights.iter().enumerate() {
-            if left < *weight {
-                return index + 1;
-            }
-            left -= weight;
-        }
-        1
-    }
-
-    /// The seat that a buyer wants: one of the best, and often one that looks free.
-    fn choose_seat(&mut self) -> Seat {
-        let elapsed = self.shared.clock.now().since(self.shared.opening);
-        let seats = self.shared.appeal.wanted(elapsed);
-        let hot = self.rng.random::<f64>().powi(POPULARITY);
-        let place = ((hot * seats.len() as f64) as usize).min(seats.len() - 1);
-        if !self.rng.random_bool(LOOKERS_SHARE) {
-            return seats[place];
-        }
-        let probes = seats[place..].iter().chain(seats).take(SEAT_PROBES_MAX);
-        self.shared.view.find_free(probes.copied()).unwrap_or(seats[place])
     }
 
     pub(super) fn take_input(&mut self, input: Input, now: Moment) {

@@ -18,24 +18,11 @@ const LAPSE_GRACE: Duration = Duration::from_millis(250);
 impl Lane {
     /// A hold or an offer has begun: its buyer decides what becomes of it.
     pub(super) fn open_hold(&mut self, buyer: Buyer, ack: HoldAck, offer: bool, now: Moment) {
-        let fate = self.draw_fate();
+        let fate =
+            Fate::draw(&self.shared.options, self.shared.settling.load(Ordering::Relaxed), &mut self.rng);
         let until = now.after(ack.remaining);
         let key = self.holds.insert(OpenHold { buyer, ack, until, fate, offer, declined: false });
         self.plan_next_step(key, fate, ack.remaining, now);
-    }
-
-    fn draw_fate(&mut self) -> Fate {
-        let options = &self.shared.options;
-        let draw = self.rng.random::<f64>();
-        if self.shared.settling.load(Ordering::Relaxed) || draw < options.pay {
-            Fate::Pay
-        } else if draw < options.pay + options.abandon {
-            Fate::Abandon
-        } else if draw < options.pay + options.abandon + options.release {
-            Fate::Release
-        } else {
-            Fate::Extend
-        }
     }
 
     /// Sets the timer of what is next for a hold that lives for `left`.

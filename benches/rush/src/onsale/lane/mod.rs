@@ -22,6 +22,7 @@ use rand::SeedableRng;
 use rand::rngs::SmallRng;
 use tokio::sync::mpsc;
 
+use super::choices::Fate;
 use crate::answer::{Answer, HoldAck};
 use crate::command::Command;
 use crate::ids::{Buyer, Moment, OrderId, Seat};
@@ -62,15 +63,6 @@ struct PendingRequest {
     in_flight: bool,
     /// Whether an attempt may have been done without our being told.
     doubtful: bool,
-}
-
-/// What the buyer will do with a hold.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Fate {
-    Pay,
-    Extend,
-    Release,
-    Abandon,
 }
 
 /// A hold or an offer that is live as far as we know.

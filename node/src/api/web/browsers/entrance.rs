@@ -16,11 +16,13 @@ use tower::Service;
 use crate::api::auth::BrowserSessions;
 use crate::api::errors::{Problem, Reason};
 use crate::api::pipeline::Calls;
+use crate::api::viewers::Viewers;
 
 #[derive(Clone)]
 pub(super) struct Entrance {
     pub(super) sessions: Arc<BrowserSessions>,
     pub(super) calls: Calls,
+    pub(super) viewers: Arc<Viewers>,
 }
 
 impl Entrance {
@@ -30,8 +32,11 @@ impl Entrance {
             request.extensions_mut().insert(scanner);
             return Ok(());
         }
-        if find_method(request.uri().path()).is_none_or(|method| !method.is_for_browsers) {
+        let Some(method) = find_method(request.uri().path()).filter(|method| method.is_for_browsers) else {
             return Err(Problem::new(Reason::PermissionDenied, "browsers cannot call this method").into());
+        };
+        if method.is_stream {
+            request.extensions_mut().insert(Arc::clone(&self.viewers));
         }
         let caller = self.sessions.authenticate(request.headers())?;
         request.extensions_mut().insert(caller);

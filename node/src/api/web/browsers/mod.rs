@@ -4,27 +4,33 @@
 //!  a page ──► CORS ──┬─ POST ──► connect/ ──► entrance.rs ──────────► gate.rs ──► router.rs ──► services/
 //!                    │                        the session, and what
 //!                    │                        browsers may call
-//!                    └─ GET ───► resources.rs: seat maps and venues ──┘
+//!                    └─ GET ───► resources.rs: venues ────────────────┘
+//!                                performances.rs
 //!                                room_status.rs
 //!                                scanner_page.rs
 //! ```
 
 mod entrance;
+mod found;
+mod performances;
 mod places;
 mod resources;
 mod room_status;
 mod scanner_page;
+mod shared_read;
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_core::config::{BrowsersConfig, GrpcConfig};
 use earlybird_core::node::Node;
+use futures::future::Either;
 use http::header::{AUTHORIZATION, CONTENT_TYPE, ETAG};
 use http::{HeaderName, HeaderValue, Method, Request};
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
-use tower::Layer as _;
+use tonic::body::Body;
+use tower::{Layer as _, Service as _, service_fn};
 use tower_http::cors::CorsLayer;
 
 use super::pages::serve_pages;
@@ -35,8 +41,10 @@ use crate::api::listener::memory::ResourceMemory;
 use crate::api::listener::places::Visitor;
 use crate::api::listener::serve::ConnectionServer;
 use crate::api::pipeline::Pipeline;
+use crate::api::viewers::Viewers;
 use crate::tls::Tls;
 use entrance::Entrance;
+use performances::{PublicPerformances, part_in_path};
 use resources::Resources;
 use room_status::{RoomStatuses, room_in_path};
 use scanner_page::find_scanner_file;
@@ -58,6 +66,8 @@ pub(crate) struct BrowserServer {
     sessions: Arc<BrowserSessions>,
     resources: Arc<Resources>,
     rooms: Arc<RoomStatuses>,
+    performances: Arc<PublicPerformances>,
+    viewers: Arc<Viewers>,
 }
 
 impl BrowserServer {
@@ -68,6 +78,7 @@ impl BrowserServer {
         node: &Node,
         sessions: Arc<BrowserSessions>,
     ) -> Self {
+        let viewers = Arc::clone(&server.viewers);
         let memory = ResourceMemory::new(&server.pipeline.gate.memory);
         let resources = Arc::new(Resources::new(Arc::clone(&node.catalog), Arc::clone(&sessions), memory));
         Self {
@@ -75,6 +86,8 @@ impl BrowserServer {
             cors: allow_origins(&config.origins),
             pipeline: server.pipeline.clone(),
             rooms: Arc::new(RoomStatuses::new(Arc::clone(&resources), node.store.clone())),
+            performances: Arc::new(PublicPerformances::new(Arc::clone(&resources), Arc::clone(&viewers))),
+            viewers,
             resources,
             sessions,
         }
@@ -84,14 +97,22 @@ impl BrowserServer {
     pub(crate) async fn run(self, listener: TcpListener, tls: Option<Arc<Tls>>, stop: CancellationToken) {
         let make_service = |connection: Arc<Connection>| {
             let calls = self.pipeline.open(Arc::clone(&connection));
-            let entrance = Entrance { sessions: Arc::clone(&self.sessions), calls: calls.clone() };
+            let entrance = Entrance {
+                sessions: Arc::clone(&self.sessions),
+                calls: calls.clone(),
+                viewers: Arc::clone(&self.viewers),
+            };
             let (resources, reader) = (Arc::clone(&self.resources), Arc::clone(&connection));
-            let rooms = Arc::clone(&self.rooms);
+            let (rooms, performances) = (Arc::clone(&self.rooms), Arc::clone(&self.performances));
             let read = move |request: Request<()>| {
                 // Who waits for what another reads makes no call. If there is no place for it, it is closed as strangers are.
                 reader.admit(Visitor::Client);
                 let (resources, rooms, calls) = (Arc::clone(&resources), Arc::clone(&rooms), calls.clone());
+                let performances = Arc::clone(&performances);
                 async move {
+                    if let Some((id, part)) = part_in_path(request.uri().path()) {
+                        return performances.send_part(id, part, request.headers(), calls).await;
+                    }
                     if let Some(room) = room_in_path(request.uri().path()) {
                         return rooms.send_status(room, request.headers(), calls).await;
                     }
@@ -101,7 +122,15 @@ impl BrowserServer {
                     }
                 }
             };
-            self.cors.layer(serve_pages(connection, entrance, read))
+            let mut pages = self.cors.layer(serve_pages(connection, entrance, read));
+            // Public resources allow any origin themselves, so that a cache keeps one copy. Both services are always ready.
+            service_fn(move |request: Request<Body>| {
+                if request.method() == Method::GET && request.uri().path().starts_with("/v1/") {
+                    Either::Left(pages.get_mut().call(request))
+                } else {
+                    Either::Right(pages.call(request))
+                }
+            })
         };
         ConnectionServer::new(&self.config, tls).for_browsers().run(listener, make_service, stop).await;
     }

@@ -1,7 +1,6 @@
-//! Seat maps and venues as plain HTTP resources, which caches between the node and its buyers can keep for a second.
+//! Venues as plain HTTP resources, which caches between the node and its buyers can keep for a second.
 //!
 //! ```text
-//!  GET /v1/performances/{performance}/seats    the state of all seats
 //!  GET /v1/venues/{venue}                      the rows of a venue, with the places of their seats
 //!  GET /v1/venues/{venue}/places               the same, packed
 //! ```
@@ -19,16 +18,17 @@ use earlybird_engine::SeatIndex;
 use earlybird_persistence::{PerformanceId, StoreError, VenueId};
 use earlybird_proto::v1;
 use earlybird_proto::v1::catalog_client::CatalogClient;
-use earlybird_proto::v1::seating_client::SeatingClient;
-use http::header::{AUTHORIZATION, CACHE_CONTROL, CONTENT_TYPE, ETAG, IF_NONE_MATCH, RETRY_AFTER};
-use http::{HeaderMap, HeaderValue, Request, Response, StatusCode};
+use http::header::AUTHORIZATION;
+use http::{Request, Response};
 use quick_cache::sync::Cache;
 use serde::Serialize;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::timeout;
-use tonic::{Code, Status};
+use tonic::Status;
 
+use super::found::{Found, Packing, compress, send_found};
 use super::places::{RowSeats, pack_places};
+use super::shared_read::SharedRead;
 use crate::api::auth::{BrowserSessions, Caller};
 use crate::api::errors::{Problem, Reason};
 use crate::api::listener::memory::ResourceMemory;
@@ -36,11 +36,10 @@ use crate::api::listener::refusals::out_of_memory;
 use crate::api::pipeline::Calls;
 use crate::api::wire::names;
 
-/// How long a cache may keep what it was given.
-const CACHED: HeaderValue = HeaderValue::from_static("public, max-age=1");
-/// Venues and seat maps that are kept as they are sent.
+/// Venues that are kept as they are sent.
 const VENUES_MAX: usize = 64;
-const SEAT_MAPS_MAX: usize = 256;
+/// Seat maps and terms, likewise.
+const PERFORMANCE_PARTS_MAX: usize = 512;
 /// Names that are looked up at a time. The store has a few connections for all that is read.
 const LOOKUPS_MAX: usize = 2;
 /// Readers who wait for such a name, each with some ten kilobytes. Others are refused at once.
@@ -51,39 +50,14 @@ const LOOKUP_WAIT_MAX: Duration = Duration::from_secs(2);
 const CALL_MAX: Duration = Duration::from_secs(60);
 
 pub(super) struct Resources {
-    catalog: Arc<Catalog>,
+    pub(super) catalog: Arc<Catalog>,
     sessions: Arc<BrowserSessions>,
     venues: Cache<(String, Packing), Found>,
-    /// The newest that was read of each performance.
-    seat_maps: Cache<String, Found>,
+    /// By the performance, and the packing of its part.
+    pub(super) performances: Cache<(String, Packing), Arc<SharedRead>>,
     memory: Arc<ResourceMemory>,
     lookups: Semaphore,
     waiting: Semaphore,
-}
-
-/// A resource, and the version by which it is known.
-#[derive(Clone)]
-pub(super) struct Found {
-    pub(super) tag: String,
-    pub(super) packing: Packing,
-    pub(super) body: Bytes,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) enum Packing {
-    Json,
-    Binary,
-}
-
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-struct SeatMapBody<'a> {
-    performance: &'a str,
-    /// As text, since numbers of JavaScript end at 2^53.
-    version: String,
-    generation: String,
-    /// A digit for each seat: the number of its `SeatState`.
-    states: String,
 }
 
 #[derive(Serialize)]
@@ -117,7 +91,7 @@ impl Resources {
             catalog,
             sessions,
             venues: Cache::new(VENUES_MAX),
-            seat_maps: Cache::new(SEAT_MAPS_MAX),
+            performances: Cache::new(PERFORMANCE_PARTS_MAX),
             memory,
             lookups: Semaphore::new(LOOKUPS_MAX),
             waiting: Semaphore::new(WAITING_MAX),
@@ -128,57 +102,17 @@ impl Resources {
     pub(super) async fn find_resource(&self, request: &Request<()>, calls: Calls) -> Response<Bytes> {
         let path: Vec<&str> = request.uri().path().split('/').skip(1).collect();
         let found = match path[..] {
-            ["v1", "performances", performance, "seats"] => self.read_seat_map(performance, calls).await,
             ["v1", "venues", venue] => self.read_venue(venue, Packing::Json, calls).await,
             ["v1", "venues", venue, "places"] => self.read_venue(venue, Packing::Binary, calls).await,
             _ => Err(Status::not_found("there is no such resource")),
         };
-        found.map_or_else(|status| send_error(&status), |found| send_resource(found, request.headers()))
-    }
-
-    async fn read_seat_map(&self, performance: &str, calls: Calls) -> Result<Found, Status> {
-        let Some(known) = self.seat_maps.get(performance) else {
-            let _place = self.begin_waiting(self.catalog.knows_performance(&performance.into()))?;
-            let write = async {
-                self.require_performance(&performance.into()).await?;
-                self.write_seat_map(performance, calls, None).await
-            };
-            return self.seat_maps.get_or_insert_async(performance, write).await;
-        };
-        let found = self.write_seat_map(performance, calls, Some(&known)).await?;
-        if found.tag != known.tag {
-            self.seat_maps.insert(performance.to_owned(), found.clone());
-        }
-        Ok(found)
+        send_found(found, request.headers())
     }
 
     /// Only a name that the node does not know needs a place, so that made-up ones keep nobody from the others.
     pub(super) fn begin_waiting(&self, is_known: bool) -> Result<Option<SemaphorePermit<'_>>, Problem> {
         let place = (!is_known).then(|| self.waiting.try_acquire()).transpose();
         place.map_err(|_| Problem::new(Reason::Overloaded, "too many lookups are in progress; retry later"))
-    }
-
-    /// Writes the seat map, unless it is the `known` one.
-    async fn write_seat_map(
-        &self,
-        performance: &str,
-        calls: Calls,
-        known: Option<&Found>,
-    ) -> Result<Found, Status> {
-        let name = names::of_performance(performance);
-        let request = self.build_own_request(v1::GetSeatMapRequest { performance: name.clone() });
-        let map = SeatingClient::new(calls).get_seat_map(request).await?.into_inner();
-        let tag = format!("\"{:x}-{:x}\"", map.generation, map.version);
-        if let Some(known) = known.filter(|known| known.tag == tag) {
-            return Ok(known.clone());
-        }
-        let body = SeatMapBody {
-            performance: &name,
-            version: map.version.to_string(),
-            generation: map.generation.to_string(),
-            states: map.states.iter().map(|state| char::from(b'0' + state)).collect(),
-        };
-        Ok(Found { tag, packing: Packing::Json, body: self.write_body(&body)? })
     }
 
     async fn read_venue(&self, venue: &str, packing: Packing, calls: Calls) -> Result<Found, Status> {
@@ -216,14 +150,20 @@ impl Resources {
         let found = self.catalog.venue(&VenueId::from(venue)).await.map_err(Problem::from)?;
         let found = found.ok_or_else(|| Problem::new(Reason::VenueNotFound, "the venue no longer exists"))?;
         let body = match packing {
-            Packing::Json => self.write_body(&describe_venue(&summary, &found.venue))?,
-            Packing::Binary => self.count_body(pack_places(&list_rows(&found.venue)))?,
+            Packing::Json => write_json(&describe_venue(&summary, &found.venue))?,
+            Packing::Binary => pack_places(&list_rows(&found.venue)),
         };
-        Ok(Found { tag, packing, body })
+        self.encode_resource(tag, packing, body)
     }
 
-    pub(super) fn write_body(&self, body: &impl Serialize) -> Result<Bytes, Status> {
-        self.count_body(serde_json::to_vec(body).map_err(|error| Status::internal(error.to_string()))?)
+    pub(super) fn encode_resource(
+        &self,
+        tag: String,
+        packing: Packing,
+        body: Vec<u8>,
+    ) -> Result<Found, Status> {
+        let gzip = compress(&body).map(|gzip| self.count_body(gzip)).transpose()?;
+        Ok(Found { tag, packing, body: self.count_body(body)?, gzip })
     }
 
     /// Counts a resource against the memory that there is for them.
@@ -234,12 +174,12 @@ impl Resources {
         self.memory.count_resource(body.into_boxed_slice()).or_else(|body| {
             // What is only kept for the next reader makes room.
             self.venues.retain(|_, _| false);
-            self.seat_maps.retain(|_, _| false);
+            self.performances.retain(|_, _| false);
             self.memory.count_resource(body).map_err(|_| out_of_memory())
         })
     }
 
-    async fn require_performance(&self, id: &PerformanceId) -> Result<(), Problem> {
+    pub(super) async fn require_performance(&self, id: &PerformanceId) -> Result<(), Problem> {
         let exists = self.catalog.knows_performance(id) || self.look_up(self.catalog.performance(id)).await?;
         if exists && !self.catalog.is_draft(id).await? {
             return Ok(());
@@ -303,45 +243,8 @@ fn describe_venue<'a>(summary: &'a v1::Venue, venue: &'a Venue) -> VenueBody<'a>
     VenueBody { name, display_name, categories: &venue.layout.0.categories, rows }
 }
 
-pub(super) fn send_resource(Found { tag, packing, body }: Found, request: &HeaderMap) -> Response<Bytes> {
-    let known = request.get(IF_NONE_MATCH).and_then(|known| known.to_str().ok()).unwrap_or_default();
-    let is_known = known.split(',').any(|known| known.trim().trim_start_matches("W/") == tag);
-    let mut response = if is_known {
-        let mut response = Response::new(Bytes::new());
-        *response.status_mut() = StatusCode::NOT_MODIFIED;
-        response
-    } else {
-        let mut response = Response::new(body);
-        let media_type = match packing {
-            Packing::Json => "application/json",
-            Packing::Binary => "application/octet-stream",
-        };
-        response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(media_type));
-        response
-    };
-    response.headers_mut().insert(CACHE_CONTROL, CACHED);
-    if let Ok(tag) = HeaderValue::from_str(&tag) {
-        response.headers_mut().insert(ETAG, tag);
-    }
-    response
-}
-
-/// An error, with its message as text.
-pub(super) fn send_error(status: &Status) -> Response<Bytes> {
-    let code = match status.code() {
-        Code::NotFound => StatusCode::NOT_FOUND,
-        Code::InvalidArgument => StatusCode::BAD_REQUEST,
-        Code::Internal | Code::Unknown => StatusCode::INTERNAL_SERVER_ERROR,
-        _ => StatusCode::SERVICE_UNAVAILABLE,
-    };
-    let mut response = Response::new(Bytes::from(format!("{}\n", status.message())));
-    *response.status_mut() = code;
-    response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static("text/plain; charset=utf-8"));
-    response.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
-    if code == StatusCode::SERVICE_UNAVAILABLE {
-        response.headers_mut().insert(RETRY_AFTER, HeaderValue::from_static("1"));
-    }
-    response
+pub(super) fn write_json(body: &impl Serialize) -> Result<Vec<u8>, Status> {
+    serde_json::to_vec(body).map_err(|error| Status::internal(error.to_string()))
 }
 
 #[cfg(test)]
@@ -352,6 +255,8 @@ mod tests {
     use earlybird_core::node::Node;
     use earlybird_core::node::house_for_tests::House;
     use earlybird_core::runtime::clock::Clock;
+    use http::StatusCode;
+    use tonic::Code;
 
     /// The resources of a node whose clients may take so much memory.
     fn open(node: &Node, memory_bytes_max: usize) -> Resources {
@@ -392,13 +297,19 @@ mod tests {
         let house = House::new();
         let (node, _) = house.start(&Config::default()).await;
         let resources = open(&node, 400);
-        // Of the hundred bytes for resources, each takes fifty with its quotation marks.
-        let write = || resources.write_body(&"1".repeat(48)).map_err(|refusal| send_error(&refusal).status());
-        let kept = Found { tag: String::new(), packing: Packing::Json, body: write().unwrap() };
-        resources.seat_maps.insert("carmen".to_owned(), kept);
+        // Of the hundred bytes for resources, each takes fifty.
+        let write = || {
+            resources
+                .count_body(vec![1; 50])
+                .map_err(|refusal| send_found(Err(refusal), &Default::default()).status())
+        };
+        let kept = Found { tag: String::new(), packing: Packing::Json, body: write().unwrap(), gzip: None };
+        let shared = SharedRead::default();
+        assert!(shared.read(async { Ok(Default::default()) }, |_, _| Ok(kept)).await.is_ok());
+        resources.performances.insert(("carmen".to_owned(), Packing::Json), shared.into());
         let first = write().unwrap();
         let _second = write().unwrap();
-        assert!(resources.seat_maps.is_empty(), "what nobody reads makes room");
+        assert!(resources.performances.is_empty(), "what nobody reads makes room");
         assert_eq!(write(), Err(StatusCode::SERVICE_UNAVAILABLE));
         drop(first);
         assert!(write().is_ok());

@@ -73,7 +73,7 @@ impl Map {
         (resume_generation, resume_version): (u64, u64),
     ) -> Streaming<WatchSeatMapResponse> {
         let performance = PERFORMANCE.into();
-        let request = WatchSeatMapRequest { performance, resume_version, resume_generation };
+        let request = WatchSeatMapRequest { performance, resume_version, resume_generation, can_poll: false };
         let watched = cluster.client(node).seating.watch_seat_map(request).await;
         watched.expect("any node takes it").into_inner()
     }
