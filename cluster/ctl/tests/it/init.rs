@@ -41,11 +41,11 @@ fn live_settings_have_the_domain_and_one_provider() {
         let path = folder.path().to_str().unwrap();
         let output = run(&["init", path, "--live", "--domain", "Hall.Example", "--provider", provider]);
         assert_eq!(output.status.code(), Some(DONE));
-        for name in ["earlybird.toml", "shop.toml", "Caddyfile"] {
+        for name in ["earlybird.toml", "shop.toml", "Caddyfile", "nginx.conf"] {
             let text = fs::read_to_string(folder.path().join(name)).unwrap();
             assert!(text.contains("tickets.hall.example") && text.contains(provider), "{text}");
             assert!(!text.to_lowercase().contains(other) && !text.contains("\n@"), "{text}");
-            assert!(name == "Caddyfile" || text.parse::<toml_edit::DocumentMut>().is_ok(), "{text}");
+            assert!(!name.ends_with(".toml") || text.parse::<toml_edit::DocumentMut>().is_ok(), "{text}");
         }
     }
 }

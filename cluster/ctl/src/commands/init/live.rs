@@ -1,9 +1,10 @@
 //! The settings that the page "Going live" installs.
 
-const TEMPLATES: [(&str, &str); 3] = [
+const TEMPLATES: [(&str, &str); 4] = [
     ("earlybird.toml", include_str!("earlybird.toml.in")),
     ("shop.toml", include_str!("shop.toml.in")),
     ("Caddyfile", include_str!("Caddyfile.in")),
+    ("nginx.conf", include_str!("nginx.conf.in")),
 ];
 
 #[derive(Clone, Copy)]
@@ -14,7 +15,7 @@ pub(in crate::commands) struct LiveSite<'a> {
 
 impl LiveSite<'_> {
     /// The name and the content of each file. A template's line that begins with `@toss@` or `@stripe@` is for that provider only.
-    pub(super) fn write_settings(self) -> [(&'static str, String); 3] {
+    pub(super) fn write_settings(self) -> [(&'static str, String); 4] {
         let own_mark = format!("@{}@", self.provider);
         TEMPLATES.map(|(name, template)| {
             let lines =
