@@ -16,7 +16,7 @@ help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-18s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
 .PHONY: setup
-setup: ## Install what tests need beside Rust, when it is missing: PostgreSQL, PgBouncer, Python with venv, librdkafka, aiosmtpd, PDF tools, fonts, Node.js, Chromium, libfaketime, iproute2, Caddy, linters
+setup: ## Install what tests need beside Rust, when it is missing: PostgreSQL, PgBouncer, Python with venv, librdkafka, aiosmtpd, PDF tools, fonts, Node.js, Chromium, libfaketime, iproute2, Caddy, nginx, linters
 	@scripts/ensure-postgres.sh >/dev/null
 	@scripts/ensure-pgbouncer.sh
 	@scripts/ensure-python.sh
@@ -26,7 +26,7 @@ setup: ## Install what tests need beside Rust, when it is missing: PostgreSQL, P
 	@scripts/ensure-chromium.sh >/dev/null
 	@scripts/ensure-faketime.sh
 	@scripts/ensure-iproute.sh
-	@scripts/ensure-program.sh caddy
+	@for program in caddy nginx openssl; do scripts/ensure-program.sh $$program; done
 	@scripts/ensure-linters.sh >/dev/null
 
 .PHONY: release
@@ -98,6 +98,17 @@ bench: ## Measure earlybird beside PostgreSQL and Valkey or Redis (installed if 
 	PATH="$$node:$$PATH:$$redis:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side \
 	-- $(addprefix --only ,$(ONLY)) $(if $(OLD),--old $(OLD_WORKTREE)/target/release/earlybird) $(if $(RECORD),--page docs/reference/benchmarks.md)
 
+.PHONY: bench-shop
+bench-shop: ## Play on-sales through nginx, shop and node; ONLY="buyers orders" picks runs, OLD=5f07d615 adds that release, PROXY=caddy uses Caddy
+	@scripts/ensure-python.sh
+	@scripts/ensure-mail-tools.sh
+	@for program in caddy nginx openssl wrk; do scripts/ensure-program.sh $$program; done
+	$(if $(OLD),[[ -e $(OLD_WORKTREE) ]] || git worktree add --force --detach $(OLD_WORKTREE) $(OLD))
+	$(if $(OLD),cd $(OLD_WORKTREE) && $(CARGO) build --locked --release --target-dir target -p earlybird -p earlybird-shop -p earlybirdctl)
+	$(CARGO) build --locked --release $(addprefix -p ,$(ALL_PROGRAMS) earlybird-benches) $(addprefix --bin ,$(ALL_PROGRAMS) temp-postgres)
+	postgres=$$(scripts/ensure-postgres.sh) && PATH="$$PATH:$$postgres" $(PYTHON) benches/website/bench_shop.py "$(TARGET)/release" \
+	$(addprefix --only ,$(ONLY)) $(addprefix --proxy ,$(PROXY)) $(if $(OLD),--old $(OLD_WORKTREE)/target/release)
+
 .PHONY: bench-instructions
 bench-instructions: ## Count the instructions of a rejected hold, and of a hold and its release; they repeat, unlike times
 	@scripts/ensure-program.sh valgrind
@@ -156,6 +167,11 @@ test-web: ## Seat map, shop, console and demo in a browser, against the programs
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
 	PATH="$$(scripts/ensure-node.sh):$$PATH$${postgres:+:$$postgres}"; export CHROMIUM=$$(scripts/ensure-chromium.sh); \
 	export PROGRAMS="$(TARGET)/programs"; cd node/web && ../../scripts/in-memory.sh npm test
+
+.PHONY: test-website
+test-website: ## Small on-sales through nginx and Caddy, with the programs that test-rust has built
+	postgres=$$(scripts/ensure-postgres.sh --find-only || true); PATH="$$PATH$${postgres:+:$$postgres}" PYTHONPATH=benches/website \
+	PROGRAMS="$${PROGRAMS:-$(TARGET)/programs}" $(PYTHON) -m unittest discover -v --start-directory benches/website/tests
 
 .PHONY: test-packages
 test-packages: ## Pack the programs that test-rust has built, and use both packages outside the checkout

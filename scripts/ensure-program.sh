@@ -5,7 +5,7 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib/packages.sh"
 
 name=${1:?the name of a program}
-if command -v "$name" >/dev/null; then exit 0; fi
+if PATH=$PATH:/usr/sbin command -v "$name" >/dev/null; then exit 0; fi
 
 say "$name is not installed; installing it."
 if ! install_package "$name" "$name" "$name"; then

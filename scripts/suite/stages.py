@@ -32,6 +32,7 @@ KINDS = {
     "java": ["sdk/java/*"],
     "openapi": ["node/tests/openapi/*"],
     "stripe-library": ["benches/stripe-sim/tests/*"],
+    "website": ["benches/website/*"],
     "packages": ["packaging/*"],
     "manifests": ["k8s/*"],
 }
@@ -53,7 +54,7 @@ LANES = [
     [
         Stage("setup", needs=()),
         Stage("check-format", RUST),
-        Stage("check-sources", (*WEB, "python", "java", "openapi", "stripe-library", "packages", "manifests")),
+        Stage("check-sources", (*WEB, "python", "java", "openapi", "stripe-library", "website", "packages", "manifests")),
         Stage("check-makefile"),
         Stage("check-crates"),
         Stage("check-pages", ANY),
@@ -68,6 +69,7 @@ LANES = [
         Stage("test-openapi", ("programs", "openapi"), BUILT),
         Stage("test-stripe-sim", ("programs", "stripe-library"), BUILT),
         Stage("test-packages", ("programs", "packages", "walkthroughs"), BUILT),
+        Stage("test-website", ("programs", "website"), BUILT),
         Stage("test-web", ("programs", *WEB, "walkthroughs"), (*BUILT, "check-web")),
         Stage("test-rust", (*RUST, "currencies", "manifests", "walkthroughs"), (*BUILT, "build-rust-tests")),
     ],
