@@ -10,7 +10,9 @@ from servers import Setup
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("programs", type=Path, help="the folder of the programs")
-    parser.add_argument("--old", type=Path, help="the folder of an older release's programs, which run first and behind Caddy")
+    parser.add_argument(
+        "--old", type=Path, help="the folder of an older release's programs, which run first and behind Caddy"
+    )
     parser.add_argument("--proxy", choices=["nginx", "caddy"], default="nginx")
     parser.add_argument("--only", choices=SCENARIOS, action="append")
     flags = parser.parse_args()

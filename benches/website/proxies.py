@@ -1,4 +1,4 @@
-"""Moves the proxy settings of `earlybirdctl init --live` to loopback and into a folder. Their routes stay as they are."""
+"""Moves the proxy settings of `earlybirdctl init --live` to loopback and into a folder."""
 
 import os
 import re

@@ -28,20 +28,29 @@ def open_sale(site: Website) -> str:
         "prices": [{"category": category, "amountMinor": 50_000} for category in venue["categories"]],
         "phases": [{"kind": "GENERAL", "openTime": "2020-01-01T00:00:00Z", "closeTime": "2099-01-01T00:00:00Z"}],
     }
-    site.call("Catalog/CreatePerformance", performanceId="concert", performance=performance, requestId=str(uuid.uuid4()))
+    site.call(
+        "Catalog/CreatePerformance", performanceId="concert", performance=performance, requestId=str(uuid.uuid4())
+    )
     return "performances/concert"
 
 
 def run_wrk(*arguments: str) -> tuple[int, float]:
     """The number of responses, and their rate."""
-    printed = subprocess.check_output(["wrk", "--threads=1", "--connections=128", "--duration=3s", *arguments], text=True)
+    printed = subprocess.check_output(
+        ["wrk", "--threads=1", "--connections=128", "--duration=3s", *arguments], text=True
+    )
     return int(re.findall(r"(\d+) requests in", printed)[0]), float(re.findall(r"Requests/sec: *([\d.]+)", printed)[0])
 
 
 def count_rejections(site: Website) -> int:
     with closing(http.client.HTTPConnection("127.0.0.1", site.status[0])) as connection:
         connection.request("GET", "/metrics")
-        return sum(map(int, re.findall(r'earlybird_commands_total.*"SEAT_TAKEN".* (\d+)', connection.getresponse().read().decode())))
+        return sum(
+            map(
+                int,
+                re.findall(r'earlybird_commands_total.*"SEAT_TAKEN".* (\d+)', connection.getresponse().read().decode()),
+            )
+        )
 
 
 def measure_rejections(site: Website) -> dict[str, float]:
@@ -50,8 +59,13 @@ def measure_rejections(site: Website) -> dict[str, float]:
     arguments = [f"{host}.{DOMAIN}", site.url]
     site.call("Seating/HoldSeats", performance=performance, buyerId="first", seats=[0], requestId=str(uuid.uuid4()))
     for buyer in (f"buyer-{number}" for number in range(BUYERS)):
-        token = site.call("Browsers/CreateBrowserSession", performance=performance, buyerId=buyer, origin=site.url)["token"]
-        arguments += [token, json.dumps({"performance": performance, "buyerId": buyer, "seats": [0], "requestId": str(uuid.uuid4())})]
+        token = site.call("Browsers/CreateBrowserSession", performance=performance, buyerId=buyer, origin=site.url)[
+            "token"
+        ]
+        arguments += [
+            token,
+            json.dumps({"performance": performance, "buyerId": buyer, "seats": [0], "requestId": str(uuid.uuid4())}),
+        ]
     url, rounds = f"http://127.0.0.1:{site.ports.front}/earlybird.v1.Seating/HoldSeats", []
     for _ in range(ROUNDS):
         before, (_, empty) = count_rejections(site), run_wrk(f"http://127.0.0.1:{site.status[0]}/healthz")

@@ -65,7 +65,9 @@ def measure_viewers(setup: Setup) -> Figures:
 
 def measure_orders(setup: Setup) -> Figures:
     """Buyers who hold two seats and pay, less the same buyers when they hold and leave."""
-    flags = f"--buyers {ORDERS} --tries 1 --best-available 1 --multi 0,1 --vip-share 0 --release 0 --decline 0 --no-settle"
+    flags = (
+        f"--buyers {ORDERS} --tries 1 --best-available 1 --multi 0,1 --vip-share 0 --release 0 --decline 0 --no-settle"
+    )
     flags += " --think-time 0s --duration 10s --connected 50"
     with open_website(setup) as site:
         held, paid = (site.run_rush(f"{flags} --pay {pay} --abandon {1 - pay}") for pay in (0, 1))

@@ -1,4 +1,4 @@
-"""A website on loopback: PostgreSQL, the payment simulator, nodes, shops and a proxy, with the settings of `init --live`."""
+"""A website on loopback: PostgreSQL, the payment simulator, nodes, shops and a proxy."""
 
 import itertools
 import json
@@ -69,7 +69,9 @@ class Website:
         self.setup, self.folder, self.cleanup = setup, folder, cleanup
         self.roots: dict[int, str] = {}
         self.grpc, self.status, browsers = ([find_port() for _ in range(setup.nodes)] for _ in range(3))
-        self.ports = ProxyPorts(find_port(), find_port(), [find_port() for _ in range(setup.shops)], browsers, setup.has_tls)
+        self.ports = ProxyPorts(
+            find_port(), find_port(), [find_port() for _ in range(setup.shops)], browsers, setup.has_tls
+        )
         self.smtp, self.provider = find_port(), find_port()
         self.url = f"https://tickets.{DOMAIN}:{self.ports.front}"
         self.start("simulator", [setup.tools / "toss-sim", "--listen", f"127.0.0.1:{self.provider}"], self.provider)
@@ -77,7 +79,9 @@ class Website:
         self.nodes = [self.start_node(index) for index in range(setup.nodes)]
         self.shops = [self.start_shop(port) for port in self.ports.shops]
         make_certificate(folder)
-        self.start("proxy", (prepare_nginx if setup.proxy == "nginx" else prepare_caddy)(folder, self.ports), self.ports.front)
+        self.start(
+            "proxy", (prepare_nginx if setup.proxy == "nginx" else prepare_caddy)(folder, self.ports), self.ports.front
+        )
 
     def start(self, name: str, command: list[Any], port: int, **variables: str) -> subprocess.Popen[bytes]:
         log = self.folder / f"{name}-{port}.log"
@@ -95,12 +99,16 @@ class Website:
 
     def start_postgres(self) -> str:
         # It ends with its input.
-        server = subprocess.Popen([self.setup.tools / "temp-postgres"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        server = subprocess.Popen(
+            [self.setup.tools / "temp-postgres"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+        )
         self.roots[self.cleanup.enter_context(server).pid] = "PostgreSQL"
         return server.stdout.readline().strip() if server.stdout else ""
 
     def run_product(self, program: str, *flags: str) -> str:
-        done = subprocess.run([self.setup.product / program, *flags], cwd=self.folder, env={}, capture_output=True, text=True)
+        done = subprocess.run(
+            [self.setup.product / program, *flags], cwd=self.folder, env={}, capture_output=True, text=True
+        )
         if done.returncode:
             raise RuntimeError(done.stderr)
         return done.stdout
@@ -147,11 +155,18 @@ class Website:
 
     def start_shop(self, port: int) -> subprocess.Popen[bytes]:
         command = [self.setup.product / "earlybird-shop", "--config", "shop.toml", "--simulate-payments"]
-        return self.start("shop", command, port, PORT=str(port), NODE=",".join(f"http://127.0.0.1:{one}" for one in self.grpc))
+        return self.start(
+            "shop", command, port, PORT=str(port), NODE=",".join(f"http://127.0.0.1:{one}" for one in self.grpc)
+        )
 
     def call(self, method: str, **request: object) -> Any:
-        headers = {"content-type": "application/json", "authorization": "Bearer " + (self.folder / "rush.token").read_text()}
-        call = urllib.request.Request(f"http://127.0.0.1:{self.grpc[-1]}/earlybird.v1.{method}", json.dumps(request).encode(), headers)
+        headers = {
+            "content-type": "application/json",
+            "authorization": "Bearer " + (self.folder / "rush.token").read_text(),
+        }
+        call = urllib.request.Request(
+            f"http://127.0.0.1:{self.grpc[-1]}/earlybird.v1.{method}", json.dumps(request).encode(), headers
+        )
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(call, timeout=PATIENCE_S) as reply:
             return json.load(reply)
 

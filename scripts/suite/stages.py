@@ -54,7 +54,9 @@ LANES = [
     [
         Stage("setup", needs=()),
         Stage("check-format", RUST),
-        Stage("check-sources", (*WEB, "python", "java", "openapi", "stripe-library", "website", "packages", "manifests")),
+        Stage(
+            "check-sources", (*WEB, "python", "java", "openapi", "stripe-library", "website", "packages", "manifests")
+        ),
         Stage("check-makefile"),
         Stage("check-crates"),
         Stage("check-pages", ANY),

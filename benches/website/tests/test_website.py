@@ -34,13 +34,17 @@ class WebsiteTest(unittest.TestCase):
 
     def test_waiting_room_sells_out_through_caddy(self):
         with open_website(replace(SETUP, proxy="caddy")) as site:
-            run = require_sellout(site.run_rush(f"{SMALL} --room " + WITHOUT_EXPIRY.replace("--release 0.15", "--release 0")))
+            run = require_sellout(
+                site.run_rush(f"{SMALL} --room " + WITHOUT_EXPIRY.replace("--release 0.15", "--release 0"))
+            )
         self.assertEqual(run.report["steps"]["enter_room"]["count"], 120)
 
     def test_stalled_viewer_ends_no_other_stream_and_polls_are_cached(self):
         with open_website(replace(SETUP, has_tls=False)) as site:
             name, front = open_sale(site), site.ports.front
-            token = site.call("Browsers/CreateBrowserSession", performance=name, buyerId="one", origin=site.url)["token"]
+            token = site.call("Browsers/CreateBrowserSession", performance=name, buyerId="one", origin=site.url)[
+                "token"
+            ]
             headers = {"Origin": site.url, "Authorization": f"Bearer {token}", "Content-Type": "application/grpc-web"}
             frame = bytes([0, 0, 0, 0, len(name) + 2, 10, len(name)]) + name.encode()
             stalled, reader = (self.send(front, "/earlybird.v1.Seating/WatchSeatMap", frame, **headers) for _ in "ab")
@@ -64,8 +68,13 @@ class WebsiteTest(unittest.TestCase):
         with open_website(replace(SETUP, has_tls=False)) as site, ThreadPoolExecutor(300) as crowd:
             name, shop = open_sale(site), site.ports.shops[0]
             page = self.send(shop, f"/{name}").getresponse()
-            buyer, cookie = page.read().decode().split('buyer="')[1].split('"')[0], page.headers["Set-Cookie"].split(";")[0]
-            hold = site.call("Seating/HoldSeats", performance=name, buyerId=buyer, seats=[0], requestId=str(uuid.uuid4()))
+            buyer, cookie = (
+                page.read().decode().split('buyer="')[1].split('"')[0],
+                page.headers["Set-Cookie"].split(";")[0],
+            )
+            hold = site.call(
+                "Seating/HoldSeats", performance=name, buyerId=buyer, seats=[0], requestId=str(uuid.uuid4())
+            )
             site.nodes[0].send_signal(signal.SIGSTOP)
             visits = [crowd.submit(self.send(shop, f"/{name}").getresponse) for _ in range(300)]
             checkout = self.send(shop, f"/pay/{hold['name']}", Cookie=cookie)

@@ -77,7 +77,13 @@ impl Answer {
         if self.headers.get(ETAG).is_some_and(|etag| request.get(IF_NONE_MATCH) == Some(etag)) {
             (self.status, self.body) = (StatusCode::NOT_MODIFIED, Bytes::new());
         } else if accepts_gzip && self.body.len() >= PACKED_FROM_BYTES {
-            self.body = self.packed.get_or_init(|| pack(&self.body)).clone();
+            // A buyer's own page is packed for one response only.
+            let level = if self.headers[CACHE_CONTROL] == "no-store" {
+                Compression::new(2)
+            } else {
+                Compression::default()
+            };
+            self.body = self.packed.get_or_init(|| pack(&self.body, level)).clone();
             self = self.with(CONTENT_ENCODING, "gzip");
         }
         let mut response = Response::new(Body::from(self.body));
@@ -86,7 +92,7 @@ impl Answer {
     }
 }
 
-fn pack(body: &[u8]) -> Bytes {
-    let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+fn pack(body: &[u8], level: Compression) -> Bytes {
+    let mut encoder = GzEncoder::new(Vec::new(), level);
     encoder.write_all(body).and_then(|()| encoder.finish()).expect("writing to memory does not fail").into()
 }

@@ -57,7 +57,7 @@ async function openRecordedShop(context, { hasOneHost, streamsMax }) {
 
 /** As rush's buyers, this one comes back with an empty cache. */
 async function arrive(house, performance, email) {
-  await visit(`${house.url}/sign-in`);
+  await visit(`${house.url}/sign-in?next=/`);
   await house.inbox.signIn(page, email);
   await visit(`${house.url}/${performance}`, { storageState: await page.context().storageState() });
 }

@@ -55,6 +55,11 @@ with_own_statements!(
         }
 
         async fn contacts_of(&self, buyers: &[BuyerId]) -> Result<Vec<ContactRow>, StoreError> {
+            if let [buyer] = buyers {
+                let sql = "SELECT buyer_id, organiser, name, email, phone, language, updated_at_ms FROM contact WHERE buyer_id = $1 ORDER BY organiser";
+                let query = sqlx::query_as(sql).bind(buyer.as_str());
+                return run!(self.readers, query.fetch_all)?.into_iter().map(read_contact).collect();
+            }
             let sql = with_rows(include_str!("../../sql/shared/contacts_of.sql"));
             let query = sqlx::query_as(&sql).bind(encode_rows(buyers.iter().map(|buyer| [buyer.as_str()])));
             run!(self.readers, query.fetch_all)?.into_iter().map(read_contact).collect()

@@ -23,6 +23,10 @@ macro_rules! bind_key {
 
 fn choose_statement(filter: OrderContactFilter<'_>) -> &'static str {
     match filter {
+        // PostgreSQL plans a list for a hundred keys, and then reads a small table whole.
+        OrderContactFilter::Keys([_]) => {
+            "SELECT {columns} FROM order_contact WHERE buyer_id = $1 AND performance_id = $2 AND hold_id = $3 LIMIT $4"
+        }
         OrderContactFilter::Keys(_) => include_str!("../../sql/shared/order_contacts_by_key.sql"),
         OrderContactFilter::Person { .. } => include_str!("../../sql/shared/order_contacts_of_person.sql"),
         OrderContactFilter::Mailbox { .. } => include_str!("../../sql/shared/order_contacts_of_mailbox.sql"),
@@ -94,6 +98,7 @@ with_own_statements!(
             let sql = with_rows(choose_statement(filter)).replace("{columns}", COLUMNS);
             let query = sqlx::query_as(&sql);
             let query = match filter {
+                OrderContactFilter::Keys([key]) => bind_key!(query, key),
                 OrderContactFilter::Keys(keys) => query.bind(encode_rows(
                     keys.iter().map(|key| (key.buyer.as_str(), key.performance.as_str(), saturating(key.hold.0))),
                 )),

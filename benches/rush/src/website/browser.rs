@@ -225,7 +225,8 @@ impl Browser {
 
     async fn send(&self, url: &Url, request: Builder, body: Bytes) -> anyhow::Result<Response<Incoming>> {
         let (mut request, network) = (request.uri(url.as_str()).body(Full::new(body))?, &self.network);
-        let has_origin = request.method() != Method::GET || !self.is_of_shop(url);
+        let has_origin =
+            request.method() != Method::GET || !self.is_of_shop(url) || url.path().ends_with(".js");
         let headers = request.headers_mut();
         for (name, value) in [
             (header::USER_AGENT, USER_AGENT),

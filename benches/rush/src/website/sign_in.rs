@@ -88,7 +88,7 @@ async fn sign_in(browser: Browser, mailbox: Arc<Mailbox>, mark: u32) -> anyhow::
     let (tally, code) = (&browser.network.tally, mailbox.expect_code(browser.buyer));
     let ask = async {
         let form = browser
-            .open_page("/sign-in", None)
+            .open_page("/sign-in?next=/", None)
             .await?
             .fill_in(&[("email", &write_address(mark, browser.buyer))]);
         browser.open_page("/sign-in", Some(form)).await

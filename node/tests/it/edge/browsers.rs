@@ -235,7 +235,13 @@ async fn resources_are_compressed_and_the_same_for_every_origin() {
     let server = server().await;
     let plain = ask(&server, Method::GET, "/v1/venues/club", &[]).await.text().await.expect("a body");
     for origin in [SHOP, "https://other.example"] {
-        let answer = ask(&server, Method::GET, "/v1/venues/club", &[("origin", origin), ("accept-encoding", "br, gzip")]).await;
+        let answer = ask(
+            &server,
+            Method::GET,
+            "/v1/venues/club",
+            &[("origin", origin), ("accept-encoding", "br, gzip")],
+        )
+        .await;
         assert_eq!(answer.headers()["access-control-allow-origin"], "*");
         assert_eq!(Vec::from_iter(answer.headers().get_all("vary")), ["accept-encoding"]);
         let packed = answer.bytes().await.expect("a body");
@@ -246,16 +252,35 @@ async fn resources_are_compressed_and_the_same_for_every_origin() {
 #[tokio::test]
 async fn public_terms_show_no_allotment_and_no_draft() {
     let server = Server::start_with(for_pages(Options::default())).await;
-    server.call("earlybird.v1.Catalog/ImportVenue", &import("club", CLUB).encode_to_vec(), None).await.messages().await.expect("a venue");
+    server
+        .call("earlybird.v1.Catalog/ImportVenue", &import("club", CLUB).encode_to_vec(), None)
+        .await
+        .messages()
+        .await
+        .expect("a venue");
     for (id, draft) in [("night", false), ("draft", true)] {
         let mut request = performance(id);
         let terms = request.performance.as_mut().expect("terms");
         terms.draft = draft;
-        terms.allotments.push(v1::Allotment { id: "sponsor".into(), seats: vec![1], grades: vec!["sponsor".into()], ..Default::default() });
-        server.call("earlybird.v1.Catalog/CreatePerformance", &request.encode_to_vec(), None).await.messages().await.expect(id);
+        terms.allotments.push(v1::Allotment {
+            id: "sponsor".into(),
+            seats: vec![1],
+            grades: vec!["sponsor".into()],
+            ..Default::default()
+        });
+        server
+            .call("earlybird.v1.Catalog/CreatePerformance", &request.encode_to_vec(), None)
+            .await
+            .messages()
+            .await
+            .expect(id);
     }
-    assert_eq!(ask(&server, Method::GET, "/v1/performances/draft/terms", &[]).await.status(), StatusCode::NOT_FOUND);
-    let body = ask(&server, Method::GET, "/v1/performances/night/terms", &[]).await.bytes().await.expect("a body");
+    assert_eq!(
+        ask(&server, Method::GET, "/v1/performances/draft/terms", &[]).await.status(),
+        StatusCode::NOT_FOUND
+    );
+    let body =
+        ask(&server, Method::GET, "/v1/performances/night/terms", &[]).await.bytes().await.expect("a body");
     assert!(!String::from_utf8_lossy(&body).contains("sponsor"));
     let terms = v1::PublicTerms::decode(body).expect("terms");
     assert_eq!(terms.performance.expect("a performance").allotments, [v1::Allotment::default()]);

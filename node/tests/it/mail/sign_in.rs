@@ -1,5 +1,6 @@
 //! Sign-in by a mailed code.
 
+use earlybird_persistence::{MailBatch, MailRow, SignInRow, SqliteStore, Store, StoreOptions, UnixMillis};
 use serde_json::{Value, json};
 
 use super::{ANN, Theatre, text_of};
@@ -157,4 +158,42 @@ async fn accounts_of_format_10_keep_their_mailbox_against_a_new_spelling() {
     .await;
     assert_eq!(find_first(&theatre, ANN).await, "ann+1@example.com");
     assert_eq!(find_first(&theatre, "ann+1@example.com").await, "");
+}
+
+#[tokio::test]
+async fn ten_minutes_of_a_code_start_when_it_is_sent() {
+    let Some(mut theatre) = Theatre::open_unreachable(&[]).await else { return };
+    theatre.call("SignIn/BeginSignIn", json!({"email": ANN})).await;
+    let name = theatre.wait_for_state("", "SIGN_IN", "WAITING").await["name"].clone();
+    theatre.server.kill9().await;
+
+    // The request is moved eleven minutes into the past.
+    let file = theatre.server.store().replace("sqlite://", "");
+    let store: Box<dyn Store> = Box::new(
+        SqliteStore::open(std::path::Path::new(&file), StoreOptions::default()).await.expect("a store"),
+    );
+    let mail = store.mail(text_of(&name).rsplit('/').next().unwrap()).await.unwrap().expect("the message");
+    let (details, asked_at): (Value, _) =
+        (serde_json::from_str(&mail.details).unwrap(), UnixMillis(mail.created_at.0 - 660_000));
+    let row = store.sign_in(text_of(&details["sign_in"])).await.unwrap().expect("the code");
+    assert!(
+        store
+            .put_sign_in(text_of(&details["sign_in"]), &SignInRow { issued_at: asked_at, ..row })
+            .await
+            .unwrap()
+    );
+    let rows =
+        vec![MailRow { id: "0".repeat(32), created_at: asked_at, progress: Default::default(), ..mail }];
+    store.queue_mail(&MailBatch { rows, ..MailBatch::default() }).await.unwrap();
+    store.close().await;
+    drop(store);
+
+    theatre.inbox.start(&[]).await;
+    theatre.server.restart().await;
+    let code: String =
+        theatre.inbox.take(ANN, "sign-in code").await.text.chars().filter(char::is_ascii_digit).collect();
+    assert_eq!(
+        theatre.call("SignIn/CompleteSignIn", json!({"email": ANN, "code": code})).await["email"],
+        ANN
+    );
 }

@@ -6,7 +6,7 @@ use earlybird_core::contacts::{PayerShare, ShareClaim};
 use earlybird_core::coupons::{ClaimableBy, decode_terms};
 use earlybird_engine::{HoldId, Millis, State};
 use earlybird_persistence::{
-    CouponId, CouponRow, CouponState, OrderContactKey, OrderContactRow, PAGE_ROWS_MAX,
+    CouponId, CouponRow, CouponState, OrderContactFilter, OrderContactKey, OrderContactRow, PAGE_ROWS_MAX,
 };
 use earlybird_proto::v1;
 
@@ -68,7 +68,12 @@ impl Api {
         let (shard, visitor) =
             (self.find_visible_shard(caller, id).await?, self.check_visitor(request.visitor).await?);
         find_unpaid_deadline(&shard, hold)?;
-        let own = self.node.contacts.of_holder(find_holder_of_hold(&shard, hold)?).await?.own;
+        let own = self
+            .node
+            .store
+            .order_contacts(OrderContactFilter::Keys(&[find_holder_of_hold(&shard, hold)?.key]), 1)
+            .await?
+            .pop();
         let Some(OrderContactRow { key, contact, payer: Some(payer), .. }) = own else { return Ok(()) };
 
         let mut share = self.node.contacts.lock_share(&payer, &contact.email).await?;
