@@ -5,7 +5,7 @@ use earlybird_proto::v1;
 
 use super::coupons::keep_promo_code;
 use crate::answer::Answer;
-use crate::catalogue::performance_of;
+use crate::catalogue::{list_coming_phases, performance_of};
 use crate::cookies::{YEAR_S, hash};
 use crate::form::add_query;
 use crate::node::Outcome;
@@ -27,7 +27,12 @@ pub(super) struct Access {
 
 /// Whether a code can open a presale, an allotment or a ticket type of the performance.
 pub(super) fn takes_codes(performance: &v1::Performance) -> bool {
-    performance.phases.iter().any(|phase| !phase.grades.is_empty())
+    performance.phases.iter().any(|phase| !phase.grades.is_empty()) || asks_for_grade(performance)
+}
+
+/// False once the presales are over, if nothing else needs a grade.
+fn asks_for_grade(performance: &v1::Performance) -> bool {
+    list_coming_phases(performance).iter().any(|phase| !phase.grades.is_empty())
         || performance.allotments.iter().any(|allotment| !allotment.grades.is_empty())
         || performance.ticket_types.iter().any(|ticket_type| !ticket_type.grades.is_empty())
 }
@@ -37,7 +42,7 @@ pub(super) async fn find_access(visit: &Visit, buyer: &str, performance: &v1::Pe
         return Access::default();
     }
     let mut access = check_kept_code(visit, buyer, &performance.name).await;
-    if access.grade.is_empty() && buyer != visit.guest {
+    if access.grade.is_empty() && buyer != visit.guest && asks_for_grade(performance) {
         access.grade = read_grade(visit, buyer).await;
     }
     access

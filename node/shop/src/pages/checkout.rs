@@ -8,7 +8,7 @@ use minijinja::context;
 
 use super::access_codes::{apply_access_code, find_access};
 use super::contact::{save_checkout, show_details};
-use super::coupons::{list_coupons, take_kept_code};
+use super::coupons::{forget_kept_code, list_coupons, read_kept_code};
 use super::payment_links::link_to_outcome;
 use super::seal::write_seal;
 use super::share::link_with_choice;
@@ -34,8 +34,8 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
         Err(error) if error.reason != Reason::HoldNotFound => return Err(error),
         _ => return leave_hold(visit).await,
     };
-    if let Some(code) = take_kept_code(visit) {
-        return claim_coupon(visit, &hold.buyer_id, "", &code).await;
+    if let Some(code) = read_kept_code(visit) {
+        return claim_coupon(visit, &hold.buyer_id, "", &code).await.inspect(|_| forget_kept_code(visit));
     }
     let (shop, buyer) = (&visit.shop, hold.buyer_id.as_str());
     let event = shop.catalogue.read_event(performance_of(&hold.name)).await?;

@@ -31,8 +31,8 @@ pub(super) fn read_kept_code(visit: &Visit) -> Option<String> {
     Some(text.strip_prefix(performance_of(visit.name()))?.strip_prefix(' ')?.to_owned())
 }
 
-pub(super) fn take_kept_code(visit: &Visit) -> Option<String> {
-    read_kept_code(visit).inspect(|_| visit.cookies.set(COOKIE, "", 0))
+pub(super) fn forget_kept_code(visit: &Visit) {
+    visit.cookies.remove(COOKIE);
 }
 
 /// The coupons that a buyer has, and the campaigns of which they may take one. An offer's link shows only the coupon that is applied.

@@ -227,6 +227,7 @@ export class Sale {
   }
 
   private async poll(signal: AbortSignal, onChange: (seats: number[] | null) => void): Promise<null> {
+    signal.addEventListener("abort", () => (this.liveSince = Infinity));
     // The first picture is fresh, and that of a tab which is shown again is not.
     if (performance.now() < this.loadedAt + POLL_MS) {
       this.liveSince = this.loadedAt;
