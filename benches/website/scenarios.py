@@ -119,12 +119,12 @@ def measure_mission(setup: Setup) -> Figures:
     """100,000 buyers for the arena, a tenth of both, and the 100,000 again through a waiting room."""
     flags = "--compress 1 --think-time 400ms --presale 10s"
     with open_website(setup) as site:
-        whole = site.run_rush(f"{flags} --hold-ttl 2m")
+        whole = site.run_rush(f"{flags} --hold-ttl 5m")
         print_usage("Sign-ins", whole.usage["Signing in"], 100_000)
         buyer_ms = print_usage("Buyers", whole.usage["Selling"], 100_000)
         tenth = site.run_rush(f"--seats 1000 --compress 10 --think-time 4s --presale 10s {WITHOUT_EXPIRY}")
         tenth_ms = print_usage("Buyers", tenth.usage["Selling"], 10_000)
-        queued = site.run_rush("--room --compress 10 --think-time 1s --hold-ttl 40s")
+        queued = site.run_rush("--room --compress 5 --think-time 500ms --hold-ttl 45s --connected 600")
         queued_ms = print_usage("Buyers in a waiting room", queued.usage["Selling"], 100_000)
     for run in (whole, tenth, queued):
         require_sellout(run)

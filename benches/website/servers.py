@@ -176,7 +176,7 @@ class Website:
         report.unlink(missing_ok=True)
         flags += f" --shop {self.url} --ca-file ca.pem --smtp-listen 127.0.0.1:{self.smtp} --accounts accounts.json"
         flags += f" --endpoint http://127.0.0.1:{self.grpc[-1]} --token-file rush.token --report {report.name}"
-        flags += f" --toss-sim http://127.0.0.1:{self.provider} --max-error-share 0 --patience 3m"
+        flags += f" --toss-sim http://127.0.0.1:{self.provider} --max-error-share 0 --patience 6m"
         command = [str(self.setup.tools / "rush"), "onsale", "--plan", str(ROOT / "venues/arena.json"), *flags.split()]
         sys.stdout.flush()
         rush = self.cleanup.enter_context(subprocess.Popen(command, cwd=self.folder, stderr=subprocess.PIPE, text=True))

@@ -82,7 +82,7 @@ test("rush queues and buys with Chromium's requests, with a stream and preflight
   const inSeconds = seconds => ({ seconds: BigInt(Math.floor(Date.now() / 1000) + seconds) });
   const room = await house.api.waitingRooms.createWaitingRoom({ name: "waitingRooms/gala", waitingRoom: { displayName: "Gala", drawTime: inSeconds(0), tick: { nanos: 2e8 } } });
   // rush first asks whether the shop is there.
-  await fetch(`${house.url}/sign-in`);
+  await fetch(`${house.url}/sign-in`, { method: "POST", body: new URLSearchParams(), headers: { origin: house.url } });
   await arrive(house, await house.sellDate({ phases: [{ kind: 2, openTime: inSeconds(0), closeTime: inSeconds(3_600), waitingRoom: room.name }] }), "first@example.com");
   await buySeat();
   assert.deepEqual(played.map(line => line.replace("HoldBestAvailable", "HoldSeats")).sort(), takeLog());
@@ -91,7 +91,7 @@ test("rush queues and buys with Chromium's requests, with a stream and preflight
 test("rush buys and waits for a seat with Chromium's requests, with polls on one host", async context => {
   const { house, hasSent, runRush, takeLog } = await openRecordedShop(context, { hasOneHost: true, streamsMax: "0" });
   const [played, performance] = [await runRush("--buyers 2 --vip-share 1"), await house.sellDate()];
-  await fetch(`${house.url}/sign-in`);
+  await fetch(`${house.url}/sign-in`, { method: "POST", body: new URLSearchParams(), headers: { origin: house.url } });
   await arrive(house, performance, "first@example.com");
   await buySeat();
   await arrive(house, performance, "second@example.com");

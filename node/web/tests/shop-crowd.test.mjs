@@ -37,7 +37,7 @@ test("an event invites to sign in until it opens, and the page tells a code's wa
     const performance = await house.sellDate({ phases: [{ kind: 2, openTime: inHours(hours), closeTime: inHours(9) }] });
     assert.equal(/Sign in now/.test((await open(performance.replace("performances", "events"))).text), hours > 0);
   }
-  assert.match((await open("sign-in", { email: "first@example.com" })).text, /We have sent a code/);
+  assert.match((await open("sign-in", { email: "first@example.com" })).text, /A code is on its way/);
   await Promise.all(Array.from({ length: 40 }, (_, number) => open("sign-in", { email: `fan${number}@example.com` })));
   assert.match((await open("sign-in", { email: "last@example.com" })).text, /can take about \d+ minute/);
 });

@@ -38,7 +38,7 @@ struct ServerFlags {
     /// URI of a node; may be repeated.
     #[arg(long = "endpoint", value_name = "URI", default_value = "http://127.0.0.1:50051")]
     endpoints: Vec<String>,
-    /// File with a JWT, sent with every call.
+    /// File with an API key or a JWT, sent with every call.
     #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
     /// How requests are sent, and which service takes the payments.

@@ -36,10 +36,16 @@ pub(super) async fn sign_in_crowd(
     buyers: u32,
     vip_share: f64,
 ) -> anyhow::Result<Accounts> {
+    // A form without an address sends no mail.
     let first = Browser::new(Arc::clone(network), Buyer(0), Cookies::new())
-        .get(&network.shop.join("/sign-in")?)
+        .post_form(&network.shop.join("/sign-in")?, &Vec::new())
         .await;
-    let status = first.with_context(|| format!("--shop: cannot reach {}", network.shop))?.status();
+    let status = first
+        .with_context(|| {
+            format!("--shop: cannot reach {} (a private certificate needs --ca-file)", network.shop)
+        })?
+        .status();
+    ensure!(status != http::StatusCode::FORBIDDEN, "--shop: must be the address in the shop's setting url");
     ensure!(
         status.is_success(),
         "--shop: /sign-in has status {status}; the shop needs sign_in = \"optional\" or \"required\""
