@@ -143,7 +143,7 @@ test("a page may change its performance and its buyer", async () => {
 test("a token that is on its way when the buyer changes again is replaced", async () => {
   await open();
   const asked = page.waitForRequest(/buyer=ben/);
-  const refused = () => page.waitForResponse(/ListHolds/);
+  const refused = () => page.waitForResponse(/ListWaitlistEntries/);
   let answer;
   await page.route(/buyer=ben/, route => (answer = () => route.continue()));
   await element().evaluate(map => map.setAttribute("buyer", "ben"));

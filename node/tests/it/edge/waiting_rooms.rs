@@ -140,7 +140,7 @@ async fn the_status_is_a_public_resource_for_caches() {
     let status = eventually("the status has the buyers and the dates", async || {
         let answer = read("lobby", "").await;
         assert_eq!(answer.headers()["cache-control"], "public, max-age=1");
-        assert_eq!(answer.headers()["access-control-allow-origin"], SHOP);
+        assert_eq!(answer.headers()["access-control-allow-origin"], "*");
         let status: serde_json::Value = serde_json::from_str(&answer.text().await.ok()?).expect("JSON");
         (status["entered"] == 2 && status["dates"][1].is_object()).then_some(status)
     });

@@ -134,7 +134,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     // The first token does not wait for the next try.
     else if (name !== "token" || this.hasFailed || (before === null && !this.state)) this.restart();
     // What is open goes on with the new token, before the old one is over.
-    else this.streams?.open();
+    else this.streams?.resume();
   }
 
   /** Reads anew what the buyer has. Call it after a payment. */

@@ -38,8 +38,8 @@ export class Streams {
     this.followOffers(false);
   }
 
-  /** Opens them anew, as there is another token. What was missed in between is told first. */
-  open() {
+  /** Opens them anew. What was missed in between is told first. */
+  private open() {
     this.current.abort();
     const { signal } = (this.current = new AbortController());
     if (!document.hidden) void this.sale.follow(signal, this.on.seats).then(failure => failure && this.on.fail(failure));
@@ -55,8 +55,8 @@ export class Streams {
     if (this.offers) void this.buyer?.hearOffers(this.offers.signal);
   }
 
-  /** The page was shown or hidden, or the machine has slept, which ends connections without a word. */
-  private resume = () => {
+  /** The page was shown or hidden, it has a new token, or the machine has slept, which ends connections without a word. */
+  readonly resume = () => {
     this.open();
     if (!document.hidden) this.refresh();
   };
