@@ -17,8 +17,8 @@ use parking_lot::Mutex;
 use tokio::time::{Instant, sleep, timeout};
 use url::Url;
 
-use super::network::{Connections, Network};
-use super::page::{Fields, Page, Script};
+use super::network::{HttpClient, Network};
+use super::page::{Fields, PageScript, ShopPage};
 use super::tally::count;
 use crate::ids::Buyer;
 
@@ -33,7 +33,7 @@ pub(super) struct Browser {
     pub(super) network: Arc<Network>,
     pub(super) buyer: Buyer,
     pub(super) cookies: Mutex<Cookies>,
-    connections: Mutex<Option<Arc<Connections>>>,
+    connections: Mutex<Option<Arc<HttpClient>>>,
     /// The etag of each path; none for a file that never changes.
     cache: Mutex<HashMap<String, Option<String>>>,
     preflighted: Mutex<HashSet<String>>,
@@ -69,7 +69,7 @@ impl Browser {
     }
 
     /// Opens a page of the shop with its files, or sends a form. It retries as the page says, or as a person would.
-    pub(super) async fn open_page(&self, path: &str, mut form: Option<Fields>) -> anyhow::Result<Page> {
+    pub(super) async fn open_page(&self, path: &str, mut form: Option<Fields>) -> anyhow::Result<ShopPage> {
         let (mut url, mut deadline) = (self.network.shop.join(path)?, None);
         loop {
             let error = match Box::pin(self.navigate(&mut url, &mut form)).await {
@@ -97,7 +97,7 @@ impl Browser {
         &self,
         url: &mut Url,
         form: &mut Option<Fields>,
-    ) -> anyhow::Result<Result<Page, Duration>> {
+    ) -> anyhow::Result<Result<ShopPage, Duration>> {
         for _ in 0..REDIRECTS_MAX {
             let response = match form {
                 Some(fields) => self.post_form(url, fields).await?,
@@ -107,7 +107,7 @@ impl Browser {
                 (*url, *form) = (url.join(read_header(&response, header::LOCATION))?, None);
                 continue;
             }
-            let page = Page::read(url.clone(), &read_text(&response)?)?;
+            let page = ShopPage::read(url.clone(), &read_text(&response)?)?;
             self.load_files(&page).await?;
             if response.status().is_success() {
                 return Ok(Ok(page));
@@ -124,7 +124,7 @@ impl Browser {
         bail!("too many redirects")
     }
 
-    async fn load_files(&self, page: &Page) -> anyhow::Result<()> {
+    async fn load_files(&self, page: &ShopPage) -> anyhow::Result<()> {
         let (mut wanted, mut seen) = (
             page.files.iter().map(|path| page.url.join(path)).collect::<Result<Vec<_>, _>>()?,
             HashSet::new(),
@@ -143,7 +143,7 @@ impl Browser {
         if let Some(response) =
             response.filter(|_| url.path().ends_with(".js") && !scripts.contains_key(url.path()))
         {
-            scripts.insert(url.path().to_owned(), Arc::new(Script::read(&read_text(&response)?)));
+            scripts.insert(url.path().to_owned(), Arc::new(PageScript::read(&read_text(&response)?)));
         }
         Ok(scripts
             .get(url.path())

@@ -14,7 +14,7 @@ use tokio::time::{sleep, timeout};
 
 use super::browser::Browser;
 use super::checkout::pay_hold;
-use super::sale::Sale;
+use super::sale::ShopSale;
 use super::seat_map::SeatMap;
 use super::tally::Step;
 use crate::answer::{Answer, Cause, HoldAck};
@@ -27,11 +27,11 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// From this share of sold seats on, each hold is paid. A sale would otherwise end with several rounds of expiring holds.
 const ALL_PAY_FROM: f64 = 0.8;
 
-pub(super) async fn visit_shop(sale: Arc<Sale>, buyer: Buyer) -> anyhow::Result<()> {
+pub(super) async fn visit_shop(sale: Arc<ShopSale>, buyer: Buyer) -> anyhow::Result<()> {
     buy_seats(&sale, &sale.open_browser(buyer)).await
 }
 
-pub(super) async fn buy_seats(sale: &Sale, browser: &Arc<Browser>) -> anyhow::Result<()> {
+pub(super) async fn buy_seats(sale: &ShopSale, browser: &Arc<Browser>) -> anyhow::Result<()> {
     let rng = &mut SmallRng::seed_from_u64(sale.options.seed << 32 | u64::from(browser.buyer.0));
     let Some(map) = SeatMap::open(sale, browser).await? else { return Ok(()) };
     match map.show_during(Box::pin(map.choose_seats(rng))).await? {

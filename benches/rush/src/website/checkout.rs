@@ -10,8 +10,8 @@ use rand::rngs::SmallRng;
 use tokio::time::{Instant, sleep};
 
 use super::browser::Browser;
-use super::page::{Fields, Page};
-use super::sale::Sale;
+use super::page::{Fields, ShopPage};
+use super::sale::ShopSale;
 use super::tally::Step;
 use crate::answer::{Cause, HoldAck, OrderAck};
 use crate::command::{Action, Command, trailing_number};
@@ -23,7 +23,7 @@ const REFRESH_EVERY: Duration = Duration::from_secs(2);
 const PAYMENTS_MAX: usize = 3;
 
 pub(super) async fn pay_hold(
-    sale: &Sale,
+    sale: &ShopSale,
     browser: &Browser,
     hold: HoldAck,
     rng: &mut SmallRng,
@@ -86,7 +86,7 @@ pub(super) async fn pay_hold(
     bail!("{PAYMENTS_MAX} payments have failed")
 }
 
-async fn send_payment(browser: &Browser, path: &str, form: Fields) -> anyhow::Result<Page> {
+async fn send_payment(browser: &Browser, path: &str, form: Fields) -> anyhow::Result<ShopPage> {
     let mut page = browser.open_page(path, Some(form)).await?;
     let deadline = Instant::now() + browser.network.patience;
     while page.url.path().starts_with("/payment/") {

@@ -17,7 +17,7 @@ use tonic::{Code, Status};
 use url::Url;
 
 use super::browser::{Browser, read_text};
-use super::page::Page;
+use super::page::ShopPage;
 use crate::answer::Answer;
 use crate::limits::BACKOFF_MAX;
 
@@ -54,7 +54,7 @@ impl Messages {
 }
 
 impl Element {
-    pub(super) fn find(browser: &Arc<Browser>, page: &Page) -> anyhow::Result<Self> {
+    pub(super) fn find(browser: &Arc<Browser>, page: &ShopPage) -> anyhow::Result<Self> {
         let read = |name| {
             page.element
                 .get(name)

@@ -42,7 +42,7 @@ use mailbox::Mailbox;
 use network::Network;
 pub use options::WebsiteOptions;
 pub use report::WebsiteReport;
-use sale::Sale;
+use sale::ShopSale;
 
 /// Buyers who come back at one time for the seats that are left.
 const RETURNING_MAX: u32 = 256;
@@ -72,7 +72,7 @@ pub fn run<'a>(
         let accounts =
             sign_in::sign_in_crowd(&network, &mailbox, &wire, &website, buyers, options.vip_share).await?;
         say("Preparing");
-        let sale = Sale::open(options, website, network, wire, accounts).await?;
+        let sale = ShopSale::open(options, website, network, wire, accounts).await?;
         let sell = async {
             if sale.website.watch {
                 return viewers::watch_changes(&sale, say).await;
@@ -96,7 +96,7 @@ pub fn run<'a>(
 }
 
 /// The members come during the presale, and the others along the curve. A buyer is late if all connections are in use.
-async fn send_crowd(sale: &Arc<Sale>) -> anyhow::Result<()> {
+async fn send_crowd(sale: &Arc<ShopSale>) -> anyhow::Result<()> {
     let (options, buyers, members) =
         (&sale.options, sale.count_buyers(), sale.accounts.members.min(sale.count_buyers()));
     let curve = Curve::new(

@@ -26,7 +26,7 @@ use tower::util::ServiceFn;
 use url::Url;
 
 use super::options::WebsiteOptions;
-use super::page::Script;
+use super::page::PageScript;
 use super::tally::{Tally, count};
 use crate::ids::Buyer;
 
@@ -34,7 +34,7 @@ const FIRST_SOURCE: Ipv4Addr = Ipv4Addr::new(127, 1, 0, 1);
 const FILES_PER_BUYER: u64 = 4;
 
 type Lookup = BoxFuture<'static, std::io::Result<std::vec::IntoIter<SocketAddr>>>;
-pub(super) type Connections =
+pub(super) type HttpClient =
     Client<HttpsConnector<HttpConnector<ServiceFn<fn(Name) -> Lookup>>>, Full<Bytes>>;
 
 pub(super) struct Network {
@@ -42,7 +42,7 @@ pub(super) struct Network {
     pub(super) patience: Duration,
     pub(super) tally: Tally,
     /// By path. Each browser downloads a script, but only the first reads it.
-    pub(super) scripts: Mutex<HashMap<String, Arc<Script>>>,
+    pub(super) scripts: Mutex<HashMap<String, Arc<PageScript>>>,
     tls: Arc<ClientConfig>,
     has_own_sources: bool,
     connected_max: u32,
@@ -78,7 +78,7 @@ impl Network {
     }
 
     /// As a browser, it speaks HTTP/2 with TLS, and HTTP/1.1 without.
-    pub(super) fn open_connections(&self, buyer: Buyer) -> Connections {
+    pub(super) fn open_connections(&self, buyer: Buyer) -> HttpClient {
         let mut tcp = HttpConnector::new_with_resolver(tower::service_fn(resolve_host as fn(Name) -> Lookup));
         tcp.enforce_http(false);
         tcp.set_nodelay(true);

@@ -6,7 +6,7 @@ use url::Url;
 
 pub(super) type Fields = Vec<(String, String)>;
 
-pub(super) struct Page {
+pub(super) struct ShopPage {
     pub(super) url: Url,
     /// The shop's own styles, scripts and pictures.
     pub(super) files: Vec<String>,
@@ -19,7 +19,7 @@ pub(super) struct Page {
     pub(super) resends_form: bool,
 }
 
-impl Page {
+impl ShopPage {
     pub(super) fn read(url: Url, html: &str) -> anyhow::Result<Self> {
         let mut page = Self {
             url,
@@ -71,13 +71,13 @@ impl Page {
     }
 }
 
-pub(super) struct Script {
+pub(super) struct PageScript {
     pub(super) imports: Vec<String>,
     /// Whether it is a seat map that can poll. That of 5f07d615 reads by calls, and opens both streams.
     pub(super) can_poll: bool,
 }
 
-impl Script {
+impl PageScript {
     pub(super) fn read(code: &str) -> Self {
         let imports =
             code.lines().filter(|line| line.starts_with("import ")).filter_map(|line| line.split('"').nth(1));

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use serde::Serialize;
 
-use super::sale::Sale;
+use super::sale::ShopSale;
 use super::tally::Step;
 use crate::check::{CheckLine, Evidence, Ledgers, Reader, Rules, Violation, check};
 use crate::ids::Buyer;
@@ -52,7 +52,7 @@ struct StepTimes {
 }
 
 pub(super) async fn check_sale(
-    sale: &Sale,
+    sale: &ShopSale,
     unmailed: &[Buyer],
     requests_before: u64,
     [sold_after, mailed_after]: [Duration; 2],

@@ -11,14 +11,14 @@ use tokio::time::sleep;
 
 use super::buyer::buy_seats;
 use super::element::Element;
-use super::sale::Sale;
+use super::sale::ShopSale;
 use super::tally::Step;
 use crate::crowd::queue::{check_numbers, read_status, start_draw};
 use crate::ids::Buyer;
 use crate::limits::TICK;
 use crate::onsale::settle::settle_max;
 
-pub(super) async fn queue_crowd(sale: &Arc<Sale>) -> anyhow::Result<()> {
+pub(super) async fn queue_crowd(sale: &Arc<ShopSale>) -> anyhow::Result<()> {
     let entered = Arc::new(Mutex::new(Vec::new()));
     for buyer in (0..sale.count_buyers()).map(Buyer) {
         let (own, entered) = (Arc::clone(sale), Arc::clone(&entered));
@@ -55,12 +55,12 @@ pub(super) async fn queue_crowd(sale: &Arc<Sale>) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn is_over(sale: &Sale) -> bool {
+fn is_over(sale: &ShopSale) -> bool {
     sale.is_sold_out() || sale.changed_ago() > settle_max(&sale.options, &sale.facts)
 }
 
 /// Returns the buyer's arrival, and the page.
-async fn enter_room(sale: &Sale, buyer: Buyer) -> anyhow::Result<(u32, Element)> {
+async fn enter_room(sale: &ShopSale, buyer: Buyer) -> anyhow::Result<(u32, Element)> {
     let browser = sale.open_browser(buyer);
     let page =
         Element::find(&browser, &browser.open_page(&format!("/{}", sale.names.performance()), None).await?)?;
@@ -75,7 +75,7 @@ async fn enter_room(sale: &Sale, buyer: Buyer) -> anyhow::Result<(u32, Element)>
     Ok((reply["entrants"][0]["arrival"].as_u64().context("the room gave no arrival")?.try_into()?, page))
 }
 
-async fn take_turn(sale: Arc<Sale>, page: Element) -> anyhow::Result<()> {
+async fn take_turn(sale: Arc<ShopSale>, page: Element) -> anyhow::Result<()> {
     let request = json!({"name": sale.room, "buyerId": page.buyer_id, "performance": page.performance});
     for tick in (0_u64..).take_while(|_| !is_over(&sale)) {
         if tick.is_multiple_of(3) {

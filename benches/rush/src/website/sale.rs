@@ -39,7 +39,7 @@ pub(super) struct MapVersion {
     pub(super) poll: Option<Duration>,
 }
 
-pub(super) struct Sale {
+pub(super) struct ShopSale {
     pub(super) options: OnsaleOptions,
     pub(super) website: WebsiteOptions,
     pub(super) network: Arc<Network>,
@@ -77,7 +77,7 @@ pub(super) async fn prepare_venue(wire: &Wire, options: &mut OnsaleOptions) -> a
     Ok(venue.capacity)
 }
 
-impl Sale {
+impl ShopSale {
     pub(super) async fn open(
         mut options: OnsaleOptions,
         website: WebsiteOptions,

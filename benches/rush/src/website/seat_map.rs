@@ -14,7 +14,7 @@ use tokio::time::sleep;
 
 use super::browser::{Browser, read_header, read_text};
 use super::element::Element;
-use super::sale::{MapVersion, Sale};
+use super::sale::{MapVersion, ShopSale};
 use super::tally::{Step, count};
 use crate::answer::{Answer, HoldAck, hold_ack};
 
@@ -22,7 +22,7 @@ const POLL_FIRST: Duration = Duration::from_millis(1_500);
 const RECONNECT_AFTER: Duration = Duration::from_secs(1);
 
 pub(super) struct SeatMap<'s> {
-    pub(super) sale: &'s Sale,
+    pub(super) sale: &'s ShopSale,
     pub(super) element: Element,
     /// False for the shop of 5f07d615.
     pub(super) can_poll: bool,
@@ -33,7 +33,7 @@ pub(super) struct SeatMap<'s> {
 
 impl<'s> SeatMap<'s> {
     /// None if the shop sends the buyer to the waiting room.
-    pub(super) async fn open(sale: &'s Sale, browser: &Arc<Browser>) -> anyhow::Result<Option<Self>> {
+    pub(super) async fn open(sale: &'s ShopSale, browser: &Arc<Browser>) -> anyhow::Result<Option<Self>> {
         let (tally, path) = (&sale.network.tally, format!("/{}", sale.names.performance()));
         let page = tally.time_step(Step::SeatPage, browser.open_page(&path, None)).await?;
         if page.element.contains_key("room") {

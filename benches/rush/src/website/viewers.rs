@@ -8,14 +8,14 @@ use tokio::sync::Semaphore;
 use tokio::time::interval;
 use tokio_util::sync::CancellationToken;
 
-use super::sale::Sale;
+use super::sale::ShopSale;
 use super::seat_map::SeatMap;
 use crate::ids::Buyer;
 
 const CHANGES_PER_SECOND: u32 = 7;
 const LOADING_MAX: u32 = 32;
 
-pub(super) async fn watch_changes(sale: &Arc<Sale>, say: &(dyn Fn(&str) + Sync)) -> anyhow::Result<()> {
+pub(super) async fn watch_changes(sale: &Arc<ShopSale>, say: &(dyn Fn(&str) + Sync)) -> anyhow::Result<()> {
     ensure!(
         sale.count_buyers() <= sale.website.connected,
         "--watch: --buyers must not be more than --connected"
