@@ -27,6 +27,10 @@ fn choose_statement(filter: OrderContactFilter<'_>) -> &'static str {
         OrderContactFilter::Keys([_]) => {
             "SELECT {columns} FROM order_contact WHERE buyer_id = $1 AND performance_id = $2 AND hold_id = $3 LIMIT $4"
         }
+        OrderContactFilter::Mailbox { payers: [_], .. } => {
+            "SELECT {columns} FROM order_contact WHERE payer_id = $1 OR mailbox_key = $2 \
+             ORDER BY updated_at_ms DESC, buyer_id, performance_id, hold_id LIMIT $3"
+        }
         OrderContactFilter::Keys(_) => include_str!("../../sql/shared/order_contacts_by_key.sql"),
         OrderContactFilter::Person { .. } => include_str!("../../sql/shared/order_contacts_of_person.sql"),
         OrderContactFilter::Mailbox { .. } => include_str!("../../sql/shared/order_contacts_of_mailbox.sql"),
@@ -99,6 +103,7 @@ with_own_statements!(
             let query = sqlx::query_as(&sql);
             let query = match filter {
                 OrderContactFilter::Keys([key]) => bind_key!(query, key),
+                OrderContactFilter::Mailbox { payers: [payer], mailbox_key } => query.bind(payer.as_str()).bind(mailbox_key),
                 OrderContactFilter::Keys(keys) => query.bind(encode_rows(
                     keys.iter().map(|key| (key.buyer.as_str(), key.performance.as_str(), saturating(key.hold.0))),
                 )),

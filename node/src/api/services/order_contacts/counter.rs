@@ -51,7 +51,9 @@ impl CounterContact {
             .await?
             .draft_row();
         let contact = fill_gaps(self.contact, Some(&row.contact));
-        api.store_order_contact(&self.caller, OrderContactRow { contact, payer: None, ..row }, deadline).await
+        api.store_order_contact(&self.caller, OrderContactRow { contact, payer: None, ..row }, deadline)
+            .await
+            .map(drop)
     }
 
     /// For a hold that the request has made. A retry keeps a later correction, and stores nothing after an erasure.
@@ -72,7 +74,9 @@ impl CounterContact {
                 return Ok(());
             }
             let row = OrderContactRow { contact: self.contact, ..found.draft_row() };
-            api.store_order_contact(&self.caller, row, api.node.clock.now().plus(LONG_HOLD_MAX)).await
+            api.store_order_contact(&self.caller, row, api.node.clock.now().plus(LONG_HOLD_MAX))
+                .await
+                .map(drop)
         };
         stored.await.map_err(Problem::after_execution)
     }

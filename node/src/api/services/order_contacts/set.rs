@@ -13,7 +13,7 @@ use super::find::reject;
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::Problem;
-use crate::api::services::contact_fields::{check_buyer, check_details};
+use crate::api::services::contact_fields::{check_buyer, check_details, wire_order_contact};
 use crate::api::wire::{names, validate};
 
 impl Api {
@@ -50,7 +50,15 @@ impl Api {
             )
         };
         let row = OrderContactRow { contact, payer: Some(payer), terms_version, ..found.draft_row() };
-        self.store_order_contact(caller, row, deadline).await?;
+        // With an address, the row takes nothing from other contacts, so the answer needs no further reads.
+        let is_complete = self.has_format_11() && !row.contact.email.is_empty();
+        let row = self.store_order_contact(caller, row, deadline).await?;
+        if is_complete {
+            return Ok(v1::OrderContact {
+                mail_off: self.node.mail.require_on().is_err(),
+                ..wire_order_contact(&row)
+            });
+        }
         Ok(self.show_contact(caller, &self.node.contacts.of_holder(found.holder).await?))
     }
 
@@ -84,16 +92,18 @@ impl Api {
                 "must be that of the buyer's other tickets of this order",
             ));
         }
-        self.store_order_contact(caller, OrderContactRow { contact, ..found.draft_row() }, shard.now()).await
+        self.store_order_contact(caller, OrderContactRow { contact, ..found.draft_row() }, shard.now())
+            .await
+            .map(drop)
     }
 
-    /// Stores a row for a hold that ends at `deadline`. Before format 11, the typed fields go into the buyer's contact.
+    /// Stores a row for a hold that ends at `deadline`, and returns it. Before format 11, the typed fields go into the buyer's contact.
     pub(super) async fn store_order_contact(
         &self,
         caller: &Caller,
         mut row: OrderContactRow,
         deadline: Timestamp,
-    ) -> Result<(), Problem> {
+    ) -> Result<OrderContactRow, Problem> {
         let (contacts, clock) = (&self.node.contacts, &self.node.clock);
         (row.contact.buyer, row.contact.updated_at) = (row.key.buyer.clone(), to_store(clock.now()));
         if self.has_format_11() {
@@ -109,9 +119,11 @@ impl Api {
             self.require_format_10("a contact")?;
             let organiser = caller.organiser().unwrap_or_default().to_owned();
             let stored = contacts.get(&row.key.buyer, &organiser).await?;
-            contacts.put(&fill_gaps(ContactRow { organiser, ..row.contact }, stored.as_ref())).await?;
+            contacts
+                .put(&fill_gaps(ContactRow { organiser, ..row.contact.clone() }, stored.as_ref()))
+                .await?;
         }
-        Ok(())
+        Ok(row)
     }
 }
 
