@@ -58,6 +58,7 @@ pub fn run<'a>(
 ) -> BoxFuture<'a, anyhow::Result<WebsiteReport>> {
     Box::pin(async move {
         let mut options = OnsaleOptions { sessions: 1, ..options };
+        ensure!(options.buyers != Some(0), "--buyers: at least 1 is needed");
         options.validate()?;
         website.validate()?;
         let wire = Dialer::new(&options.endpoints, options.token.as_deref())?.channel(0);

@@ -10,7 +10,7 @@ use url::Url;
 #[derive(clap::Args, Clone, Debug)]
 #[command(next_help_heading = "Website")]
 pub struct WebsiteOptions {
-    /// Play the buyers as browsers against this shop, which must run with --simulate-payments. --endpoint then only sets up the sale and checks it.
+    /// Play the buyers as browsers against this shop, which must run with --simulate-payments. --endpoint then only sets up the sale and checks it, and there is no --html.
     #[arg(long, value_name = "URL", conflicts_with_all = ["performance", "mode", "sessions", "send_tick", "timeout", "draw", "dearer_after", "memory_ack", "reduced", "refund", "looks", "html", "no_check"])]
     pub shop: Option<Url>,
     /// Address of rush's mail server, which receives the codes and the tickets. The node's mail.smtp_url must name it.
@@ -31,7 +31,7 @@ pub struct WebsiteOptions {
     /// Sell through a waiting room instead of a presale. --compress shortens its tick, and an admission lasts --hold-ttl.
     #[arg(long, requires = "shop")]
     pub room: bool,
-    /// The buyers only watch the seat map for --duration, while seven seats change each second.
+    /// The buyers only watch the seat map for --duration divided by --compress, while seven seats change each second.
     #[arg(long, requires = "shop", conflicts_with = "room")]
     pub watch: bool,
     /// Stop the mail server for this long at the opening.

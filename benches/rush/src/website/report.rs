@@ -166,8 +166,8 @@ impl Display for WebsiteReport {
         )?;
         writeln!(
             f,
-            "{sold} of {seats} seats are sold in {orders} orders. The wait for their mail ended after {:.0} s.",
-            self.mailed_s
+            "{sold} of {seats} seats are sold in {orders} orders. The wait for the last tickets took another {:.0} s.",
+            self.mailed_s - self.sale_s
         )?;
         writeln!(
             f,
