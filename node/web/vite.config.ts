@@ -72,7 +72,7 @@ const checkout: UserConfig = {
     emptyOutDir: true,
     // Venues copy these scripts to change them.
     minify: false,
-    rolldownOptions: { input: { pay: "src/checkout/pay.ts", payment: "src/checkout/payment.ts", stripe: "src/checkout/stripe.ts" }, output: { ...output, chunkFileNames: "pay-form.js" } },
+    rolldownOptions: { input: { pay: "src/checkout/pay.ts", payment: "src/checkout/payment.ts", stripe: "src/checkout/stripe.ts" }, output: { ...output, chunkFileNames: "pay-form.js", minifyInternalExports: false } },
   },
 };
 

@@ -14,7 +14,7 @@ pub struct SignInRow {
     pub revision: u64,
     pub email: String,
     pub language: String,
-    /// The first message that has the code.
+    /// The first message that has the code. Once the code is used, a mark that recognises a retry.
     pub mail_id: String,
     pub issued_at: UnixMillis,
     pub attempts_left: u64,

@@ -22,7 +22,7 @@ SMALL = "--seats 30 --buyers 120 --tries 5 --vip-share 0.1 --think-time 500ms --
 @unittest.skipIf(os.environ.get("EARLYBIRD_SKIP_POSTGRES") == "1", "it needs PostgreSQL")
 class WebsiteTest(unittest.TestCase):
     def send(self, port, path, body=None, **headers):
-        connection = http.client.HTTPConnection("127.0.0.1", port, timeout=90)
+        connection = http.client.HTTPConnection("127.0.0.1", port, timeout=50)
         self.addCleanup(connection.close)
         connection.request("POST" if body else "GET", path, body, {"Host": f"tickets.{DOMAIN}", **headers})
         return connection
@@ -31,6 +31,18 @@ class WebsiteTest(unittest.TestCase):
         with open_website(replace(SETUP, nodes=3, shops=2)) as site:
             run = sell_with_faults(site, f"{SMALL} --duration 50s --mail-outage 3s")
         self.assertGreater(run.report["cache_hits"], 4 * 120)
+
+    def test_frozen_node_and_frozen_shop_are_passed_over(self):
+        with open_website(replace(SETUP, nodes=2, shops=2, has_tls=False)) as site, ThreadPoolExecutor(16) as crowd:
+            name, front = open_sale(site), site.ports.front
+            for server in (site.nodes[1], site.shops[1]):
+                server.send_signal(signal.SIGSTOP)
+            targets = [(site.ports.shops[0], f"/{name}"), (front, f"/{name}"), (front, f"/v1/{name}/seats")]
+            sent = [self.send(port, path) for port, path in targets * 4]
+            json = {"Content-Type": "application/json"}
+            sent += [self.send(front, "/earlybird.v1.Seating/GetSeatMap", "{}", **json) for _ in range(4)]
+            # The node has answered a call without a token.
+            self.assertEqual(list(crowd.map(lambda one: one.getresponse().status, sent)), [200] * 12 + [401] * 4)
 
     def test_waiting_room_sells_out_through_caddy(self):
         with open_website(replace(SETUP, proxy="caddy")) as site:

@@ -14,6 +14,9 @@ use tonic::{Request, Status};
 
 const CONNECT_TIME_MAX: Duration = Duration::from_secs(2);
 const PING_EVERY: Duration = Duration::from_secs(10);
+/// Where another node can take the calls, a silent one is left after both times together.
+const CLUSTER_PING_EVERY: Duration = Duration::from_secs(1);
+const CLUSTER_PING_TIME_MAX: Duration = Duration::from_secs(2);
 const PROBE_EVERY: Duration = Duration::from_secs(1);
 const RESPONSE_BYTES_MAX: usize = 64 << 20;
 const HEALTH_CHECK: &str = "/grpc.health.v1.Health/Check";
@@ -38,8 +41,9 @@ pub(crate) fn split_addresses(text: &str) -> impl Iterator<Item = &str> {
 
 impl NodeLinks {
     pub(crate) fn new(addresses: &str) -> anyhow::Result<Self> {
+        let is_cluster = split_addresses(addresses).count() > 1;
         let links = split_addresses(addresses)
-            .map(|address| NodeLink::new(address).map(Arc::new))
+            .map(|address| NodeLink::new(address, is_cluster).map(Arc::new))
             .collect::<anyhow::Result<Vec<_>>>()?;
         ensure!(!links.is_empty(), "node (NODE): needs an address, such as http://127.0.0.1:50051");
         Ok(Self { links, turn: AtomicUsize::new(0) })
@@ -76,7 +80,7 @@ impl NodeLinks {
 }
 
 impl NodeLink {
-    fn new(address: &str) -> anyhow::Result<Self> {
+    fn new(address: &str, is_cluster: bool) -> anyhow::Result<Self> {
         let mut endpoint = Endpoint::from_shared(address.to_owned())
             .context("node (NODE)")?
             .connect_timeout(CONNECT_TIME_MAX);
@@ -84,8 +88,9 @@ impl NodeLink {
             endpoint = endpoint.tls_config(ClientTlsConfig::new().with_native_roots())?;
         }
         // Pings find a node that has vanished without closing the connection.
-        let channel =
-            endpoint.http2_keep_alive_interval(PING_EVERY).keep_alive_timeout(PING_EVERY).connect_lazy();
+        let (every, time_max) =
+            if is_cluster { (CLUSTER_PING_EVERY, CLUSTER_PING_TIME_MAX) } else { (PING_EVERY, PING_EVERY) };
+        let channel = endpoint.http2_keep_alive_interval(every).keep_alive_timeout(time_max).connect_lazy();
         Ok(Self { address: address.to_owned(), channel, is_suspect: AtomicBool::new(false) })
     }
 

@@ -56,7 +56,7 @@ pub(crate) struct RequestPlace<'q> {
 
 impl RequestQueues {
     pub(crate) fn new(visits_max: usize) -> Self {
-        Self([(16, 20), (4, 10), (1, 2)].map(|(factor, wait_s)| RequestQueue {
+        Self([(16, 10), (4, 10), (1, 2)].map(|(factor, wait_s)| RequestQueue {
             places: Semaphore::new(factor * visits_max),
             waiting: Semaphore::new(WAITING_MAX),
             wait_max: Duration::from_secs(wait_s),

@@ -281,19 +281,19 @@ fn explain_failure(visit: &Visit, route: Option<&Route>, error: &ShopError) -> O
         "{}: {error}",
         route.map(|route| route.path).filter(|path| path.contains("{token}")).unwrap_or(&visit.path)
     );
-    // The steps of a purchase are safe to repeat.
-    let is_of_purchase = |route: &&Route| {
+    let may_leave =
+        route.is_some_and(|route| route.path == "/orders" || route.audience == Audience::SignedIn);
+    // Reads and the steps of a purchase are safe to repeat. An identity provider's code works once.
+    let may_repeat = |route: &&Route| {
         route.path.contains("{hold}")
-            || route.path.starts_with("/sign-in") && !route.path.contains("openid")
-            || !route.is_post
-                && ["/events/", "/performances/", "/queue/"].iter().any(|start| route.path.starts_with(start))
+            || ["/sign-in", "/sign-in/code"].contains(&route.path)
+            || route.path.starts_with("/cancel-payment/")
+            || !route.is_post && !may_leave && !route.path.contains("openid")
     };
-    if let Some(route) = route.filter(is_of_purchase).filter(|_| error.is_temporary()) {
+    if let Some(route) = route.filter(may_repeat).filter(|_| error.is_temporary()) {
         return show_retry(visit, route.is_post);
     }
     let note = error.is_outcome_unknown().then_some("unreachable");
-    let may_leave =
-        route.is_some_and(|route| route.path == "/orders" || route.audience == Audience::SignedIn);
     visit.tell(StatusCode::SERVICE_UNAVAILABLE, "failed", context! { note, may_leave })
 }
 

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { MoneyOutcome } from "../api/earlybird/v1/orders_pb.js";
+import { openMailingShop } from "./http-browser.mjs";
 import { sell } from "./sales.mjs";
 import { openBrowser, openPage } from "./browser.mjs";
 import { checkPage, openShopHouse, PLANS } from "./house.mjs";
@@ -129,5 +130,24 @@ test("the provider's window opens only once the shop has the guest's address", a
   await payAs("ann@example.com");
   await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   assert.equal((await shop.api.contacts.searchContacts({ text: "ann@example.com" })).contacts[0].name, "Ann");
+  await page.context().close();
+});
+
+test("a new price and the provider's window wait for a node that is down, and the typed name stays", async context => {
+  const shop = await openMailingShop({ tossClientKey: "test_gck_stand_in" });
+  context.after(() => shop.close());
+  const page = await openWithWindow(`${shop.url}/performances/late-set`, shop);
+  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
+  await page.getByRole("button", { name: /^Pay ₩/ }).click();
+  await page.getByLabel("Name", { exact: true }).fill("Ann");
+  await page.getByLabel("E-mail for the tickets").fill("ann@example.com");
+  await page.getByLabel("I accept the terms").check();
+  const duringOutage = act => shop.withoutNode(() => Promise.all([page.waitForResponse(answer => answer.status() === 503), act()]));
+  await duringOutage(() => page.getByLabel("Ticket").first().selectOption("Child: ₩101,000"));
+  const pay = page.getByRole("button", { name: "Pay ₩301,000" });
+  await pay.waitFor();
+  assert.equal(await page.getByLabel("Name", { exact: true }).inputValue(), "Ann");
+  await duringOutage(() => pay.click());
+  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   await page.context().close();
 });

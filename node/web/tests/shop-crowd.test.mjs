@@ -1,10 +1,10 @@
-// What the shop does for a crowd: files that browsers keep, and sign-in before the opening.
+// What the shop does for a crowd: files that browsers keep, pages that retry, and sign-in before the opening.
 
 import assert from "node:assert/strict";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { HttpBrowser, openMailingShop } from "./http-browser.mjs";
+import { HttpBrowser, openMailingShop, readField } from "./http-browser.mjs";
 
 let house;
 before(async () => {
@@ -29,6 +29,27 @@ test("the seat page says that a buyer has nothing only while that is so", async 
   assert.match((await buyer.open(performance)).text, /claims="none"/);
   await buyer.hold(performance, [0]);
   assert.doesNotMatch((await buyer.open(performance)).text, /claims=/);
+});
+
+test("a code's form signs in again if its answer was lost, but not after a sign-out", async () => {
+  const buyer = new HttpBrowser(house);
+  const request = readField(await buyer.open("sign-in", { email: "lost@example.com" }), "request");
+  const form = { request, code: /\d{6}/.exec((await house.inbox.take("lost@example.com", /sign-in code/)).text)[0] };
+  const cookies = Object.fromEntries(buyer.cookies);
+  await new HttpBrowser(house, cookies).open("sign-in/code", form);
+  await buyer.open("sign-in/code", form);
+  assert.ok(buyer.cookies.has("session"));
+  await buyer.open("sign-out", {});
+  buyer.cookies.set("address", cookies.address);
+  assert.match((await buyer.open("sign-in/code", form)).text, /wrong or has expired/);
+});
+
+test("reads, and the way out of a bank's step, retry while the node is down", async () => {
+  const order = `${await house.sellDate()}/orders/1`;
+  await house.withoutNode(async () => {
+    const pages = await Promise.all([...["/", order, `tickets/${order}`].map(path => open(path)), open(`cancel-payment/${order}`, {})]);
+    for (const { status, headers, path } of pages) assert.ok(status === 503 && headers.has("retry-after"), path);
+  });
 });
 
 test("an event invites to sign in until it opens, and the page tells a code's wait", async () => {

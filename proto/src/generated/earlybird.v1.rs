@@ -12431,6 +12431,10 @@ pub struct CompleteSignInRequest {
     /// As in `BeginSignIn`.
     #[prost(string, repeated, tag = "4")]
     pub browser_proofs: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// A random UUID that only this browser's form has; may be empty. With it, the same call succeeds again until the code expires or a new
+    /// one is requested. Unlike a request id, it is not logged.
+    #[prost(string, tag = "5")]
+    pub retry_secret: ::prost::alloc::string::String,
 }
 /// Request of `SignInWithIdentity`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -12655,7 +12659,8 @@ pub mod sign_in_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.SignIn/BeginSignIn", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Checks a code. A buyer's address that is new gets a random buyer id, and a contact. If the response is lost, begin again.
+        /// Checks a code. A buyer's address that is new gets a random buyer id, and a contact. If the response is lost, repeat the call
+        /// with the same `retry_secret`, or begin again.
         ///
         /// Errors: `FAILED_PRECONDITION` (`SIGN_IN_CODE_INVALID`).
         pub async fn complete_sign_in(

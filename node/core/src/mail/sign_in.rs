@@ -107,6 +107,7 @@ impl Mail {
     }
 
     /// Checks a code. Returns the buyer of the address, or none for another purpose than a buyer's sign-in.
+    /// A used code stays valid for the `retry_secret` that it was used with.
     ///
     /// # Errors
     /// The code is not valid, or the store does not answer.
@@ -114,9 +115,10 @@ impl Mail {
         &self,
         scope: &SignInScope,
         typed: &str,
+        retry_secret: Option<&str>,
     ) -> Result<Option<BuyerId>, MailError> {
-        let row =
-            self.use_code(scope, &comparison_key(typed, Matching::Search).replace([' ', '-'], "")).await?;
+        let typed = comparison_key(typed, Matching::Search).replace([' ', '-'], "");
+        let row = self.use_code(scope, &typed, retry_secret).await?;
         if scope.purpose != SignInPurpose::SignInBuyer {
             return Ok(None);
         }
@@ -156,15 +158,32 @@ impl Mail {
     }
 
     /// A known browser may also type the code that a stranger has requested, since the two messages look alike. Its own row counts the attempt.
-    async fn use_code(&self, scope: &SignInScope, typed: &str) -> Result<SignInRow, MailError> {
+    async fn use_code(
+        &self,
+        scope: &SignInScope,
+        typed: &str,
+        retry_secret: Option<&str>,
+    ) -> Result<SignInRow, MailError> {
         let (store, ids) =
             (&self.parts.store, [self.identify_known_row(scope), Some(self.identify_scope(scope))]);
-        let close =
-            |row: &SignInRow| SignInRow { attempts_left: 0, wrong_codes: 0, codes_counted: 0, ..row.clone() };
+        // A closed row needs no message id, so that field keeps the mark of the call that has closed it.
+        let mark =
+            retry_secret.map(|secret| self.sign_text(&format!("used {} {secret} {typed}", secret.len())));
+        let close = |row: &SignInRow| SignInRow {
+            attempts_left: 0,
+            wrong_codes: 0,
+            codes_counted: 0,
+            mail_id: mark.clone().unwrap_or_default(),
+            ..row.clone()
+        };
         loop {
             let mut open = Vec::new();
             for id in ids.iter().flatten() {
-                open.extend(store.sign_in(id).await?.filter(|row| self.is_open(row)).map(|row| (id, row)));
+                match store.sign_in(id).await?.filter(|row| !self.has_expired(row)) {
+                    Some(row) if row.attempts_left > 0 => open.push((id, row)),
+                    Some(row) if mark.as_ref() == Some(&row.mail_id) => return Ok(row),
+                    _ => {}
+                }
             }
             let (id, row) = open.first().ok_or(MailError::NoCode)?;
             let right = open
@@ -250,7 +269,11 @@ impl Mail {
     }
 
     fn is_open(&self, row: &SignInRow) -> bool {
-        row.attempts_left > 0 && self.parts.clock.now() < from_store(row.issued_at).plus(CODE_LIFE)
+        row.attempts_left > 0 && !self.has_expired(row)
+    }
+
+    fn has_expired(&self, row: &SignInRow) -> bool {
+        self.parts.clock.now() >= from_store(row.issued_at).plus(CODE_LIFE)
     }
 
     /// A value for a browser that has signed in. Empty before format 11, because an older node would check the code in the wrong row.

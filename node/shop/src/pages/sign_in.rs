@@ -12,7 +12,7 @@ use super::contact::{read_email, update_contact};
 use crate::access::list_orders;
 use crate::answer::Answer;
 use crate::budgets::record_refusal;
-use crate::cookies::Signer;
+use crate::cookies::{Signer, derive_uuid};
 use crate::form::add_query;
 use crate::node::{Outcome, ShopError};
 use crate::openid::{IdentityProvider, SignInAttempt};
@@ -97,6 +97,12 @@ pub(crate) async fn check_code(visit: &Visit) -> Outcome<Answer> {
         email: email.clone(),
         code: visit.form.text("code").into(),
         browser_proofs: visit.read_browser_proofs(),
+        // A sign-out replaces the guest's secret, so the next user of the browser cannot send the form again.
+        retry_secret: visit
+            .form
+            .find("request")
+            .map(|id| derive_uuid(&format!("sign-in {} {id}", visit.guest_secret)))
+            .unwrap_or_default(),
         ..Default::default()
     };
     match visit.shop.node.call_once(request).await {

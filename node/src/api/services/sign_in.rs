@@ -42,10 +42,17 @@ impl SignIn for Services {
         &self,
         request: Request<v1::CompleteSignInRequest>,
     ) -> Result<Response<v1::CompleteSignInResponse>, Status> {
-        let v1::CompleteSignInRequest { email, purpose, code, browser_proofs } = request.get_ref();
+        let v1::CompleteSignInRequest { email, purpose, code, browser_proofs, retry_secret } =
+            request.get_ref();
         let scope = read_scope(&Caller::of_request(&request), email, *purpose, browser_proofs)?;
-        let buyer =
-            self.0.node.mail.complete_sign_in(&scope, require_code(code)?).await.map_err(Problem::from)?;
+        let retry_secret = validate::optional_text("retry_secret", retry_secret)?;
+        let buyer = self
+            .0
+            .node
+            .mail
+            .complete_sign_in(&scope, require_code(code)?, retry_secret)
+            .await
+            .map_err(Problem::from)?;
         Ok(Response::new(self.0.open_account_session(buyer.as_ref(), &scope).await?))
     }
 
@@ -154,7 +161,7 @@ impl Api {
         self.require_format_11("a change of address")?;
         let (account, node) =
             (self.find_session(request.session).await?.ok_or_else(session_ended)?, &self.node);
-        node.mail.complete_sign_in(scope, require_code(&request.code)?).await?;
+        node.mail.complete_sign_in(scope, require_code(&request.code)?, None).await?;
         let (buyer, now) = (&account.ids[0], to_store(node.clock.now()));
         if !node.contacts.change_address(&account, &scope.email, now).await? {
             return Err(Problem::new(Reason::AddressTaken, "an account signs in with this address already"));

@@ -90,7 +90,7 @@ impl Staff for Services {
             (&self.0.node, read_scope(&request.get_ref().email, &request.get_ref().browser_proofs)?);
         let (code, accounts) =
             (require_code(&request.get_ref().code)?, self.0.find_staff(&scope.email).await?);
-        let checked = node.mail.complete_sign_in(&scope, code).await;
+        let checked = node.mail.complete_sign_in(&scope, code, None).await;
         // Only these use up an attempt, which limits the records that a stranger can cause.
         if matches!(checked, Ok(_) | Err(MailError::WrongCode)) {
             note_accounts(&LogNote::of_request(&request), &accounts);

@@ -54,6 +54,21 @@ async fn code_works_once_for_its_purpose_and_is_shown_nowhere() {
 }
 
 #[tokio::test]
+async fn used_code_works_again_only_with_its_retry_secret() {
+    let Some(theatre) = Theatre::open().await else { return };
+    let code = theatre.begin_sign_in(ANN, "SIGN_IN_BUYER").await["code"].clone();
+    let request = json!({"email": ANN, "code": code, "retry_secret": "first"});
+    let session = theatre.call("SignIn/CompleteSignIn", request.clone()).await;
+    assert_eq!(theatre.call("SignIn/CompleteSignIn", request.clone()).await, session);
+    for (code, secret) in [(&code, "second"), (&code, ""), (&json!("1"), "first")] {
+        let other = json!({"email": ANN, "code": code, "retry_secret": secret});
+        assert_eq!(theatre.refusal_of("SignIn/CompleteSignIn", other).await, INVALID);
+    }
+    assert_eq!(theatre.sign_in(ANN).await, session["buyer_id"]);
+    assert_eq!(theatre.refusal_of("SignIn/CompleteSignIn", request).await, INVALID);
+}
+
+#[tokio::test]
 async fn attempts_codes_and_minutes_are_limited() {
     let Some(mut theatre) = Theatre::open_unreachable(&[("SIGN_INS_PER_MINUTE_MAX", "7")]).await else {
         return;

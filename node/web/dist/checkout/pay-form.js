@@ -1,4 +1,5 @@
 // src/checkout/pay-form.ts
+var RETRY_MS = 2e3;
 var PayForm = class {
 	element = document.getElementById("pay");
 	button = this.element.querySelector("button.main");
@@ -51,6 +52,14 @@ var PayForm = class {
 		addEventListener("pageshow", (event) => event.persisted && this.mark("paying", false));
 	}
 };
+/** Repeats a request while the shop or its proxy says that it cannot answer yet. The form keeps what is typed meanwhile. */
+async function fetchWithRetries(address, options) {
+	for (;;) {
+		const answer = await fetch(address, options).catch(() => null);
+		if (answer && answer.status !== 502 && !answer.headers.has("retry-after")) return answer;
+		await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+	}
+}
 /** An error with a code has words for buyers. For others, the page has its own. */
 function showProblem(error) {
 	const { code, message } = error ?? {};
@@ -60,4 +69,4 @@ function showProblem(error) {
 	problem.textContent = code && message || problem.dataset.general;
 	problem.hidden = code === "USER_CANCEL";
 }
-export { showProblem as n, PayForm as t };
+export { PayForm, fetchWithRetries, showProblem };

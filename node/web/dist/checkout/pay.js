@@ -1,4 +1,4 @@
-import { n as showProblem, t as PayForm } from "./pay-form.js";
+import { PayForm, fetchWithRetries, showProblem } from "./pay-form.js";
 // src/checkout/toss.ts
 var ORDER_NAME_LENGTH_MAX = 100;
 function payInTossWindow(form, key) {
@@ -39,7 +39,7 @@ function linkTo(page) {
 }
 /** The provider's return address must not have personal data, so the shop gets it first. */
 async function sendContact(form) {
-	const answer = await fetch(linkTo("contact"), {
+	const answer = await fetchWithRetries(linkTo("contact"), {
 		method: "POST",
 		body: form.encode()
 	});
@@ -67,7 +67,7 @@ async function showPrice(form) {
 	const address = `${location.pathname}?${new URLSearchParams([["coupon", form.appliedCoupon], ...form.encode("ticket")])}`;
 	const request = ++priceRequests;
 	form.mark("pricing", true);
-	const text = await fetch(address).then((answer) => answer.text()).catch(() => "");
+	const text = await fetchWithRetries(address).then((answer) => answer.text()).catch(() => "");
 	if (request !== priceRequests) return;
 	const page = new DOMParser().parseFromString(text, "text/html");
 	const next = page.querySelector("#pay");

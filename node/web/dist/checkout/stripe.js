@@ -1,4 +1,4 @@
-import { n as showProblem, t as PayForm } from "./pay-form.js";
+import { PayForm, showProblem } from "./pay-form.js";
 // src/checkout/stripe.ts
 function connect(place) {
 	return Stripe(place.dataset.key, { locale: document.documentElement.lang });

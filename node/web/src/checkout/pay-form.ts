@@ -1,5 +1,7 @@
 // The checkout's form. Its state is kept in the page, because a venue may have replaced one of the two scripts that share it.
 
+const RETRY_MS = 2_000;
+
 export class PayForm {
   readonly element = document.getElementById("pay") as HTMLFormElement;
   readonly button = this.element.querySelector("button.main") as HTMLButtonElement;
@@ -60,6 +62,15 @@ export class PayForm {
       }
     });
     addEventListener("pageshow", (event: PageTransitionEvent) => event.persisted && this.mark("paying", false));
+  }
+}
+
+/** Repeats a request while the shop or its proxy says that it cannot answer yet. The form keeps what is typed meanwhile. */
+export async function fetchWithRetries(address: string, options?: RequestInit): Promise<Response> {
+  for (;;) {
+    const answer = await fetch(address, options).catch(() => null);
+    if (answer && answer.status !== 502 && !answer.headers.has("retry-after")) return answer;
+    await new Promise(resolve => setTimeout(resolve, RETRY_MS));
   }
 }
 

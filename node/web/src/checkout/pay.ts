@@ -1,6 +1,6 @@
 // The checkout: the time that is left to pay, the price of what is chosen, and the Enter key.
 
-import { PayForm } from "./pay-form";
+import { fetchWithRetries, PayForm } from "./pay-form";
 import { payInTossWindow } from "./toss";
 
 const PRICED_PARTS = ".ticket p, .sums, button.main";
@@ -22,7 +22,7 @@ async function showPrice(form: PayForm): Promise<void> {
   const address = `${location.pathname}?${new URLSearchParams([["coupon", form.appliedCoupon], ...form.encode("ticket")])}`;
   const request = ++priceRequests;
   form.mark("pricing", true);
-  const text = await fetch(address).then(answer => answer.text()).catch(() => "");
+  const text = await fetchWithRetries(address).then(answer => answer.text()).catch(() => "");
   if (request !== priceRequests) return;
   const page = new DOMParser().parseFromString(text, "text/html");
   const next = page.querySelector<HTMLFormElement>("#pay");

@@ -1,6 +1,6 @@
 // Pays in the widget of Toss Payments.
 
-import { type PayForm, showProblem } from "./pay-form";
+import { fetchWithRetries, type PayForm, showProblem } from "./pay-form";
 
 interface Widgets {
   setAmount(amount: { currency?: string; value: number }): Promise<void>;
@@ -44,7 +44,7 @@ function linkTo(page: string): string {
 
 /** The provider's return address must not have personal data, so the shop gets it first. */
 async function sendContact(form: PayForm): Promise<void> {
-  const answer = await fetch(linkTo("contact"), { method: "POST", body: form.encode() });
+  const answer = await fetchWithRetries(linkTo("contact"), { method: "POST", body: form.encode() });
   const remedy = answer.headers.get("location");
   if (remedy) location.assign(remedy);
   if (answer.status === 422) throw Object.assign(new Error(await answer.text()), { code: "CONTACT" });

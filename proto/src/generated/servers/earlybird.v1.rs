@@ -5738,7 +5738,8 @@ pub mod sign_in_server {
             tonic::Response<crate::v1::BeginSignInResponse>,
             tonic::Status,
         >> + Send;
-        /// Checks a code. A buyer's address that is new gets a random buyer id, and a contact. If the response is lost, begin again.
+        /// Checks a code. A buyer's address that is new gets a random buyer id, and a contact. If the response is lost, repeat the call
+        /// with the same `retry_secret`, or begin again.
         ///
         /// Errors: `FAILED_PRECONDITION` (`SIGN_IN_CODE_INVALID`).
         fn complete_sign_in(
