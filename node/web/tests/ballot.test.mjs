@@ -74,6 +74,8 @@ test("a ballot goes from the console through the shop to a paid booking and a ch
   const browsers = { "ann@example.com": await apply("ann@example.com", "2"), "bob@example.com": await apply("bob@example.com", "1") };
   await page.getByLabel("Number of seats").selectOption("2");
   await click("Save changes");
+  // A reload fails while the browser is still replacing the page.
+  await page.locator(".terms div", { hasText: "Number of seats" }).getByText("2", { exact: true }).waitFor();
   await eventually("demand", async () => (await page.reload()) && page.getByText("1.3 × the seats").isVisible());
   await house.api.ballots.updateBallot({ name, ballot: { closeTime: { seconds: BigInt(Math.ceil(Date.now() / 1000) + 2) } }, updateMask: { paths: ["close_time"] } });
   const won = await eventually("winner", async () => (await house.api.ballots.listApplications({ ballot: name })).applications.find(each => each.wins.length));
