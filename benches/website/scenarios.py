@@ -1,5 +1,6 @@
 """The runs of `make bench-shop`. Each returns its figures by label."""
 
+import statistics
 import threading
 from collections.abc import Callable
 from dataclasses import replace
@@ -103,11 +104,12 @@ def measure_faults(setup: Setup) -> Figures:
 
 def measure_overload(setup: Setup) -> Figures:
     """The first sale finds the buyers a second that this machine serves. In the second, five times as many arrive."""
-    flags = f"--seats 400 --compress 1 --think-time 100ms --presale 0s --burst 1ms --burst-share 0 {WITHOUT_EXPIRY}"
+    flags = "--seats 5000 --buyers 8000 --compress 1 --think-time 100ms --presale 0s --burst 1ms --burst-share 0 "
+    flags += WITHOUT_EXPIRY
     with open_website(setup) as site:
         seconds = require_sellout(site.run_rush(f"{flags} --duration 1ms --connected 1000")).report["sale_s"]
         run = require_sellout(site.run_rush(f"{flags} --duration {1e3 * seconds / 5:.0f}ms"))
-    print_usage("Buyers at five times the capacity", run.usage["Selling"], 4_000)
+    print_usage("Buyers at five times the capacity", run.usage["Selling"], 8_000)
     return {
         "overload: pages that retried": run.report["retry_pages"],
         "overload: payment, p99 seconds": run.report["steps"]["payment"]["p99_ms"] / 1e3,
@@ -115,25 +117,33 @@ def measure_overload(setup: Setup) -> Figures:
     }
 
 
-def measure_mission(setup: Setup) -> Figures:
-    """100,000 buyers for the arena, a tenth of both, and the 100,000 again through a waiting room."""
-    flags = "--compress 1 --think-time 400ms --presale 10s"
+def measure_growth(setup: Setup) -> Figures:
+    """100,000 buyers, between two sales of a tenth, because the machine's speed drifts. None of them is overloaded."""
+    flags = f"--compress 1 --think-time 100ms --presale 0s --duration 1s --burst 0s --connected 500 {WITHOUT_EXPIRY}"
+    costs_ms = []
     with open_website(setup) as site:
-        whole = site.run_rush(f"{flags} --hold-ttl 5m")
+        for seats in (1_000, 10_000, 1_000):
+            run = require_sellout(site.run_rush(f"{flags} --seats {seats} --vip-share 0"))
+            costs_ms.append(print_usage("Buyers", run.usage["Selling"], 10 * seats))
+    before, whole, after = costs_ms
+    return {"CPU of ten times the buyers": 10 * whole / statistics.mean([before, after])}
+
+
+def measure_mission(setup: Setup) -> Figures:
+    """100,000 buyers for the arena, and the same buyers again through a waiting room."""
+    with open_website(setup) as site:
+        whole = site.run_rush("--compress 1 --think-time 400ms --presale 10s --hold-ttl 5m")
         print_usage("Sign-ins", whole.usage["Signing in"], 100_000)
         buyer_ms = print_usage("Buyers", whole.usage["Selling"], 100_000)
-        tenth = site.run_rush(f"--seats 1000 --compress 10 --think-time 4s --presale 10s {WITHOUT_EXPIRY}")
-        tenth_ms = print_usage("Buyers", tenth.usage["Selling"], 10_000)
         queued = site.run_rush("--room --compress 5 --think-time 500ms --hold-ttl 45s --connected 600")
         queued_ms = print_usage("Buyers in a waiting room", queued.usage["Selling"], 100_000)
-    for run in (whole, tenth, queued):
+    for run in (whole, queued):
         require_sellout(run)
     return {
         "mission: seconds": whole.report["sale_s"],
         "mission: CPU ms for a buyer": buyer_ms,
         "mission: cores for five minutes": buyer_ms * 100 / MISSION_S,
         "mission: cores for the peak": buyer_ms / 1e3 * MISSION_PEAK_PER_S / TRIES,
-        "mission: CPU of ten times the buyers": 10 * buyer_ms / tenth_ms,
         "waiting room: seconds": queued.report["sale_s"],
         "waiting room: CPU ms for a buyer": queued_ms,
     }
@@ -146,4 +156,9 @@ COMPARED: dict[str, Callable[[Setup], Figures]] = {
     "viewers": measure_viewers,
     "orders": measure_orders,
 }
-SCENARIOS = COMPARED | {"faults": measure_faults, "overload": measure_overload, "mission": measure_mission}
+SCENARIOS = COMPARED | {
+    "faults": measure_faults,
+    "overload": measure_overload,
+    "growth": measure_growth,
+    "mission": measure_mission,
+}
