@@ -1,4 +1,4 @@
-// What the shop does for a crowd: files that browsers keep, pages that retry, and sign-in before the opening.
+// The shop under a crowd: files that browsers keep, pages that retry, and sign-in before the opening.
 
 import assert from "node:assert/strict";
 import { mkdir, writeFile } from "node:fs/promises";
