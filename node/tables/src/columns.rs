@@ -61,7 +61,13 @@ impl<'a, const N: usize> TableQuery<'a, N> {
             if heading.is_empty() && kind.columns[index].is_required {
                 return Err(refuse("needs a heading"));
             }
-            if chosen[index].is_some() || (!heading.is_empty() && chosen.contains(&Some(heading))) {
+            let may_share = |other: usize| {
+                [(index, other), (other, index)].iter().any(|&(key, field)| {
+                    key == kind.key && options.key_fields.contains(&kind.columns[field].field)
+                })
+            };
+            let is_taken = (0..N).any(|other| chosen[other] == Some(heading) && !may_share(other));
+            if chosen[index].is_some() || (!heading.is_empty() && is_taken) {
                 return Err(refuse("repeats a field or a heading"));
             }
             chosen[index] = Some(heading);
@@ -83,6 +89,14 @@ impl<'a, const N: usize> TableQuery<'a, N> {
                 positions[index] = self.find_exact(index, cells).next().or_else(by_key);
                 if let Some(position) = positions[index] {
                     keys[position].clear();
+                }
+            }
+        }
+        if let Some(at) = positions[self.kind.key] {
+            let key = heading_key(cells[at].label());
+            for (index, column) in self.kind.columns.iter().enumerate() {
+                if self.options.key_fields.contains(&column.field) && self.keys[index].contains(&key) {
+                    positions[index].get_or_insert(at);
                 }
             }
         }

@@ -19,4 +19,6 @@ pub struct ListOptions {
     pub reads_all_rows: bool,
     /// Ids whose first row is read even if it looks like a total or a note.
     pub known_keys: BTreeSet<String>,
+    /// The fields that the column of the ids may serve too, such as an e-mail address.
+    pub key_fields: &'static [&'static str],
 }

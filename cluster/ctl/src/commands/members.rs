@@ -46,6 +46,7 @@ pub(crate) async fn import(
     if !list.known_ids.is_empty() {
         (rows, report) = check_list(&list)?;
     }
+    list.has_both_name_parts = report.has_both_name_parts;
     print_notes(&report.notes);
     if rows == 0 {
         return Err(Failure::usage("the file has a header, but no members"));
@@ -62,6 +63,7 @@ pub(crate) async fn import(
     }
     let mut import = outcome?;
     import.skipped = report.skipped_ids.len() as u64;
+    import.contact_cells_left_out = report.left_out;
     reader.await.map_err(Failure::failed)??;
     output.print(&import)?;
     match import.rejected() {

@@ -2,8 +2,12 @@
 
 mod birth_date;
 mod contact;
+mod contact_notes;
+mod full_name;
+#[cfg(test)]
+mod tests;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::path::PathBuf;
 
@@ -16,10 +20,11 @@ use jiff::civil::Date;
 
 use self::birth_date::{DateError, DateFormat, parse_birth_date};
 use self::contact::{CONTACT_COLUMNS, read_contact};
+use self::contact_notes::ContactNotes;
 use crate::failure::Failure;
 use crate::list_flags::{ListFlags, describe_list_error, list_notes};
 
-const MEMBER_LIST: ListKind<9> = ListKind {
+const MEMBER_LIST: ListKind<12> = ListKind {
     columns: [
         Column { field: "member_id", names: ID_HEADINGS, is_required: true },
         Column { field: "grade", names: GRADE_HEADINGS, is_required: false },
@@ -30,13 +35,13 @@ const MEMBER_LIST: ListKind<9> = ListKind {
         CONTACT_COLUMNS[3],
         CONTACT_COLUMNS[4],
         CONTACT_COLUMNS[5],
+        CONTACT_COLUMNS[6],
+        CONTACT_COLUMNS[7],
+        CONTACT_COLUMNS[8],
     ],
     key: 0,
     bytes_max: 1 << 30,
 };
-
-/// The most notes on cells of contacts that cannot be read.
-const CONTACT_NOTES_MAX: usize = 20;
 
 #[rustfmt::skip]
 const ID_HEADINGS: &[&str] = &[
@@ -69,7 +74,7 @@ pub(crate) struct MemberList {
     date_format: Option<DateFormat>,
     #[command(flatten)]
     flags: ListFlags,
-    /// Heading of the column with the member id
+    /// Heading of the column with the member id; for a list without ids, that of the e-mail address
     #[arg(long, value_name = "HEADING")]
     id_column: Option<String>,
     /// Heading of the column with the grade
@@ -81,6 +86,9 @@ pub(crate) struct MemberList {
     /// Stored members whose rows look like totals or notes.
     #[arg(skip)]
     pub(crate) known_ids: BTreeSet<String>,
+    /// From the report of an earlier reading.
+    #[arg(skip)]
+    pub(crate) has_both_name_parts: bool,
 }
 
 /// The parts of a member list that are missing or not read.
@@ -88,6 +96,9 @@ pub(crate) struct MemberListReport {
     pub(crate) notes: Vec<String>,
     /// The id of each row that was taken for a total or a note.
     pub(crate) skipped_ids: Vec<String>,
+    /// The number of cells of each contact field that are left out.
+    pub(crate) left_out: BTreeMap<&'static str, u64>,
+    pub(crate) has_both_name_parts: bool,
 }
 
 /// A member with its line, or a wrong row.
@@ -118,22 +129,17 @@ impl MemberList {
             ));
         }
         let file = File::open(&self.file).map_err(|error| refuse(error.to_string()))?;
-        let mut options = ListOptions { known_keys: self.known_ids.clone(), ..self.flags.to_options() };
-        let given = [&self.id_column, &self.grade_column, &self.birth_date_column];
-        for (column, heading) in MEMBER_LIST.columns.iter().zip(given) {
-            options.columns.extend(heading.iter().map(|heading| format!("{}={heading}", column.field)));
-        }
+        let mut options = self.to_options();
         let today = jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date();
-        let (mut notes, mut cell_notes) = (Vec::new(), Vec::new());
+        let (mut notes, mut contacts) = (Vec::new(), ContactNotes::default());
         let mut visit_row = |TableRow { line, cells }| {
-            let report = |cause| {
-                if cell_notes.len() < CONTACT_NOTES_MAX {
-                    cell_notes.push(format!("line {line}: {cause}; the member is imported without it"));
-                }
-            };
-            let read = |[id, grade, birth, contact @ ..]: [Cell; 9]| {
-                let member = self.read_member(&[id, grade, birth], today)?;
-                Ok(Member { contact: read_contact(&contact, report), ..member })
+            let read = |[id, grade, birth, contact @ ..]: [Cell; 12]| {
+                let mut member = self.read_member(&[id, grade, birth], today)?;
+                member.contact = read_contact(&contact, self.has_both_name_parts, |field, cause| {
+                    contacts.add_unreadable(line, field, &cause)
+                });
+                contacts.add_member(line, &member);
+                Ok(member)
             };
             let member = match cells.map_err(RowError::Wrong).and_then(read) {
                 Ok(member) => Ok((line, member)),
@@ -160,6 +166,9 @@ impl MemberList {
             }
         };
         let mut report = outcome.map_err(|interruption| match interruption {
+            Interruption::Table(error @ TableError::NoHeader { field: "member_id", .. }) => {
+                refuse(format!("{error}. A list without ids can use its addresses, as in --id-column Email"))
+            }
             Interruption::Table(error) => refuse(describe_list_error(&error)),
             Interruption::Visitor(failure) => failure,
         })?;
@@ -179,8 +188,40 @@ impl MemberList {
                 ));
             }
         }
-        notes.extend(list_notes(report).into_iter().chain(cell_notes));
-        Ok(MemberListReport { notes, skipped_ids })
+        let has_column = |field| {
+            MEMBER_LIST
+                .columns
+                .iter()
+                .zip(report.has_columns)
+                .any(|(column, has)| has && column.field == field)
+        };
+        let (has_both_name_parts, left_out) =
+            (has_column("first_name") && has_column("last_name"), contacts.left_out.clone());
+        let of_contacts = contacts.into_lines(has_column("email"));
+        notes.extend(list_notes(report).into_iter().chain(of_contacts));
+        Ok(MemberListReport { notes, skipped_ids, left_out, has_both_name_parts })
+    }
+
+    fn to_options(&self) -> ListOptions {
+        let mut options = ListOptions {
+            known_keys: self.known_ids.clone(),
+            key_fields: &["email", "phone", "name"],
+            ..self.flags.to_options()
+        };
+        let given = [&self.id_column, &self.grade_column, &self.birth_date_column];
+        for (column, heading) in MEMBER_LIST.columns.iter().zip(given) {
+            options.columns.extend(heading.iter().map(|heading| format!("{}={heading}", column.field)));
+        }
+        // A user who names the phone's column, or none, gets no other.
+        for spare in ["phone_2=", "phone_3="] {
+            let is_named = |field| {
+                options.columns.iter().any(|choice| choice.to_lowercase().replace(' ', "").starts_with(field))
+            };
+            if is_named("phone=") && !is_named(spare) {
+                options.columns.push(spare.to_owned());
+            }
+        }
+        options
     }
 
     fn read_member(&self, [id, grade, birth]: &[Cell; 3], today: Date) -> Result<Member, RowError> {
@@ -216,7 +257,9 @@ enum RowError {
     Ambiguous(String),
 }
 
-/// Whether a text looks like `1.23457E+11`, as a spreadsheet writes a long number into a CSV file.
+/// Whether a text looks like `1.23457E+11` or `1.23457e11`, as programs write a long number into a CSV file. `12E4` may be a code.
 pub(crate) fn is_rounded_number(text: &str) -> bool {
-    text.contains("E+") && text.replace(',', ".").parse::<f64>().is_ok()
+    text.contains(['E', 'e'])
+        && text.contains(['+', '.', ','])
+        && text.replace(',', ".").parse::<f64>().is_ok()
 }

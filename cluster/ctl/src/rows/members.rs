@@ -1,5 +1,7 @@
 //! The outcome of a member import.
 
+use std::collections::BTreeMap;
+
 use earlybird_proto::v1::{ImportMembersResponse, MemberFault};
 use earlybird_tables::{RowFault, escape_controls};
 use serde::Serialize;
@@ -26,6 +28,9 @@ pub(crate) struct MemberImport {
     /// Fields of contacts that were left out. Their members were imported.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     contact_faults: Vec<LineFault>,
+    /// The number of all such fields, by their name.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) contact_cells_left_out: BTreeMap<&'static str, u64>,
     /// The node's last answer, whose counts are sums over the call.
     #[serde(skip)]
     totals: ImportMembersResponse,
@@ -85,6 +90,9 @@ impl Shown for MemberImport {
             format!("line {}: {}; the member is imported without it", fault.line, fault.description)
         };
         lines.extend(self.contact_faults.iter().map(left_out));
+        for (field, count) in &self.contact_cells_left_out {
+            lines.push(format!("{count} of {rows} rows have an invalid {field}, which is left out"));
+        }
         if self.contacts_written > 0 {
             lines.push(format!("{} contacts written", self.contacts_written));
         }
