@@ -46,13 +46,17 @@ pub fn parse_email(typed: &str) -> Result<String, &'static str> {
     if typed.len() > TYPED_BYTES_MAX {
         return Err(TOO_LONG);
     }
-    let visible: String = typed.chars().filter(|sign| !is_invisible(*sign)).nfc().collect();
+    let visible = straighten(typed);
     if visible.trim().is_empty() {
         return Ok(String::new());
     }
     let (local, domain) = visible.trim().split_once('@').ok_or(INVALID)?;
     let is_allowed = |sign: char| match sign {
         _ if sign.is_ascii() => sign.is_ascii_alphanumeric() || "!#$%&'*+-/=?^_`{|}~".contains(sign),
+        // Quotes, brackets and symbols come from the text around a copied address.
+        '\u{a1}'..='\u{bf}' | '\u{2000}'..='\u{2bff}' | '\u{3001}' | '\u{3008}'..='\u{301f}' | '\u{fffd}' => {
+            false
+        }
         _ => !sign.is_control() && !sign.is_whitespace(),
     };
     if !local.split('.').all(|atom| !atom.is_empty() && atom.chars().all(is_allowed)) {
@@ -65,6 +69,23 @@ pub fn parse_email(typed: &str) -> Result<String, &'static str> {
     let email = format!("{local}@{}", idna::domain_to_unicode(&ascii).0);
     let bytes = email.len().max(local.len() + 1 + ascii.len());
     if local.len() > LOCAL_PART_BYTES_MAX || bytes > EMAIL_BYTES_MAX { Err(TOO_LONG) } else { Ok(email) }
+}
+
+/// Undoes what keyboards and word processors make of ASCII: full-width forms, ligatures, curly apostrophes and dashes.
+fn straighten(typed: &str) -> String {
+    let plain = |sign: char| match sign {
+        '’' | '‘' | 'ʼ' | '´' | '′' => '\'',
+        '\u{2010}'..='\u{2015}' | '\u{2212}' => '-',
+        '。' => '.',
+        other => other,
+    };
+    // Other compatibility forms, such as those of Thai, spell another mailbox.
+    let unfold = |sign: char| {
+        Some(String::from_iter([plain(sign)].into_iter().nfkc().map(plain)))
+            .filter(|text| text.is_ascii())
+            .unwrap_or(sign.into())
+    };
+    String::from_iter(typed.chars().filter(|sign| !is_invisible(*sign)).nfc().map(unfold)).nfc().collect()
 }
 
 /// The form in which parsed addresses are compared.
@@ -103,10 +124,7 @@ pub fn parse_phone(typed: &str) -> Result<String, &'static str> {
     if typed.len() > TYPED_BYTES_MAX {
         return Err(INVALID);
     }
-    let straighten =
-        |sign: char| if matches!(sign, '\u{2010}'..='\u{2015}' | '\u{2212}') { '-' } else { sign };
-    let plain: String = typed.chars().filter(|sign| !is_invisible(*sign)).nfkc().map(straighten).collect();
-    let phone = plain.split_whitespace().collect::<Vec<_>>().join(" ");
+    let phone = straighten(typed).split_whitespace().collect::<Vec<_>>().join(" ");
     let is_valid = phone.len() <= PHONE_CHARS_MAX
         && phone.chars().all(|sign| sign.is_ascii_digit() || " +-./()".contains(sign))
         && (3..=20).contains(&phone.chars().filter(char::is_ascii_digit).count());
@@ -164,6 +182,18 @@ mod tests {
             assert_eq!(email_for_smtp(&email), "Kim@xn--vv4b11d.xn--3e0b707e");
         }
         assert_eq!(email_key(&parse_email("José+1@Example.com").unwrap()), "josé+1@example.com");
+    }
+
+    #[test]
+    fn address_is_straightened() {
+        for (typed, email) in [
+            ("o’dwyer@example.org", "o'dwyer@example.org"),
+            ("ｉｄａ＠ｅｘａｍｐｌｅ。ｏｒｇ", "ida@example.org"),
+            ("oﬃce–1@a‐b.example", "office-1@a-b.example"),
+        ] {
+            assert_eq!(parse_email(typed).as_deref(), Ok(email));
+        }
+        assert!(parse_email("“ida@example.org").is_err() && parse_email("ida，x@example.org").is_err());
     }
 
     #[test]
