@@ -230,7 +230,16 @@ impl WaitingRooms {
     ) -> RoomResult<Vec<v1::Entrant>> {
         let handle = self.loaded.open(room)?;
         self.in_time(async {
-            let mut applicants = self.check_grades(&handle, buyers, rejoin, access_code).await?;
+            let only_buyer = buyers.first().filter(|_| buyers.len() == 1).cloned();
+            let mut applicants = match self.check_grades(&handle, buyers, rejoin, access_code).await {
+                Ok(applicants) => applicants,
+                Err(refusal) => {
+                    return Box::pin(self.find_kept_place(room, &handle, only_buyer, rejoin))
+                        .await
+                        .map(|kept| vec![kept])
+                        .ok_or(refusal);
+                }
+            };
             let entrants = self.enter_applicants(room, &handle, &applicants).await?;
             // Only the performances know which admissions have ended, so those buyers rejoin in a second call.
             let mut has_ended = false;
@@ -358,6 +367,20 @@ impl WaitingRooms {
             }
         }
         Ok(applicants)
+    }
+
+    /// A buyer with a number needs neither a valid code nor an open room to be told of it, unless the call asks for a new number.
+    async fn find_kept_place(
+        &self,
+        room: &str,
+        handle: &RoomHandle,
+        buyer: Option<BuyerId>,
+        rejoins: bool,
+    ) -> Option<v1::Entrant> {
+        let (asking, buyer) = (buyer.clone()?, buyer?);
+        let place = handle.call(move |state, now| Ok(state.enter_again(now, &asking))).await.ok()??;
+        let entrant = self.describe_entrant(room, &buyer, Some(&place)).await.ok()?;
+        (!rejoins || entrant.state() != State::Over).then_some(entrant)
     }
 
     async fn enter_applicants(

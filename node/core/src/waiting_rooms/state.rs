@@ -233,9 +233,7 @@ impl RoomState {
         let enter_one = |applicant: &Applicant| {
             let known = self.find_arrival(applicant);
             if !self.gets_number(now, applicant, known) {
-                let arrival = known?;
-                self.return_waitlist_turn(now, arrival, None);
-                return Some(self.place_of(arrival));
+                return self.enter_again(now, &applicant.buyer);
             }
             let arrival = self.add_arrival(now, applicant.buyer.clone());
             if let Some(left) = known.filter(|known| self.queue.has_left(*known)) {
@@ -244,6 +242,13 @@ impl RoomState {
             Some(self.place_of(arrival))
         };
         Ok(applicants.iter().map(enter_one).collect())
+    }
+
+    /// The place of a buyer who has entered before.
+    pub(super) fn enter_again(&mut self, now: Timestamp, buyer: &BuyerId) -> Option<QueuePlace> {
+        let arrival = self.queue.buyers().find_arrival(buyer.as_str())?;
+        self.return_waitlist_turn(now, arrival, None);
+        Some(self.place_of(arrival))
     }
 
     fn find_arrival(&self, applicant: &Applicant) -> Option<u32> {
