@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use earlybird_core::runtime::time::to_calendar;
-use earlybird_persistence::{Fingerprint, PerformanceId, ShowId};
+use earlybird_engine::Timestamp;
+use earlybird_persistence::{Fingerprint, PerformanceId, RequestId, ShowId};
 use earlybird_proto::v1;
 use jiff::Zoned;
 use jiff::civil::DateTime;
@@ -28,6 +29,7 @@ use crate::api::wire::{names, validate};
 const DATE_IN_ID: &str = "-%Y%m%d-%H%M";
 const DATE_IN_ID_BYTES: usize = "-20270501-1930".len();
 const ID_BYTES_MAX: usize = 63;
+const ID_ATTEMPTS_MAX: u32 = 20;
 
 impl Api {
     pub(in crate::api::services) async fn copy_performance(
@@ -109,7 +111,10 @@ impl CatalogService {
         let (zone, now) =
             (find_zone(&self.node, original.as_str(), &info.venue).await?, self.node.clock.now());
         let id = match request.performance_id.as_str() {
-            "" => name_date(original.as_str(), &to_calendar(start).to_zoned(zone.clone())),
+            "" => {
+                self.find_free_id(original, &to_calendar(start).to_zoned(zone.clone()), (start, request_id))
+                    .await?
+            }
             given => given.to_owned(),
         };
         names::chosen_id("performance_id", &id)?;
@@ -146,15 +151,45 @@ impl CatalogService {
         wrong.into_result(Reason::InvalidPerformance)?;
         self.check_and_create((id, info.venue.clone()), copy, Some(stamp), Violations::default()).await
     }
+
+    /// Passes over the ids of dates that were deleted, cancelled or moved. It stops at a date with this start, so that none exists twice.
+    async fn find_free_id(
+        &self,
+        original: &PerformanceId,
+        local_start: &Zoned,
+        (start, request): (Timestamp, RequestId),
+    ) -> Result<String, Problem> {
+        let (store, catalog) = (&self.node.store, &self.node.catalog);
+        for attempt in 1..ID_ATTEMPTS_MAX {
+            let id = PerformanceId::from(name_date(original.as_str(), attempt, local_start));
+            if store.performance(&id).await?.is_none_or(|row| row.request_id == request) {
+                return Ok(id.to_string());
+            }
+            let changes =
+                catalog.changes(&id, &id).await?.pop().map(|(_, changes)| changes).unwrap_or_default();
+            let has_moved = changes.terms.is_some_and(|terms| terms.start_time != Some(start));
+            if !changes.is_deleted && !has_moved && store.cancellations(&id, &id).await?.is_empty() {
+                return Ok(id.to_string());
+            }
+        }
+        Ok(name_date(original.as_str(), ID_ATTEMPTS_MAX, local_start))
+    }
 }
 
-/// `carmen-20270508-1930` for a copy of `carmen` or of `carmen-20270501-1930`.
-fn name_date(original: &str, start: &Zoned) -> String {
-    let (run, date) = original.split_at(original.len().saturating_sub(DATE_IN_ID_BYTES));
-    let run = if DateTime::strptime(DATE_IN_ID, date).is_ok() { run } else { original };
+/// `carmen-20270508-1930` for a copy of `carmen` or of `carmen-20270501-1930`. The second attempt is `carmen-20270508-1930-2`.
+fn name_date(original: &str, attempt: u32, start: &Zoned) -> String {
+    let number = if attempt > 1 { format!("-{attempt}") } else { String::new() };
+    let unnumbered =
+        original.rsplit_once('-').filter(|(_, last)| last.parse::<u32>().is_ok()).map(|(rest, _)| rest);
+    let mut parts = [original]
+        .into_iter()
+        .chain(unnumbered)
+        .map(|id| id.split_at(id.len().saturating_sub(DATE_IN_ID_BYTES)));
+    let run =
+        parts.find(|(_, date)| DateTime::strptime(DATE_IN_ID, date).is_ok()).map_or(original, |(run, _)| run);
     format!(
-        "{}{}",
-        run[..run.len().min(ID_BYTES_MAX - DATE_IN_ID_BYTES)].trim_end_matches('-'),
+        "{}{}{number}",
+        run[..run.len().min(ID_BYTES_MAX - DATE_IN_ID_BYTES - number.len())].trim_end_matches('-'),
         start.strftime(DATE_IN_ID)
     )
 }
