@@ -3,7 +3,7 @@
 use std::fmt::{self, Debug};
 
 use async_trait::async_trait;
-use earlybird_text::search::contact_search_text;
+use earlybird_text::search::{contact_search_text, list_contact_keys};
 
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, UnixMillis};
@@ -43,7 +43,11 @@ impl ContactRow {
     }
 
     #[must_use]
-    pub fn search_text(&self) -> String {
+    pub fn list_search_keys(&self) -> Vec<String> {
+        list_contact_keys(&self.name, &self.email, &self.phone)
+    }
+
+    pub(crate) fn search_text(&self) -> String {
         contact_search_text(&self.name, &self.email, &self.phone)
     }
 }

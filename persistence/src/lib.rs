@@ -50,6 +50,7 @@ mod payments;
 mod postgres;
 mod receivers;
 mod seals;
+mod search;
 mod sellers;
 mod shared;
 mod shows;
@@ -83,8 +84,8 @@ pub use base::requests::{CreateOutcome, Fingerprint, RequestId};
 pub use base::written;
 pub use booking_prefixes::BookingPrefixStore;
 pub use catalog::{
-    AwakePerformances, CancellationRow, CatalogStore, NewPerformance, NewVenue, PerformanceChangesRow,
-    PerformanceRow, VenueRow,
+    AwakePerformances, CancellationRow, CatalogStore, CurrentPerformance, NewPerformance, NewVenue,
+    PerformanceChangesRow, PerformanceEnd, PerformanceRow, VenueRow,
 };
 pub use clock::ClockStore;
 pub use cluster::{
@@ -118,11 +119,15 @@ pub use order_contacts::{OrderContactFilter, OrderContactKey, OrderContactRow, O
 pub use orders::details::{
     ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails, ResaleDetails, TaxDetails,
 };
-pub use orders::{DamagedOrder, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderStore, OrderSummary};
+pub use orders::{
+    DamagedOrder, LATE_CHANGE_MS, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderStore, OrderSummary,
+};
 pub use payments::{DepositAccountRow, PaymentStore, RefundAccount, WebhookRow};
 pub use postgres::PostgresStore;
 pub use receivers::{DELIVERIES_MAX, DeliveryRow, DeliveryState, ReceiverRow, ReceiverStore};
 pub use seals::{JournalHead, JournalHeads, Seal, SealStore};
+pub use search::places::ContactPlace;
+pub use search::{IndexWork, SearchStore};
 pub use sellers::{PictureRow, SellerRow, SellerStore};
 pub use shows::{LISTED_SALES_MAX, ListedSaleRow, ListingCursor, ShowChange, ShowRow, ShowStore};
 pub use sign_ins::{AddressRow, SignInRow, SignInStore};

@@ -27,6 +27,7 @@ use crate::orders::OrderStore;
 use crate::payments::PaymentStore;
 use crate::receivers::ReceiverStore;
 use crate::seals::SealStore;
+use crate::search::SearchStore;
 use crate::sellers::SellerStore;
 use crate::shows::ShowStore;
 use crate::sign_ins::SignInStore;
@@ -47,7 +48,7 @@ combine!(AuditStore: SaleStore + ClockStore + OrderStore + SealStore, "For the a
 combine!(BillingStore: PaymentStore + DifferenceStore + OrderStore + CatalogStore, "For payments, refunds and reconciliation.");
 combine!(BuyerErasureStore: SaleStore + BallotStore + DifferenceStore + WaitingRoomStore, "For the job that erases a buyer.");
 combine!(CatalogCacheStore: CatalogStore + AdminChangeStore + SellerStore, "For the cache of venues and performances.");
-combine!(ContactBookStore: ContactStore + OrderContactStore + OrderStore + SignInStore + BookingPrefixStore, "For contacts and booking references.");
+combine!(ContactBookStore: ContactStore + OrderContactStore + OrderStore + SignInStore + BookingPrefixStore + SearchStore, "For contacts and booking references.");
 combine!(CouponExpiryStore: CouponStore + JobStore, "For the job that expires coupons and prunes old jobs.");
 combine!(FeedStore: CommitStore + JournalStore + OrderStore, "For the change feed.");
 combine!(JobRunnerStore: JobStore + ClusterStore, "For running jobs.");

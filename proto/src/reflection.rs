@@ -102,7 +102,7 @@ mod tests {
             r#""record_time":"2027-01-15T08:00:00.005Z","scan_time":"2027-01-15T08:00:00.005Z","scanner":3,"seat":3,"#,
             r#""seat_label":$,"ticket_type":$,"undone":true,"verdict":"VALID"},"#,
             r#""seat_labels":[$],"seats":[3],"start_time":"2027-01-15T08:00:00.005Z","#,
-            r#""taxes":[{"basis_points":3,"gross_minor":-7,"rate":$,"tax_minor":-7}],"#,
+            r#""taxes":[{"basis_point_tenths":3,"basis_points":3,"gross_minor":-7,"rate":$,"tax_minor":-7}],"#,
             r#""type":"PAID","waited_for":3}"#,
         );
         let write = |change: Vec<u8>| write_change_json(&change).expect("JSON").to_string();

@@ -174,6 +174,7 @@ impl Settings {
                 || extension.sign_in_required
                 || extension.is_draft
                 || !extension.relative_times.is_empty()
+                || extension.tax.iter().flat_map(|tax| &tax.rates).any(|rate| rate.basis_point_tenths > 0)
             {
                 Form::V11
             } else if extension.remaining_seats_must_qualify

@@ -7,9 +7,10 @@ use crate::{
 };
 
 /// The tax in a gross amount that is not negative, rounded half up.
-fn compute_tax_minor(gross_minor: i64, basis_points: u32) -> i64 {
-    let gross_points = i128::from(TAX_BASIS_POINTS_MAX) + i128::from(basis_points);
-    let tax = (2 * i128::from(gross_minor) * i128::from(basis_points) + gross_points) / (2 * gross_points);
+fn compute_tax_minor(gross_minor: i64, basis_points: u32, tenths: u32) -> i64 {
+    let rate = 10 * i128::from(basis_points) + i128::from(tenths);
+    let gross_rate = 10 * i128::from(TAX_BASIS_POINTS_MAX) + rate;
+    let tax = (2 * i128::from(gross_minor) * rate + gross_rate) / (2 * gross_rate);
     i64::try_from(tax).expect("the tax is less than the amount that includes it")
 }
 
@@ -24,10 +25,7 @@ impl TaxTerms {
         let mut named =
             [&self.default_rate, &self.fee_rate].into_iter().chain(self.rate_by_ticket_type.values());
         let is_sound = !self.rates.is_empty()
-            && self
-                .rates
-                .iter()
-                .all(|rate| !rate.name.is_empty() && rate.basis_points <= TAX_BASIS_POINTS_MAX)
+            && self.rates.iter().all(|rate| !rate.name.is_empty() && rate.is_in_range())
             && named.all(|name| name.is_empty() || self.find_rate(name).is_some());
         if is_sound {
             Ok(())
@@ -60,9 +58,17 @@ impl Settings {
         let mut taxes = Vec::with_capacity(charges.len());
         for (line, charge) in (0..).zip(charges) {
             let mut add = |is_booking_fee, rate: &TaxRate, gross_minor| {
-                let TaxRate { name: rate, basis_points } = rate.clone();
-                let tax_minor = compute_tax_minor(gross_minor, basis_points);
-                taxes.push(LineTax { line, is_booking_fee, rate, basis_points, gross_minor, tax_minor });
+                let TaxRate { name: rate, basis_points, basis_point_tenths } = rate.clone();
+                let tax_minor = compute_tax_minor(gross_minor, basis_points, basis_point_tenths);
+                taxes.push(LineTax {
+                    line,
+                    is_booking_fee,
+                    rate,
+                    basis_points,
+                    basis_point_tenths,
+                    gross_minor,
+                    tax_minor,
+                });
             };
             let rate = terms.rate_of_ticket(&charge.ticket_type);
             match terms.find_rate(&terms.fee_rate).filter(|other| *other != rate && charge.fee_minor > 0) {
@@ -103,7 +109,7 @@ impl OrderView<'_> {
             fee_left_minor -= kept_minor;
             for (tax, share_minor) in parts.into_iter().zip(spread(kept_minor, weights.iter().copied())) {
                 tax.gross_minor -= share_minor;
-                tax.tax_minor -= compute_tax_minor(share_minor, tax.basis_points);
+                tax.tax_minor -= compute_tax_minor(share_minor, tax.basis_points, tax.basis_point_tenths);
             }
         }
         taxes

@@ -31,6 +31,10 @@ pub struct TaxRate {
     /// Of the net amount.
     #[prost(uint32, tag = "2")]
     pub basis_points: u32,
+    /// The third decimal of the percentage, from format 11 on. A rate without basis points has none.
+    #[prost(uint32, tag = "3")]
+    #[serde(skip_serializing_if = "is_zero")]
+    pub basis_point_tenths: u32,
 }
 
 /// The tax of one line of an order, or of its booking fee if that has another rate.
@@ -51,4 +55,22 @@ pub struct LineTax {
     pub gross_minor: i64,
     #[prost(int64, tag = "6")]
     pub tax_minor: i64,
+    #[prost(uint32, tag = "7")]
+    #[serde(skip_serializing_if = "is_zero")]
+    pub basis_point_tenths: u32,
+}
+
+impl TaxRate {
+    /// Whether it is 0, or from 0.01% to 100%.
+    #[must_use]
+    pub fn is_in_range(&self) -> bool {
+        match self.basis_point_tenths {
+            0 => self.basis_points <= TAX_BASIS_POINTS_MAX,
+            tenths => tenths < 10 && (1..TAX_BASIS_POINTS_MAX).contains(&self.basis_points),
+        }
+    }
+}
+
+fn is_zero(number: &u32) -> bool {
+    *number == 0
 }

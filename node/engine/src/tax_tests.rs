@@ -6,8 +6,10 @@ use crate::testing::{Stage, coupon, layout, settings};
 use crate::*;
 
 fn taxed(price_minor: i64, rates: &[(&str, u32)]) -> Settings {
-    let rates =
-        rates.iter().map(|&(name, basis_points)| TaxRate { name: name.into(), basis_points }).collect();
+    let rates = rates
+        .iter()
+        .map(|&(name, basis_points)| TaxRate { name: name.into(), basis_points, basis_point_tenths: 0 })
+        .collect();
     let tax = Some(TaxTerms { rates, ..TaxTerms::default() });
     let extension = Some(Box::new(TermsExtension { tax, ..TermsExtension::default() }));
     Settings { price_minor_by_category: vec![price_minor], extension, ..settings(Limits::default()) }

@@ -65,6 +65,7 @@ pub(crate) fn write_content(
         poster,
         text_colour => parse_colour(&letter.seller.colour).map(choose_text_colour),
         language => language.tag.as_str(),
+        direction => language.direction(),
         subject => subject.as_str(),
         paragraphs => Serde(paragraphs),
         link => Serde(link),
@@ -283,8 +284,7 @@ impl<'l> LetterWriter<'l> {
                 rows.push(self.row(label, self.money(minor)?)?);
             }
         }
-        for (&(basis_points, tax_minor), rate) in order.taxes.iter().zip(&order.tax_names) {
-            let percent = (f64::from(basis_points) / 100.0).to_string();
+        for ((percent, tax_minor), rate) in order.taxes.iter().cloned().zip(&order.tax_names) {
             let label = fill_in(
                 &self.language.templates,
                 "formats.tax",

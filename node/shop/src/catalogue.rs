@@ -1,6 +1,6 @@
 //! The facts that are the same for all buyers: performances, venues, shows and seat counts. All are cached.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use crate::cache::Cache;
 use crate::node::{NodeClient, Outcome, ShopError};
 use crate::sellers::SellerCache;
 use crate::settings::Settings;
-use crate::values::{has_come, show, to_ms};
+use crate::values::{has_come, now_ms, show, to_ms};
 
 /// An event's own page keeps the facts that seldom change this many times longer than its seat counts.
 const SELDOM: u32 = 60;
@@ -25,7 +25,7 @@ pub(crate) struct Catalogue {
     pub(crate) sellers: SellerCache,
     /// The venues that the log has named for their time zone.
     warned: parking_lot::Mutex<BTreeSet<String>>,
-    all_performances: Cache<Vec<v1::Performance>>,
+    all_performances: Cache<Vec<Arc<v1::Performance>>>,
     performances: Cache<v1::Performance>,
     venues: Cache<v1::Venue>,
     places: Cache<Places>,
@@ -35,9 +35,19 @@ pub(crate) struct Catalogue {
     ballots: Cache<v1::Ballot>,
 }
 
-/// The seats of a venue by index.
+/// The seats of a venue by index, and their numbers by category and by whether they are companion seats.
 #[derive(Debug)]
-pub(crate) struct Places(pub(crate) Vec<v1::Seat>);
+pub(crate) struct Places(pub(crate) Vec<v1::Seat>, BTreeMap<(String, bool), usize>);
+
+impl Places {
+    fn new(seats: Vec<v1::Seat>) -> Self {
+        let mut counts = BTreeMap::new();
+        for seat in &seats {
+            *counts.entry((seat.category.clone(), seat.companion_of.is_some())).or_default() += 1;
+        }
+        Self(seats, counts)
+    }
+}
 
 impl Object for Places {
     fn get_value(self: &Arc<Self>, index: &Value) -> Option<Value> {
@@ -76,14 +86,19 @@ impl Catalogue {
         }
     }
 
-    pub(crate) async fn list_performances(&self) -> Outcome<Arc<Vec<v1::Performance>>> {
-        let ask = |page_token| v1::ListPerformancesRequest { page_size: 1_000, page_token };
+    /// Those that are not over.
+    pub(crate) async fn list_performances(&self) -> Outcome<Arc<Vec<Arc<v1::Performance>>>> {
+        let from_time = Some(earlybird_proto::time::timestamp(now_ms()));
+        let ask = |page_token| v1::ListPerformancesRequest { page_size: 1_000, page_token, from_time };
         self.all_performances
             .get(
                 "",
                 self.age_max,
                 self.node.list_all(ask, |page| {
-                    (page.performances.into_iter().filter(|date| !date.draft).collect(), page.next_page_token)
+                    (
+                        page.performances.into_iter().filter(|date| !date.draft).map(Arc::new).collect(),
+                        page.next_page_token,
+                    )
                 }),
             )
             .await
@@ -201,7 +216,7 @@ impl Catalogue {
             page_token,
             ..Default::default()
         };
-        Ok(Places(self.node.list_all(ask, |page| (page.seats, page.next_page_token)).await?))
+        Ok(Places::new(self.node.list_all(ask, |page| (page.seats, page.next_page_token)).await?))
     }
 }
 
@@ -257,35 +272,61 @@ impl Event {
             && !has_come(policy.and_then(|policy| policy.close_time).or(self.performance.start_time))
     }
 
-    /// The price of a standard ticket for each seat, without the booking fee.
-    pub(crate) fn list_seat_prices(&self) -> Vec<i64> {
-        let of_category = |category: &str| {
-            self.performance
-                .prices
-                .iter()
-                .find(|price| price.category == category)
-                .map_or(0, |price| price.amount_minor)
-        };
-        let mut prices: Vec<i64> = self.places.0.iter().map(|seat| of_category(&seat.category)).collect();
+    fn price_of_category(&self, category: &str) -> i64 {
+        self.performance
+            .prices
+            .iter()
+            .find(|price| price.category == category)
+            .map_or(0, |price| price.amount_minor)
+    }
+
+    /// The seats with a price of their own, by index.
+    fn list_own_prices(&self) -> BTreeMap<usize, i64> {
+        let mut prices = BTreeMap::new();
         for own in &self.performance.seat_prices {
             let amount = match &own.price {
                 Some(Price::AmountMinor(amount)) => *amount,
-                Some(Price::Category(category)) => of_category(category),
+                Some(Price::Category(category)) => self.price_of_category(category),
                 None => continue,
             };
-            for &seat in &own.seats {
-                prices.get_mut(seat as usize).into_iter().for_each(|price| *price = amount);
-            }
+            prices.extend(own.seats.iter().map(|&seat| (seat as usize, amount)));
         }
         prices
     }
 
-    /// The lowest price of a seat that can be bought alone, with its booking fee.
+    /// The price of a standard ticket for each seat, without the booking fee.
+    pub(crate) fn list_seat_prices(&self) -> Vec<i64> {
+        let (own, seats) = (self.list_own_prices(), self.places.0.iter().enumerate());
+        seats
+            .map(|(index, seat)| {
+                own.get(&index).copied().unwrap_or_else(|| self.price_of_category(&seat.category))
+            })
+            .collect()
+    }
+
+    /// The lowest price of a seat that can be bought alone, with its booking fee. A list asks for each date, so it does not read all seats.
     pub(crate) fn find_lowest_price(&self) -> Option<i64> {
-        let is_released = has_come(self.performance.companion_release_time);
-        let prices = self.list_seat_prices().into_iter().zip(&self.places.0);
+        let (Places(seats, counts), is_released) =
+            (&*self.places, has_come(self.performance.companion_release_time));
+        let mut counts = BTreeMap::from_iter(
+            counts.iter().map(|((category, is_companion), count)| ((&**category, *is_companion), *count)),
+        );
+        let mut prices = Vec::new();
+        for (seat, price) in
+            self.list_own_prices().into_iter().filter_map(|(index, price)| Some((seats.get(index)?, price)))
+        {
+            counts.entry((&seat.category, seat.companion_of.is_some())).and_modify(|count| *count -= 1);
+            prices.push((price, seat.companion_of.is_some()));
+        }
+        counts.retain(|_, count| *count > 0);
+        prices.extend(
+            counts
+                .into_keys()
+                .map(|(category, is_companion)| (self.price_of_category(category), is_companion)),
+        );
         let lowest = prices
-            .filter(|(_, seat)| is_released || seat.companion_of.is_none())
+            .into_iter()
+            .filter(|(_, is_companion)| is_released || !is_companion)
             .map(|(price, _)| price)
             .min();
         lowest.map(|price| price.saturating_add(self.performance.booking_fee_minor))

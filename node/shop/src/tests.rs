@@ -35,6 +35,12 @@ fn open(config: &[u8], files: &[(&str, &str)], simulator: Option<Simulator>) -> 
 async fn wrong_settings_are_refused_with_their_key() {
     for (config, cause) in [
         ("nmae = 'a'", "nmae"),
+        ("port = 1\rname = “a”", "line 2: name: the line has a special space or a curly quote"),
+        ("files_dir = \"C:\\shop\"", "write a path with /"),
+        ("port = '80'", "port: must be a whole number"),
+        ("sign_in = 'yes'", "not one of off, optional, required"),
+        ("status_listen = '8001'", "with a port"),
+        ("host = '0.0.0.0:80'", "without a port"),
         ("sign_in = 'required'", "secret_file"),
         ("secret_file = 'short'", "at least 32"),
         ("url = 'https://a.example/tickets'", "without a path"),
@@ -53,7 +59,7 @@ async fn wrong_settings_are_refused_with_their_key() {
         ("trusted_proxies = ['0.0.0.0/0']", "every client"),
         ("guests_per_client_max = 0", "1 to 1,000"),
         ("codes_per_client_max = 0", "1 to 1,000,000"),
-        ("[[openid]]\nscope = []", "unknown field `scope`"),
+        ("[[openid]]\nscope = []", "line 2: scope: no such key; did you mean \"scopes\"?"),
         (
             "openid = { name = 'a', issuer = 'https://a.example', client_id = 'a', scopes = ['a, b'] }",
             "openid.scopes",
@@ -197,7 +203,7 @@ fn next_page_stays_in_the_shop() {
 
 #[tokio::test]
 async fn callers_at_one_time_share_a_read() {
-    let (cache, reads) = (Cache::default(), AtomicUsize::new(0));
+    let (cache, reads) = (Cache::<usize>::default(), AtomicUsize::new(0));
     let get = |age_max| {
         cache.get("key", age_max, async {
             tokio::task::yield_now().await;

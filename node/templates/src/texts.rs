@@ -6,10 +6,12 @@ use std::sync::Arc;
 
 use earlybird_text::contacts::parse_language;
 use earlybird_text::file::read_text_file;
+use earlybird_text::toml_faults::explain_toml_error;
 use minijinja::syntax::SyntaxConfig;
 use minijinja::{Environment, UndefinedBehavior};
 
 const ENGLISH: &str = "en";
+const LANGUAGE_NAME: &str = "words.language_name";
 const FILE_BYTES_MAX: u64 = 1024 * 1024;
 /// Instructions of one template. Without a limit, a mistaken loop would never end.
 const FUEL: u64 = 10_000_000;
@@ -36,6 +38,16 @@ pub struct Language {
     pub templates: Arc<Environment<'static>>,
 }
 
+impl Language {
+    /// The value of HTML's attribute `dir`.
+    #[must_use]
+    pub fn direction(&self) -> &'static str {
+        let is_usual =
+            ["ar", "ckb", "dv", "fa", "he", "ps", "sd", "ug", "ur", "yi"].contains(&main_language(&self.tag));
+        if is_usual && !self.tag.contains("-latn") || self.tag.contains("-arab") { "rtl" } else { "ltr" }
+    }
+}
+
 impl Texts {
     #[must_use]
     pub fn built_in(own: &BuiltInTexts) -> Self {
@@ -51,7 +63,7 @@ impl Texts {
             let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
             let read = || {
                 read_text_file(&path, FILE_BYTES_MAX)
-                    .map(|text| text.replace("\r\n", "\n"))
+                    .map(|text| text.replace("\r\n", "\n").replace('\r', "\n"))
                     .map_err(|error| error.to_string())
             };
             let added = match name.strip_suffix(".toml") {
@@ -103,6 +115,11 @@ impl Texts {
                     if layouts.contains_key(name) { what } else { format!("{tag}.toml: {what}") }
                 }));
             }
+            // Under the name of English, or of its main language, nobody could choose it.
+            let is_unnamed = !built_in.contains_key(tag) && !custom[tag].contains_key(LANGUAGE_NAME);
+            if is_unnamed && base.contains_key(LANGUAGE_NAME) {
+                templates.add_template_owned(LANGUAGE_NAME, tag.to_owned()).ok();
+            }
             all.insert(tag.to_owned(), Arc::new(templates));
         }
         faults.sort();
@@ -133,7 +150,7 @@ fn main_language(tag: &str) -> &str {
 
 fn parse_texts(text: &str) -> Result<TemplateSources, String> {
     let sections: BTreeMap<String, TemplateSources> =
-        toml::from_str(text).map_err(|error| error.to_string())?;
+        toml::from_str(text).map_err(|error| explain_toml_error(text, error.span(), error.message()))?;
     let name_all = |(section, texts): (String, TemplateSources)| {
         texts.into_iter().map(move |(key, text)| (format!("{section}.{key}"), text))
     };

@@ -30,7 +30,7 @@ const PERSISTENCE_LAYERS: Layers = &[
     &["access_codes", "sellers", "shows"],
     &["admin_changes"],
     &["coupons", "erasures", "members"],
-    &["commits", "seals"],
+    &["commits", "seals", "search"],
     &["journal", "order_contacts"],
     &[
         "admin_log",

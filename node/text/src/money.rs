@@ -1,6 +1,9 @@
 //! Amounts of money in major units, as people and spreadsheets write them. The decimals of a currency come from ISO 4217.
 
 use iso_currency::Currency;
+use unicode_normalization::UnicodeNormalization as _;
+
+use crate::decimals::{DecimalFault, scale_decimal};
 
 /// Why a text is not an amount.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -9,6 +12,8 @@ pub enum AmountError {
     Currency(String),
     #[error("{0:?} is not an amount; write digits with an optional decimal point, such as 1250 or 25.50")]
     Syntax(String),
+    #[error("{0:?} may have thousands or decimals; write it like 1250 or 1.25")]
+    Ambiguous(String),
     #[error("{text:?} has too many decimals: {currency} has {decimals}")]
     Decimals { text: String, currency: String, decimals: u32 },
     #[error("{0:?} is too large")]
@@ -42,24 +47,28 @@ pub fn format_amount(amount_minor: impl Into<i128>, currency: &str) -> String {
     format!("{sign}{}.{:02$}", size / unit, size % unit, decimals as usize)
 }
 
-/// The reverse of [`format_amount`]. Grouping is refused, because `1,250` and `1.250` differ between countries.
+/// The reverse of [`format_amount`]. It also reads `12,50` and `€1.250,00`, but not `1,250`, which differs between countries.
 ///
 /// # Errors
 /// See [`AmountError`].
 pub fn parse_amount(text: &str, currency: &str) -> Result<i64, AmountError> {
     let decimals = currency_decimals(currency).ok_or_else(|| AmountError::Currency(currency.to_owned()))?;
-    let trimmed = text.trim();
-    let (sign, digits) = trimmed.strip_prefix('-').map_or(("", trimmed), |digits| ("-", digits));
-    let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
-    if whole.is_empty() || !whole.bytes().chain(fraction.bytes()).all(|byte| byte.is_ascii_digit()) {
-        return Err(AmountError::Syntax(text.to_owned()));
-    }
-    if fraction.len() > decimals as usize {
-        return Err(AmountError::Decimals { text: text.to_owned(), currency: currency.to_owned(), decimals });
-    }
-    format!("{sign}{whole}{fraction:0<0$}", decimals as usize)
-        .parse()
-        .map_err(|_| AmountError::TooLarge(text.to_owned()))
+    let (plain, symbol) = (
+        String::from_iter(text.nfkc()),
+        Currency::from_code(currency).map(|found| found.symbol().symbol).unwrap_or_default(),
+    );
+    let bare = [currency, &symbol].iter().fold(plain.trim(), |rest, unit| {
+        rest.strip_prefix(unit).or(rest.strip_suffix(unit)).unwrap_or(rest).trim()
+    });
+    let (sign, number) = bare.strip_prefix('-').map_or(("", bare), |number| ("-", number));
+    let digits = scale_decimal(number, decimals as usize).map_err(|fault| match fault {
+        DecimalFault::Syntax => AmountError::Syntax(text.to_owned()),
+        DecimalFault::Ambiguous => AmountError::Ambiguous(text.to_owned()),
+        DecimalFault::Decimals => {
+            AmountError::Decimals { text: text.to_owned(), currency: currency.to_owned(), decimals }
+        }
+    })?;
+    format!("{sign}{digits}").parse().map_err(|_| AmountError::TooLarge(text.to_owned()))
 }
 
 /// The sentence that tells a venue how much its balance at the provider lacks, from the waiting refunds with their currencies.
@@ -97,6 +106,19 @@ mod tests {
     }
 
     #[test]
+    fn typed_number_is_read_if_it_has_one_meaning() {
+        for line in include_str!("../tests/typed_numbers.tsv").lines() {
+            let [typed, unit, expected] = line.split('\t').collect::<Vec<_>>()[..] else { panic!("{line}") };
+            let read = if unit == "%" {
+                crate::decimals::parse_percent(typed, 3).map(i64::from)
+            } else {
+                parse_amount(typed, unit).ok()
+            };
+            assert_eq!(read, expected.parse().ok(), "{line}");
+        }
+    }
+
+    #[test]
     fn every_currency_round_trips() {
         assert!(all_currencies().count() > 150);
         let mut state = 36_i64;
@@ -118,10 +140,10 @@ mod tests {
     #[test]
     fn ambiguous_or_impossible_amount_is_refused() {
         for (text, currency, cause) in [
-            ("1,250", "USD", "not an amount"),
+            ("1,250", "USD", "thousands or decimals"),
             ("", "USD", "not an amount"),
-            ("1.250", "EUR", "EUR has 2"),
-            ("99.000", "KRW", "KRW has 0"),
+            ("0.125", "EUR", "EUR has 2"),
+            ("99.5", "KRW", "KRW has 0"),
             ("99999999999999999999", "KRW", "too large"),
             ("1", "WON", "ISO 4217"),
         ] {

@@ -1,37 +1,52 @@
 //! The one rule by which a typed text finds a buyer, in lists of orders and of contacts.
 
 use crate::names::{Matching, comparison_key};
+use crate::phones::{find_national_digits, keep_digits, phone_key};
 
 const PHONE_DIGITS_MIN: usize = 3;
-/// A longer number may have a country code or a trunk prefix, so only its end is compared.
-const PHONE_DIGITS_COMPARED: usize = 9;
+/// Fewer letters are inside most names and addresses, so beside other words they must start a word.
+const INNER_LETTERS_MIN: usize = 3;
 /// Shorter texts would be a part of most booking references.
 const REFERENCE_PART_MIN: usize = 4;
+/// The letters of booking references. Without vowels, so that no prefix is a word.
+pub const REFERENCE_LETTERS: &[u8; 16] = b"BCDGHJLMPQRTVWXZ";
 
 /// A typed text in the forms that are compared.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BuyerSearch {
-    /// The comparison key of the text.
+    /// The search key of the whole text.
     pub key: String,
-    /// The digits, if the text looks like a phone number; otherwise the key.
-    pub phone_key: String,
+    /// The words of each spelling of the text. A phone number is one word.
+    spellings: Vec<Vec<String>>,
 }
 
 impl BuyerSearch {
     #[must_use]
     pub fn new(typed: &str) -> Self {
-        let key = comparison_key(typed, Matching::Search);
-        let digits: String = key.chars().filter(char::is_ascii_digit).collect();
-        let is_phone = digits.len() >= PHONE_DIGITS_MIN
-            && !key.contains(|sign: char| sign.is_alphabetic() || sign == '@');
-        let end = &digits[digits.len().saturating_sub(PHONE_DIGITS_COMPARED)..];
-        Self { phone_key: if is_phone { end.to_owned() } else { key.clone() }, key }
+        let spellings = list_spellings(typed).iter().map(|key| split_words(key)).collect();
+        Self { key: search_key(typed), spellings }
     }
 
-    /// Whether it finds the contact with this [`contact_search_text`].
+    /// Whether it finds the contact with these [`list_contact_keys`].
     #[must_use]
-    pub fn finds_contact(&self, search_text: &str) -> bool {
-        search_text.contains(&self.key) || search_text.contains(&self.phone_key)
+    pub fn finds_contact(&self, keys: &[String]) -> bool {
+        let has_word =
+            |word: &String| keys.iter().any(|key| has_part(key, word) || has_joined_words(key, word));
+        keys.iter().any(|key| key.contains(&self.key))
+            || self.spellings.iter().any(|words| words.iter().all(has_word))
+    }
+
+    /// Whether it finds an id or a reference. One with spaces may be a person's name, and is searched as one.
+    #[must_use]
+    pub fn finds_id(&self, id: &str) -> bool {
+        let key = search_key(id);
+        if key.contains(' ') { self.finds_contact(&[key]) } else { key.contains(&self.key) }
+    }
+
+    /// For an index: the keys of each match contain all words of one of these lists, apart from spaces and punctuation.
+    #[must_use]
+    pub fn spellings(&self) -> &[Vec<String>] {
+        &self.spellings
     }
 
     /// The key, if it is compared with booking references.
@@ -42,10 +57,71 @@ impl BuyerSearch {
     }
 }
 
-/// The text in which a search looks for a contact. No key has a line break, so a match stays within one field.
+/// The form in which a text is searched.
+#[must_use]
+pub fn search_key(text: &str) -> String {
+    comparison_key(text, Matching::Search).replace(['’', '‘', 'ʼ', '`'], "'")
+}
+
+/// The keys in which a search looks for a contact.
+#[must_use]
+pub fn list_contact_keys(name: &str, email: &str, phone: &str) -> Vec<String> {
+    let others = [search_key(email), keep_digits(phone)].into_iter().chain(find_national_digits(phone));
+    list_spellings(name).into_iter().chain(others).collect()
+}
+
+/// The search key, and for `Müller` also `mueller`.
+fn list_spellings(text: &str) -> Vec<String> {
+    let mut spellings = vec![search_key(text)];
+    if !text.is_ascii() {
+        let folded = comparison_key(text, Matching::Name);
+        spellings.push(search_key(
+            &folded.replace('ä', "ae").replace(['ö', 'ø'], "oe").replace('ü', "ue").replace('å', "aa"),
+        ));
+        spellings.dedup();
+    }
+    spellings
+}
+
+/// Returns at least one word.
+fn split_words(key: &str) -> Vec<String> {
+    let is_phone = |text: &str| {
+        keep_digits(text).len() >= PHONE_DIGITS_MIN
+            && !text.contains(|sign: char| sign.is_alphabetic() || sign == '@')
+    };
+    let words = key
+        .split([' ', ',', ';'])
+        .map(|word| word.trim_matches(['.', '<', '>', '(', ')', '"', '“', '”', '&']));
+    let mut words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    if is_phone(key) || words.is_empty() || !key.contains([' ', ',', ';', '<', '"']) {
+        words = vec![key];
+    }
+    words.into_iter().map(|word| if is_phone(word) { phone_key(word) } else { word.to_owned() }).collect()
+}
+
+fn has_part(key: &str, word: &str) -> bool {
+    let is_short = word.chars().count() < INNER_LETTERS_MIN && word.chars().all(char::is_lowercase);
+    key.match_indices(word).any(|(at, _)| !is_short || !key[..at].ends_with(char::is_alphabetic))
+}
+
+/// Whether the word is a run of whole words of the key, joined in another way: `obrien` in `sean o'brien`.
+fn has_joined_words(key: &str, word: &str) -> bool {
+    let is_joiner = |sign: char| matches!(sign, ' ' | '\'' | '-' | '.' | '\u{2010}'..='\u{2015}');
+    let starts = key.match_indices(is_joiner).map(|(at, joiner)| at + joiner.len());
+    word.contains(char::is_alphabetic)
+        && starts.chain([0]).any(|start| {
+            let mut rest = key[start..].chars();
+            word.chars()
+                .filter(|sign| !is_joiner(*sign))
+                .all(|wanted| rest.find(|sign| !is_joiner(*sign)) == Some(wanted))
+                && rest.next().is_none_or(|next| !next.is_alphanumeric())
+        })
+}
+
+/// The column `search_text`, in which nodes of 5f07d615 look for a contact.
 #[must_use]
 pub fn contact_search_text(name: &str, email: &str, phone: &str) -> String {
-    let digits: String = phone.chars().filter(char::is_ascii_digit).collect();
+    let digits = keep_digits(phone);
     format!(
         "{}\n{}\n{digits}",
         comparison_key(name, Matching::Search),
@@ -74,15 +150,62 @@ mod tests {
     #[test]
     fn part_of_a_name_an_address_or_a_phone_number_finds_a_contact() {
         for phone in ["010-1234-5678", "+82 10 1234 5678"] {
-            let text = contact_search_text("José 김민지", "Jose.K@Example.com", phone);
+            let text = list_contact_keys("José 김민지", "Jose.K@Example.com", phone);
             for typed in
                 ["JOSE", "민지", "k@exam", "5678", "1234 5678", "01012345678", "+82-10-1234-5678", "１２３４"]
             {
                 assert!(BuyerSearch::new(typed).finds_contact(&text), "{typed} in {phone}");
             }
-            for typed in ["김민지 jose", "9999", "room 1234", "%"] {
+            for typed in ["김민지 josef", "9999", "room 1234", "%"] {
                 assert!(!BuyerSearch::new(typed).finds_contact(&text), "{typed} in {phone}");
             }
+        }
+    }
+
+    #[test]
+    fn name_is_found_by_its_words_in_any_order_and_spelling() {
+        for (name, finding, missing) in [
+            (
+                "Mara Elise Quill",
+                "Mara Quill|Quill, Mara|Mara E. Quill|m quill|quill 0123|Mara <box@example.com>",
+                "Mara Berg|Mara X|ra quill",
+            ),
+            ("Olaf van der Berg", "Berg Olaf|vanderberg|berg,olaf|\"Olaf Berg\"", "fvan|,"),
+            ("Anne-Marie O’Brien", "anne marie|annemarie obrien|O'Bri", "anne%"),
+            ("Anne Marie OBrien", "Anne-Marie|O’Brien", "-"),
+            ("Jörg Müller", "Joerg Mueller|muller jorg", "miller"),
+            ("Soeren Mueller", "Müller|Søren", "moller"),
+            ("김민지", "김 민지|민지 김", "이 민지"),
+            ("山田 太郎", "山田太郎|太郎　山田", "田中"),
+        ] {
+            let finds = |typed| {
+                BuyerSearch::new(typed).finds_contact(&list_contact_keys(name, "box@example.com", "555 0123"))
+            };
+            finding.split('|').for_each(|typed| assert!(finds(typed), "{typed} in {name}"));
+            missing.split('|').for_each(|typed| assert!(!finds(typed), "{typed} in {name}"));
+        }
+    }
+
+    #[test]
+    fn each_form_of_a_phone_number_finds_the_others() {
+        let numbers = [
+            "+82 2 555 0123|02-555-0123|0082 2 555 0123",
+            "+45 32 12 34 56|32 12 34 56|(+45) 32123456",
+            "+32 2 555 12 12|02/555.12.12|+32 (0)2 555 12 12",
+            "+36 1 234 9678|06 1 234 9678",
+            "+39 06 698 1234|06 6981234",
+            "+1 212 555 0199|(212) 555-0199|1-212-555-0199",
+            "+354 551 7234|551 7234",
+        ];
+        let forms = || numbers.iter().flat_map(|number| number.split('|').map(move |form| (number, form)));
+        for ((one, stored), (other, typed)) in
+            forms().flat_map(|stored| forms().map(move |typed| (stored, typed)))
+        {
+            assert_eq!(
+                BuyerSearch::new(typed).finds_contact(&list_contact_keys("", "", stored)),
+                one == other,
+                "{typed} in {stored}"
+            );
         }
     }
 

@@ -94,7 +94,10 @@ macro_rules! additions {
             "ballots",
             "order_contacts",
             "mailboxes",
-            "sellers"
+            "sellers",
+            "search",
+            "search_orders",
+            "performance_ends"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -1,5 +1,5 @@
 //! Passes many rows to a statement as one JSON array of arrays. The statement has `{rows}` in its `FROM`, gets the array as `$1`, and
-//! reads a column as `value ->> 0`. `{for_share}` locks the rows of a subquery where the database has such locks.
+//! reads a column as `value ->> 0`. `{for_share}` and `{skip_locked}` lock the rows of a subquery where the database has such locks.
 
 use serde::Serialize;
 
@@ -9,12 +9,14 @@ pub(crate) fn encode_rows(rows: impl IntoIterator<Item = impl Serialize>) -> Str
 
 pub(crate) mod postgres {
     pub(crate) fn with_rows(sql: &str) -> String {
-        sql.replace("{rows}", "jsonb_array_elements(CAST($1 AS jsonb))").replace("{for_share}", "FOR SHARE")
+        sql.replace("{rows}", "jsonb_array_elements(CAST($1 AS jsonb))")
+            .replace("{for_share}", "FOR SHARE")
+            .replace("{skip_locked}", "FOR UPDATE SKIP LOCKED")
     }
 }
 
 pub(crate) mod sqlite {
     pub(crate) fn with_rows(sql: &str) -> String {
-        sql.replace("{rows}", "json_each($1)").replace("{for_share}", "")
+        sql.replace("{rows}", "json_each($1)").replace("{for_share}", "").replace("{skip_locked}", "")
     }
 }

@@ -1,7 +1,7 @@
 //! Venues and performances: what an operator creates, once per `request_id`.
 
 pub(crate) mod queries;
-mod rows;
+pub(crate) mod rows;
 
 use std::fmt::Debug;
 
@@ -82,6 +82,24 @@ pub struct PerformanceChangesRow {
     pub body: Bytes,
 }
 
+/// When a performance is over.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct PerformanceEnd {
+    /// The largest time, until a node has noted the real one.
+    pub at: UnixMillis,
+    /// Grows with each change of the performance.
+    pub revision: u64,
+}
+
+/// A performance that may not be over.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct CurrentPerformance {
+    pub row: PerformanceRow,
+    /// The body of its [`PerformanceChangesRow`].
+    pub changes: Option<Bytes>,
+    pub end: PerformanceEnd,
+}
+
 /// Venues and performances.
 #[async_trait]
 pub trait CatalogStore: Debug + Send + Sync {
@@ -139,6 +157,24 @@ pub trait CatalogStore: Debug + Send + Sync {
         after: Option<&PerformanceId>,
         limit: usize,
     ) -> Result<Vec<PerformanceRow>, StoreError>;
+
+    /// As [`CatalogStore::list_performances`], without those whose noted end is before `from`.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
+    async fn list_current_performances(
+        &self,
+        from: UnixMillis,
+        after: Option<&PerformanceId>,
+        limit: usize,
+    ) -> Result<Vec<CurrentPerformance>, StoreError>;
+
+    /// Notes the ends of the performances that still have the given revision. It only saves later reads, so it may skip any.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`]; it may be repeated.
+    async fn note_performance_ends(&self, ends: &[(PerformanceId, PerformanceEnd)])
+    -> Result<(), StoreError>;
 
     /// Notes that a performance was cancelled. What was noted first stays.
     ///

@@ -7,10 +7,11 @@ use async_trait::async_trait;
 use crate::admin_changes::VenueChangesRow;
 use crate::base::columns::PAGE_ROWS_MAX;
 use crate::base::error::StoreError;
-use crate::base::ids::{PerformanceId, VenueId};
+use crate::base::ids::{PerformanceId, UnixMillis, VenueId};
 use crate::base::requests::{CreateOutcome, Fingerprint, RequestId};
 use crate::catalog::{
-    CancellationRow, CatalogStore, NewPerformance, NewVenue, PerformanceChangesRow, PerformanceRow, VenueRow,
+    CancellationRow, CatalogStore, CurrentPerformance, NewPerformance, NewVenue, PerformanceChangesRow,
+    PerformanceEnd, PerformanceRow, VenueRow,
 };
 
 use super::MemoryStore;
@@ -122,6 +123,27 @@ impl CatalogStore for MemoryStore {
             Ok(take_page(rows_after(&tables.catalog.performances, after).cloned(), limit))
         })
         .await
+    }
+
+    async fn list_current_performances(
+        &self,
+        _: UnixMillis,
+        after: Option<&PerformanceId>,
+        limit: usize,
+    ) -> Result<Vec<CurrentPerformance>, StoreError> {
+        self.read("list_current_performances", |tables, _| {
+            let rows = rows_after(&tables.catalog.performances, after).map(|row| CurrentPerformance {
+                row: row.clone(),
+                changes: tables.performance_changes.get(&row.id).cloned(),
+                end: PerformanceEnd { at: UnixMillis(u64::MAX), revision: 0 },
+            });
+            Ok(take_page(rows, limit))
+        })
+        .await
+    }
+
+    async fn note_performance_ends(&self, _: &[(PerformanceId, PerformanceEnd)]) -> Result<(), StoreError> {
+        Ok(())
     }
 
     async fn note_cancellation(&self, row: &CancellationRow) -> Result<(), StoreError> {

@@ -13,6 +13,9 @@ use crate::booking_prefixes::BookingPrefixStore;
 use crate::contacts::{ContactRow, ContactStore};
 use crate::order_contacts::{OrderContactKey, OrderContactRow};
 use crate::orders::OrderRow;
+use crate::orders::texts::OrderTexts;
+use crate::search::places::ContactPlace;
+use crate::search::{IndexWork, SearchStore};
 use crate::sign_ins::{AddressRow, SignInRow, SignInStore};
 
 use super::MemoryStore;
@@ -37,8 +40,11 @@ impl ContactTables {
             .take_while(move |row| row.buyer == *buyer)
     }
 
-    /// Whether the text is in a contact or in the booking reference of the order.
-    pub(super) fn finds_order(&self, search: &BuyerSearch, is_for_organiser: bool, order: &OrderRow) -> bool {
+    pub(super) fn read_order_texts<'t>(
+        &'t self,
+        is_for_organiser: bool,
+        order: &'t OrderRow,
+    ) -> OrderTexts<'t> {
         let sees_house =
             !is_for_organiser || is_random_id(order.buyer.as_str()) || order.is_paid_at_provider();
         let own = self
@@ -54,17 +60,18 @@ impl ContactTables {
             row.organiser.is_empty() && sees_house
                 || order.performance.as_str().starts_with(&format!("{}--", row.organiser))
         };
-        let reference = self
-            .prefixes
-            .get(&order.performance)
-            .map(|prefix| format!("{prefix}-{}", order.order).to_lowercase());
-        self.of_buyer(&order.buyer)
-            .filter(applies)
-            .chain(own)
-            .any(|row| search.finds_contact(&row.search_text()))
-            || reference
-                .zip(search.reference_part())
-                .is_some_and(|(reference, part)| reference.contains(part))
+        OrderTexts {
+            performance: order.performance.as_str(),
+            order: order.order.0,
+            ids: [Some(order.buyer.as_str()), order.payment_key.as_deref(), order.reference.as_deref()],
+            booking_prefix: self.prefixes.get(&order.performance).map(|prefix| &**prefix),
+            contacts: self
+                .of_buyer(&order.buyer)
+                .filter(applies)
+                .chain(own)
+                .map(ContactRow::list_search_keys)
+                .collect(),
+        }
     }
 
     pub(super) fn forget_buyer(&mut self, buyer: &BuyerId, alias: &BuyerId, now: UnixMillis) {
@@ -354,5 +361,22 @@ impl BookingPrefixStore for MemoryStore {
                 .map(|(id, _)| id.clone()))
         })
         .await
+    }
+}
+
+/// Without an index, searches read the rows themselves.
+#[async_trait]
+impl SearchStore for MemoryStore {
+    async fn update_search_index(&self) -> Result<IndexWork, StoreError> {
+        Ok(IndexWork::Idle)
+    }
+
+    async fn find_contact_candidates(
+        &self,
+        _: &BuyerSearch,
+        _: &ContactPlace,
+        _: usize,
+    ) -> Result<Option<Vec<ContactPlace>>, StoreError> {
+        Ok(None)
     }
 }

@@ -9,8 +9,11 @@ use crate::base::error::StoreError;
 use crate::base::ids::{OrderId, PerformanceId, UnixMillis};
 use crate::orders::list::{OrderList, SEARCHED_MAX};
 use crate::orders::rows::order_summary;
-use crate::orders::{DamagedOrder, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderStore, OrderSummary};
+use crate::orders::{
+    DamagedOrder, LATE_CHANGE_MS, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderStore, OrderSummary,
+};
 
+use super::pages::take_sorted_page;
 use super::{MemoryStore, Tables};
 
 impl Tables {
@@ -41,12 +44,9 @@ impl Tables {
     }
 
     fn has_text(&self, list: &OrderList<'_>, filter: &OrderFilter, row: &OrderRow) -> bool {
-        let texts = [row.buyer.as_str(), row.performance.as_str()].into_iter();
-        list.matches_text(texts.chain(row.payment_key.as_deref()).chain(row.reference.as_deref()))
-            || list
-                .search
-                .as_ref()
-                .is_some_and(|search| self.contacts.finds_order(search, filter.is_for_organiser, row))
+        list.search.as_ref().is_none_or(|search| {
+            self.contacts.read_order_texts(filter.is_for_organiser, row).is_found_by(search)
+        })
     }
 }
 
@@ -114,16 +114,17 @@ impl OrderStore for MemoryStore {
 
     async fn changed_orders(
         &self,
-        of: Option<&PerformanceId>,
         since: UnixMillis,
-        after: Option<&(PerformanceId, OrderId)>,
+        after: Option<&OrderCursor>,
         limit: usize,
     ) -> Result<Vec<Result<OrderRow, DamagedOrder>>, StoreError> {
         self.read("changed_orders", |tables, _| {
-            let rows = tables.orders.iter().filter(|(key, _)| Some(*key) > after).map(|(_, row)| row);
-            let rows =
-                rows.filter(|row| of.is_none_or(|of| *of == row.performance) && row.updated_at >= since);
-            Ok(rows.take(limit.min(PAGE_ROWS_MAX)).cloned().map(Ok).collect())
+            let after = after.map(|after| (after.created_at, &after.performance, after.order));
+            let is_late = |row: &&OrderRow| {
+                row.updated_at >= since && row.created_at.0 < since.0.saturating_sub(LATE_CHANGE_MS)
+            };
+            let rows = tables.orders.values().filter(is_late).filter(|row| Some(list_key(row)) > after);
+            Ok(take_sorted_page(rows, list_key, limit).into_iter().map(Ok).collect())
         })
         .await
     }

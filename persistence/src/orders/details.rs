@@ -92,9 +92,15 @@ pub struct TaxDetails {
     /// The name of the rate.
     pub rate: Box<str>,
     pub basis_points: u32,
+    #[serde(default, skip_serializing_if = "has_no_tenths")]
+    pub basis_point_tenths: u32,
     /// The amount including the tax.
     pub gross_minor: i64,
     pub tax_minor: i64,
+}
+
+fn has_no_tenths(tenths: &u32) -> bool {
+    *tenths == 0
 }
 
 /// What a seat is sold for, in minor units of the currency.

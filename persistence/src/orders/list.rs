@@ -5,26 +5,23 @@
 //!  older ─────────── after ►═══════ page ═══════► until ─────────────► newer       oldest first
 //! ```
 //!
-//! Orders are found by performance, buyer, reference and time with an index. For a state, a channel, a text or the beginning of a performance's id they have to be
-//! looked at, so a page of such a search ends after a number of orders, however few of them it has found.
+//! Orders are found by performance, buyer, reference, time, unsettled state and text with an index. For another state, a channel or the
+//! beginning of a performance's id they have to be looked at, so a page of such a search ends after a number of orders, however few of them it has found.
 
 use std::borrow::Cow;
 
-use earlybird_text::names::{Matching, comparison_key};
 use earlybird_text::search::BuyerSearch;
 
 use crate::base::columns::saturating;
 use crate::base::ids::{OrderId, UnixMillis};
+use crate::orders::texts::write_text_columns;
 use crate::orders::{OrderCursor, OrderFilter};
 
 /// Orders that a page of a search looks at. An SQLite file has one connection, and appends wait for it meanwhile.
 pub(crate) const SEARCHED_MAX: usize = 10_000;
 
-/// The fewest candidates that one statement of a text search reads.
-const CANDIDATES_MIN: usize = 500;
-
-/// The columns in which a text is searched.
-pub(crate) const TEXT_COLUMNS: [&str; 4] = ["buyer_id", "performance_id", "payment_key", "reference"];
+/// The states of the index `orders_unsettled`, in its order.
+const UNSETTLED_STATES: [&str; 3] = ["PAYING", "AWAITING_DEPOSIT", "REFUNDING"];
 
 /// Parameters that each statement has before those of the filter.
 const FIXED_PARAMETERS: usize = 7;
@@ -34,12 +31,11 @@ const FIXED_PARAMETERS: usize = 7;
 pub(crate) struct OrderList<'f> {
     pub(crate) after: OrderCursor,
     pub(crate) until: OrderCursor,
-    is_oldest_first: bool,
+    pub(crate) is_oldest_first: bool,
     indexed: Conditions<'f>,
     searched: Conditions<'f>,
     pub(crate) search: Option<BuyerSearch>,
-    /// The condition under which the text is in an order's contact or booking reference.
-    linked_sql: String,
+    is_for_organiser: bool,
 }
 
 /// Conditions with the texts that they compare with.
@@ -79,6 +75,9 @@ impl<'f> OrderList<'f> {
             let number = indexed.add_text(FIXED_PARAMETERS, buyer.as_str());
             indexed.sql += &format!(" AND buyer_id{unindexed} = ${number}");
         }
+        if !filter.states.is_empty() && filter.states.iter().all(|state| UNSETTLED_STATES.contains(state)) {
+            indexed.sql += &format!(" AND state IN ('{}')", UNSETTLED_STATES.join("', '"));
+        }
         let (before, mut searched) = (FIXED_PARAMETERS + indexed.texts.len(), Conditions::default());
         if let Some(prefix) = &filter.performance_prefix {
             let number = searched.add_text(before, format!("{prefix}%"));
@@ -95,48 +94,23 @@ impl<'f> OrderList<'f> {
             searched.sql +=
                 &format!(" AND COALESCE(details ->> 'channel', 'ONLINE') IN ({})", numbers.join(", "));
         }
-        let (search, mut linked_sql) = (filter.text.as_deref().map(BuyerSearch::new), "false".to_owned());
-        if let Some(search) = &search {
-            let number = searched.add_text(before, pattern(&search.key));
-            let phone = searched.add_text(before, pattern(&search.phone_key));
-            linked_sql = format!(
-                include_str!("../../sql/shared/has_contact_with.sql"),
-                text = number,
-                phone = phone,
-                is_for_house = !filter.is_for_organiser
-            );
-            if search.reference_part().is_some() {
-                linked_sql +=
-                    &format!(include_str!("../../sql/shared/or_booking_reference_with.sql"), text = number);
-            }
-            // Each column is written out: an order without a payment has no key, and no text would be in a sum with it.
-            let is_in =
-                TEXT_COLUMNS.map(|column| format!("lower({column}) LIKE lower(${number}) ESCAPE '\\'"));
-            // The databases cannot compute a comparison key. For ASCII text it is the lower case, but for repeated
-            // spaces; any other buyer or reference is a candidate, which `matches_text` decides.
-            let is_candidate = ["buyer_id", "reference"]
-                .map(|column| format!("octet_length({column}) > length({column}) OR {column} LIKE '%  %'"));
-            searched.sql +=
-                &format!(" AND ({} OR {} OR {linked_sql})", is_in.join(" OR "), is_candidate.join(" OR "));
-        }
+        let (search, is_for_organiser) =
+            (filter.text.as_deref().map(BuyerSearch::new), filter.is_for_organiser);
         let after = after.cloned().unwrap_or(first);
-        Self { after, until, is_oldest_first: filter.oldest_first, indexed, searched, search, linked_sql }
-    }
-
-    /// How many rows to read with one [`Self::sql`], for a page that needs `wanted` orders.
-    pub(crate) fn rows_per_read(&self, wanted: usize) -> usize {
-        if self.search.is_some() { wanted.max(CANDIDATES_MIN) } else { wanted }
-    }
-
-    /// Whether a row of [`Self::sql`] belongs to the list by the values of its [`TEXT_COLUMNS`].
-    pub(crate) fn matches_text<'r>(&self, mut values: impl Iterator<Item = &'r str>) -> bool {
-        let Some(BuyerSearch { key, .. }) = &self.search else { return true };
-        values.any(|value| comparison_key(value, Matching::Search).contains(key.as_str()))
+        Self {
+            after,
+            until,
+            is_oldest_first: filter.oldest_first,
+            indexed,
+            searched,
+            search,
+            is_for_organiser,
+        }
     }
 
     /// Whether orders have to be looked at to be found.
     pub(crate) fn is_search(&self) -> bool {
-        !self.searched.texts.is_empty()
+        !self.searched.texts.is_empty() || self.search.is_some()
     }
 
     /// The statement that finds where a page of a search ends. Its parameters are the two places, a number, and [`Self::indexed_texts`].
@@ -154,11 +128,27 @@ impl<'f> OrderList<'f> {
 
     /// The statement that reads the list. Its parameters are the two places, a number, and [`Self::texts`].
     pub(crate) fn sql(&self) -> String {
+        self.write_sql("orders")
+    }
+
+    /// As [`Self::sql`], for the orders whose keys are in one more parameter. `rows` is the database's way to read the first.
+    pub(crate) fn candidates_sql(&self, rows: &str) -> String {
+        let rows = rows.replace("$1", &format!("${}", FIXED_PARAMETERS + self.texts().count() + 1));
+        format!(
+            "WITH candidates AS MATERIALIZED (SELECT orders.* FROM {rows} CROSS JOIN orders \
+             WHERE performance_id = value ->> 0 AND order_id = CAST(value ->> 1 AS BIGINT)) {}",
+            self.write_sql("candidates AS orders")
+        )
+    }
+
+    fn write_sql(&self, source: &str) -> String {
+        let texts = self.search.as_ref().map(|_| format!(", {}", write_text_columns(!self.is_for_organiser)));
         let (after, until, way) = self.direction();
         let filter = format!("{}{}", self.indexed.sql, self.searched.sql);
         format!(
             include_str!("../../sql/shared/list_orders.sql"),
-            linked = self.linked_sql,
+            texts = texts.unwrap_or_default(),
+            source = source,
             after = after,
             until = until,
             way = way,
@@ -186,18 +176,6 @@ impl<'f> Conditions<'f> {
         self.texts.push(text.into());
         before + self.texts.len()
     }
-}
-
-/// The pattern of all texts that contain this one.
-fn pattern(text: &str) -> String {
-    let mut pattern = String::from("%");
-    for sign in text.chars() {
-        if ['%', '_', '\\'].contains(&sign) {
-            pattern.push('\\');
-        }
-        pattern.push(sign);
-    }
-    pattern + "%"
 }
 
 #[cfg(test)]
@@ -233,16 +211,9 @@ mod tests {
         let list = OrderList::new(&filter, None);
         assert!(list.is_search());
         let sql = list.sql();
-        assert!(
-            sql.contains(
-                "buyer_id = $8 AND performance_id LIKE $9 AND state IN ($10, $11) AND (lower(buyer_id)"
-            ),
-            "{sql}"
-        );
+        assert!(sql.contains("buyer_id = $8 AND performance_id LIKE $9 AND state IN ($10, $11)\n"), "{sql}");
         assert!(!list.end_sql().contains("$9"), "{}", list.end_sql());
         assert_eq!(list.indexed_texts().collect::<Vec<_>>(), ["ann"]);
-        // The text is bound twice: as it is typed, and as a phone number.
-        let text = "%50\\%\\_\\\\%";
-        assert_eq!(list.texts().collect::<Vec<_>>(), ["ann", "blue--%", "PAID", "REFUNDED", text, text]);
+        assert_eq!(list.texts().collect::<Vec<_>>(), ["ann", "blue--%", "PAID", "REFUNDED"]);
     }
 }

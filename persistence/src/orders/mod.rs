@@ -3,6 +3,7 @@
 pub(crate) mod details;
 pub(crate) mod list;
 pub(crate) mod rows;
+pub(crate) mod texts;
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,6 +14,9 @@ use async_trait::async_trait;
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, HoldId, OrderId, PerformanceId, Seat, Sequence, UnixMillis};
 use crate::orders::details::{OrderDetails, RefundDetails, TaxDetails};
+
+/// A change is late if it comes more than this long after the order's creation. The index `orders_changed_late` has the same number.
+pub const LATE_CHANGE_MS: u64 = 3_600_000;
 
 /// The latest state of an order.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -183,16 +187,15 @@ pub trait OrderStore: Debug + Send + Sync {
         limit: usize,
     ) -> Result<OrderPage, StoreError>;
 
-    /// Up to `limit` orders, of one performance or of all, that changed at `since` or later, by performance and number, those behind `after`. A damaged one does not
-    /// keep the others from being listed.
+    /// Up to `limit` orders that changed at `since` or later, and were created more than [`LATE_CHANGE_MS`] before it: the oldest first,
+    /// those behind `after`. A damaged one does not keep the others from being listed.
     ///
     /// # Errors
     /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
     async fn changed_orders(
         &self,
-        of: Option<&PerformanceId>,
         since: UnixMillis,
-        after: Option<&(PerformanceId, OrderId)>,
+        after: Option<&OrderCursor>,
         limit: usize,
     ) -> Result<Vec<Result<OrderRow, DamagedOrder>>, StoreError>;
 }

@@ -34,6 +34,7 @@ impl ErasureStore for PostgresStore {
     }
 
     async fn erase_person(&self, person: &BuyerId, alias: &BuyerId, job: &JobId) -> Result<(), StoreError> {
-        on!(self.workers, |connection| queries::erase_person(connection, person, alias, job))
+        on!(self.workers, |connection| queries::erase_person(connection, person, alias, job))?;
+        self.catch_up_index().await.map(drop)
     }
 }

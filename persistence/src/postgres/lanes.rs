@@ -40,7 +40,7 @@ struct Session {
 /// Connections of one role.
 #[derive(Debug)]
 pub(crate) struct Lanes {
-    address: PgConnectOptions,
+    pub(super) address: PgConnectOptions,
     role: Role,
     options: StoreOptions,
     permits: Semaphore,

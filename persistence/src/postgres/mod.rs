@@ -132,6 +132,12 @@ impl PostgresStore {
         })
     }
 
+    pub(crate) async fn build_search_indexes(&self) -> Result<(), StoreError> {
+        open::build_search_indexes(&self.options, &self.workers.address)
+            .await
+            .map_err(|source| StoreError::Unavailable { source })
+    }
+
     pub(crate) async fn write_room_batch(
         &self,
         log: RoomLogId,

@@ -40,6 +40,7 @@ const MIGRATION_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// How long a start waits for the index of the commits. The server goes on building it.
 const INDEX_WAIT: Duration = Duration::from_secs(30);
+const SEARCH_INDEX_WAIT: Duration = Duration::from_secs(3_600);
 
 /// The oldest server that has what the statements use (`pg_terminate_backend` with a time-out).
 const SERVER_VERSION_MIN: i64 = 140_000;
@@ -119,7 +120,7 @@ pub(super) async fn migrate(address: &PgConnectOptions, options: &StoreOptions) 
     let era = sqlx::query_scalar("SELECT era FROM commit_era").fetch_one(&mut connection);
     let era = answer_within(options.call_timeout, era).await.map_err(unavailable)?;
     let era: i64 = era.map_err(Cause::Database).map_err(unavailable)?;
-    match answer_within(INDEX_WAIT, indexes::build_indexes(&mut connection)).await {
+    match answer_within(INDEX_WAIT, indexes::build_indexes(&mut connection, &indexes::INDEXES)).await {
         Ok(Ok(())) => {}
         Ok(Err(error)) => {
             tracing::warn!(%error, "cannot build an index yet: changes or orders are read slowly")
@@ -131,6 +132,17 @@ pub(super) async fn migrate(address: &PgConnectOptions, options: &StoreOptions) 
     // Best effort: the server notices a closed socket as well.
     let _ = answer_within(options.connect_timeout, connection.close()).await;
     Ok(era.cast_unsigned())
+}
+
+/// Builds the indexes of the search, on a connection without the timeouts of the others.
+pub(super) async fn build_search_indexes(
+    options: &StoreOptions,
+    address: &PgConnectOptions,
+) -> Result<(), Cause> {
+    let mut connection = connect(address, options).await?;
+    answer_within(SEARCH_INDEX_WAIT, indexes::build_indexes(&mut connection, &indexes::SEARCH_INDEXES))
+        .await??;
+    Ok(answer_within(options.connect_timeout, connection.close()).await??)
 }
 
 /// Returns the server's version and the form that the database is in. An old server and a database in a newer form than `known`

@@ -49,6 +49,11 @@ pub(super) async fn prepare(
         // when the tables may still be empty, and must not be one that reads them from end to end later on.
         settings.push(("plan_cache_mode", "force_generic_plan".to_owned()));
         settings.push(("enable_seqscan", "off".to_owned()));
+    } else {
+        // A bitmap that outgrows this keeps only pages, and a search would compute the grams of all their rows.
+        settings.push(("work_mem", "32MB".to_owned()));
+        // Lists of keys are short. At the default, the planner reads tables of thousands of rows whole for them.
+        settings.push(("random_page_cost", "1.1".to_owned()));
     }
     let (names, values): (Vec<&str>, Vec<String>) = settings.into_iter().unzip();
     let lock_key = (uuid::Uuid::new_v4().as_fields().0 >> 1).cast_signed();

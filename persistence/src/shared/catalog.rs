@@ -1,12 +1,16 @@
 //! Venues and performances.
 
 use async_trait::async_trait;
+use sqlx::Row as _;
 
+use crate::base::columns::{page_limit, saturating, store_error};
 use crate::base::error::StoreError;
-use crate::base::ids::{PerformanceId, VenueId};
+use crate::base::ids::{PerformanceId, UnixMillis, VenueId};
+use crate::base::json_rows::encode_rows;
 use crate::base::requests::CreateOutcome;
 use crate::catalog::{
-    CancellationRow, CatalogStore, NewPerformance, NewVenue, PerformanceChangesRow, PerformanceRow, VenueRow,
+    CancellationRow, CatalogStore, CurrentPerformance, NewPerformance, NewVenue, PerformanceChangesRow,
+    PerformanceEnd, PerformanceRow, VenueRow, rows,
 };
 use crate::shared::replays::confirm_earlier;
 
@@ -71,6 +75,44 @@ for_both_stores!(
             limit: usize,
         ) -> Result<Vec<PerformanceRow>, StoreError> {
             on!(self.readers, |connection| queries::list_performances(connection, after, limit))
+        }
+
+        async fn list_current_performances(
+            &self,
+            from: UnixMillis,
+            after: Option<&PerformanceId>,
+            limit: usize,
+        ) -> Result<Vec<CurrentPerformance>, StoreError> {
+            let query = sqlx::query(include_str!("../../sql/shared/current_performances.sql"))
+                .bind(saturating(from.0))
+                .bind(after.map_or("", PerformanceId::as_str))
+                .bind(page_limit(limit));
+            let read = |row: SqlRow| {
+                let number = |column: &str| row.try_get(column).map(i64::unsigned_abs).map_err(store_error);
+                Ok(CurrentPerformance {
+                    row: rows::performance(sqlx::FromRow::from_row(&row).map_err(store_error)?)?,
+                    changes: row
+                        .try_get::<Option<Vec<u8>>, _>("changes")
+                        .map_err(store_error)?
+                        .map(Into::into),
+                    end: PerformanceEnd {
+                        at: UnixMillis(number("ends_at_ms")?),
+                        revision: number("revision")?,
+                    },
+                })
+            };
+            run!(self.readers, query.fetch_all)?.into_iter().map(read).collect()
+        }
+
+        async fn note_performance_ends(
+            &self,
+            ends: &[(PerformanceId, PerformanceEnd)],
+        ) -> Result<(), StoreError> {
+            let sql = with_rows(include_str!("../../sql/shared/note_performance_ends.sql"));
+            let query = sqlx::query(&sql).bind(encode_rows(
+                ends.iter().map(|(id, end)| (id.as_str(), end.revision, saturating(end.at.0))),
+            ));
+            run!(self.workers, query.execute).map(drop)
         }
 
         async fn note_cancellation(&self, row: &CancellationRow) -> Result<(), StoreError> {

@@ -67,6 +67,8 @@ mod payments;
 mod receivers;
 mod replays;
 mod seals;
+mod search;
+mod search_index;
 mod sellers;
 mod shows;
 mod sign_ins;

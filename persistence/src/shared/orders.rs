@@ -9,10 +9,16 @@ use sqlx::{FromRow as _, Row as _};
 use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating, store_error};
 use crate::base::error::StoreError;
 use crate::base::ids::{HoldId, OrderId, PerformanceId, UnixMillis};
-use crate::orders::list::{OrderList, SEARCHED_MAX, TEXT_COLUMNS};
+use crate::base::json_rows::encode_rows;
+use crate::orders::list::{OrderList, SEARCHED_MAX};
 use crate::orders::{
-    DamagedOrder, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderStore, OrderSummary, rows,
+    DamagedOrder, LATE_CHANGE_MS, OrderCursor, OrderFilter, OrderPage, OrderRow, OrderStore, OrderSummary,
+    rows,
 };
+use crate::search::grams::GramQuery;
+
+/// If the first rows of a text search do not fill its page, the reads double up to this size.
+const SEARCHED_PER_READ: usize = 500;
 
 /// Binds the parameters of a list of orders to one of its statements: its two places, a number, and texts.
 macro_rules! bind_order_list {
@@ -58,6 +64,31 @@ with_own_statements!(
         Ok(Err(DamagedOrder { place, hold, payment_key, what }))
     }
 
+    impl SqlStore {
+        /// The last order that a page of a search looks at, if there are as many.
+        async fn find_search_end(&self, list: &OrderList<'_>) -> Result<Option<OrderCursor>, StoreError> {
+            let sql = list.end_sql();
+            let query = bind_order_list!(sqlx::query_as(&sql), list, SEARCHED_MAX - 1, list.indexed_texts());
+            let found: Option<(i64, String, i64)> = run!(self.readers, query.fetch_optional)?;
+            found.map(rows::order_cursor).transpose()
+        }
+
+        /// The next rows of a list, whatever their text, and their last place unless the list ends with them.
+        async fn read_list(&self, list: &OrderList<'_>, grams: Option<&GramQuery>, count: usize) -> Result<(Vec<SqlRow>, Option<OrderCursor>), StoreError> {
+            let Some(grams) = grams else {
+                let sql = list.sql();
+                let query = bind_order_list!(sqlx::query(&sql), list, count, list.texts());
+                let found = run!(self.readers, query.fetch_all)?;
+                let last = found.get(count - 1).map(listed_order).transpose()?;
+                return Ok((found, last.as_ref().map(OrderCursor::from)));
+            };
+            let (places, sql) = (self.find_order_candidates(grams, list, count).await?, list.candidates_sql(&with_rows("{rows}")));
+            let keys = encode_rows(places.iter().map(|place| (place.performance.as_str(), place.order.0)));
+            let query = bind_order_list!(sqlx::query(&sql), list, count, list.texts()).bind(keys);
+            Ok((run!(self.readers, query.fetch_all)?, places.get(page_limit(count) as usize - 1).cloned()))
+        }
+    }
+
     #[async_trait]
     impl OrderStore for SqlStore {
         async fn order(
@@ -92,63 +123,55 @@ with_own_statements!(
             after: Option<&OrderCursor>,
             limit: usize,
         ) -> Result<OrderPage, StoreError> {
-            on!(self.readers, |connection| async {
-                let (limit, mut list) = (limit.min(PAGE_ROWS_MAX), OrderList::new(filter, after));
-                // 1. A search ends after a number of orders, if there are as many.
-                let mut search_end = None;
-                if list.is_search() {
-                    let sql = list.end_sql();
-                    let query =
-                        bind_order_list!(sqlx::query_as(&sql), list, SEARCHED_MAX - 1, list.indexed_texts());
-                    let found: Option<(i64, String, i64)> =
-                        query.fetch_optional(&mut *connection).await.map_err(store_error)?;
-                    search_end = found.map(rows::order_cursor).transpose()?;
-                }
-                if let Some(end) = &search_end {
-                    list.until = end.clone();
-                }
-                // 2. One order more than asked for tells whether there is a next page.
-                let (sql, rows_per_read, mut orders) =
-                    (list.sql(), list.rows_per_read(limit + 1), Vec::new());
-                while orders.len() <= limit {
-                    let query = bind_order_list!(sqlx::query(&sql), list, rows_per_read, list.texts());
-                    let found = query.fetch_all(&mut *connection).await.map_err(store_error)?;
-                    for row in &found {
-                        let texts =
-                            TEXT_COLUMNS.iter().filter_map(|column| row.try_get::<&str, _>(*column).ok());
-                        let is_linked = row.try_get::<i64, _>("is_linked").map_err(store_error)? == 1;
-                        if orders.len() <= limit && (is_linked || list.matches_text(texts)) {
-                            orders.push(listed_order(row)?);
-                        }
+            let (limit, mut list) = (limit.min(PAGE_ROWS_MAX), OrderList::new(filter, after));
+            let grams = match &list.search {
+                Some(search) => self.prepare_order_query(filter, search).await?,
+                None => None,
+            };
+            let mut search_end = if list.is_search() && grams.is_none() { self.find_search_end(&list).await? } else { None };
+            if let Some(end) = &search_end {
+                list.until = end.clone();
+            }
+            // One order more than asked for tells whether there is a next page.
+            let (mut orders, mut count, mut searched) = (Vec::new(), limit + 1, 0);
+            while orders.len() <= limit {
+                let (found, last) = self.read_list(&list, grams.as_ref(), count).await?;
+                for row in &found {
+                    let is_found = match &list.search {
+                        Some(search) => Self::read_order_texts(row).map_err(store_error)?.1.is_found_by(search),
+                        None => true,
+                    };
+                    if is_found && orders.len() <= limit {
+                        orders.push(listed_order(row)?);
                     }
-                    let Some(last) = found.get(rows_per_read - 1) else { break };
-                    list.after = OrderCursor::from(&listed_order(last)?);
                 }
-                let is_full = orders.len() > limit;
-                orders.truncate(limit);
-                let next = if is_full { orders.last().map(OrderCursor::from) } else { search_end };
-                Ok(OrderPage { orders, next })
-            })
+                let Some(last) = last else { break };
+                searched += count;
+                if searched >= SEARCHED_MAX {
+                    search_end = Some(last);
+                    break;
+                }
+                (list.after, count) = (last, searched.min(SEARCHED_PER_READ));
+            }
+            let is_full = orders.len() > limit;
+            orders.truncate(limit);
+            let next = if is_full { orders.last().map(OrderCursor::from) } else { search_end };
+            Ok(OrderPage { orders, next })
         }
 
         async fn changed_orders(
             &self,
-            of: Option<&PerformanceId>,
             since: UnixMillis,
-            after: Option<&(PerformanceId, OrderId)>,
+            after: Option<&OrderCursor>,
             limit: usize,
         ) -> Result<Vec<Result<OrderRow, DamagedOrder>>, StoreError> {
-            let (performance, order) = after
-                .map_or((of.map_or("", PerformanceId::as_str), 0), |(performance, order)| {
-                    (performance.as_str(), order.0)
-                });
             let query = sqlx::query(include_str!("../../sql/shared/changed_orders.sql"))
-                .bind(performance)
-                .bind(saturating(order))
+                .bind(after.map_or(0, |after| saturating(after.created_at.0)))
+                .bind(after.map_or("", |after| after.performance.as_str()))
+                .bind(after.map_or(0, |after| saturating(after.order.0)))
                 .bind(saturating(since.0))
-                .bind(page_limit(limit))
-                // No id sorts behind the last character that there is.
-                .bind(of.map_or("\u{10ffff}", PerformanceId::as_str));
+                .bind(saturating(since.0.saturating_sub(LATE_CHANGE_MS)))
+                .bind(page_limit(limit));
             run!(self.readers, query.fetch_all)?.iter().map(listed_order).collect()
         }
     }

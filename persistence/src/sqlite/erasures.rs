@@ -29,8 +29,9 @@ impl ErasureStore for SqliteStore {
     }
 
     async fn erase_person(&self, person: &BuyerId, alias: &BuyerId, job: &JobId) -> Result<(), StoreError> {
+        on!(self, |connection| queries::erase_person(connection, person, alias, job))?;
+        self.catch_up_index().await?;
         on!(self, |connection| async {
-            queries::erase_person(&mut *connection, person, alias, job).await?;
             // The write-ahead log has the pages as they were, until others are written over them.
             let empty_log = sqlx::query("PRAGMA wal_checkpoint(TRUNCATE)");
             empty_log.execute(&mut *connection).await.map_err(store_error).map(drop)

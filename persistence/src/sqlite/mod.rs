@@ -89,6 +89,11 @@ impl SqliteStore {
         Ok(Self { file, options, connection })
     }
 
+    /// FTS5 is filled together with its table, so nothing is left to build.
+    pub(crate) async fn build_search_indexes(&self) -> Result<(), StoreError> {
+        Ok(())
+    }
+
     pub(crate) async fn write_room_batch(
         &self,
         log: RoomLogId,

@@ -39,6 +39,7 @@ mod proxy;
 mod receivers;
 mod rest;
 mod seals;
+mod search;
 mod seats;
 mod sellers;
 mod shows;
@@ -83,6 +84,9 @@ macro_rules! conformance {
 
 conformance! {
     every_store {
+        search::{
+            late_changes_are_listed_by_creation,
+        },
         access_codes::{
             access_codes_are_added_all_or_none,
             only_codes_for_all_covered_dates_get_the_added_date,
@@ -348,6 +352,12 @@ conformance! {
     }
     // These run SQL, or open the database again.
     sql_stores {
+        search::{
+            index_finds_what_a_scan_finds_for_any_part_of_a_text,
+            oldest_order_is_on_the_first_page,
+            index_follows_each_change_at_once,
+            past_performance_is_listed_again_after_a_change,
+        },
         commits::{
             a_damaged_number_of_a_commit_is_named,
             a_damaged_row_of_the_outbox_is_named,

@@ -7,7 +7,7 @@ use earlybird_text::contacts::mailbox_key;
 
 use crate::support::Fixture;
 
-fn build_row(buyer: &str, payer: &str, email: &str) -> OrderContactRow {
+pub(crate) fn build_row(buyer: &str, payer: &str, email: &str) -> OrderContactRow {
     OrderContactRow {
         key: OrderContactKey { buyer: buyer.into(), performance: "carmen".into(), hold: HoldId(1) },
         received_order: None,

@@ -13,6 +13,7 @@ fn full_details() -> OrderDetails {
         line: 1,
         rate: "부가세 \"10%\"".into(),
         basis_points: 1_000,
+        basis_point_tenths: 5,
         gross_minor: 11,
         tax_minor: 1,
     }];
@@ -390,17 +391,17 @@ pub(crate) async fn orders_are_listed_by_channel(fixture: &Fixture) {
 
 pub(crate) async fn a_damaged_order_hides_no_other(fixture: &Fixture) {
     let writer = fixture.writer(5).await;
-    let orders = vec![order("a", 1, 100), order("a", 2, 200), order("a", 3, 300)];
+    let orders = Vec::from(
+        [1, 2, 3].map(|id| OrderRow { updated_at: UnixMillis(9_000_000), ..order("a", id, id * 100) }),
+    );
     fixture.store.append(&AppendBatch { orders: orders.clone(), ..writer.batch("a", 1, 1) }).await.unwrap();
     fixture.store.close().await;
     fixture.run("UPDATE orders SET details = '{\"refunds\": 7}' WHERE order_id = 2").await;
     let store = earlybird_persistence::open(&fixture.url).await.unwrap();
     let mut pages = [
         store.list_orders(&OrderFilter::default(), None, 10).await.unwrap().orders,
-        store.changed_orders(None, UnixMillis(0), None, 10).await.unwrap(),
+        store.changed_orders(UnixMillis(9_000_000), None, 10).await.unwrap(),
     ];
-    let of_another = store.changed_orders(Some(&"0".into()), UnixMillis(0), None, 10).await.unwrap();
-    assert_eq!(of_another.len(), 0, "it reads no further than its own orders");
     pages[0].reverse();
     for page in pages {
         let [Ok(first), Err(damaged), Ok(last)] = &page[..] else { panic!("{page:?}") };

@@ -8,6 +8,9 @@ pub struct TaxRate {
     /// Hundredths of a percent of the net amount: 1900 is 19%. From 0, for tax-free, to 10,000.
     #[prost(uint32, tag = "2")]
     pub basis_points: u32,
+    /// The third decimal of the percentage, 0 to 9: 8.875% is 887 basis points and 5 tenths. It needs format 11, and 1 to 9,999 basis points.
+    #[prost(uint32, tag = "3")]
+    pub basis_point_tenths: u32,
 }
 /// An amount at one tax rate, in minor units.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -24,6 +27,9 @@ pub struct TaxAmount {
     /// The tax in it.
     #[prost(int64, tag = "4")]
     pub tax_minor: i64,
+    /// The `basis_point_tenths` of the rate at the time of the sale.
+    #[prost(uint32, tag = "5")]
+    pub basis_point_tenths: u32,
 }
 /// The profile of the house or of an organiser, as the shop, mail, tickets and calendar entries show it. Every field may be empty.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -927,6 +933,9 @@ pub struct ListPerformancesRequest {
     /// `next_page_token` of the page before; empty for the first.
     #[prost(string, tag = "2")]
     pub page_token: ::prost::alloc::string::String,
+    /// Only performances that start, or whose last phase closes, then or later. Past performances add nothing to the cost of such a list.
+    #[prost(message, optional, tag = "3")]
+    pub from_time: ::core::option::Option<::prost_types::Timestamp>,
 }
 /// Response of `ListPerformances`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2799,8 +2808,9 @@ pub struct ListOrdersRequest {
     #[prost(enumeration = "order::State", repeated, tag = "7")]
     pub states: ::prost::alloc::vec::Vec<i32>,
     /// Only orders with this text in `buyer_id`, `payment_key`, `reference`, `booking_reference` or the `{performance}`, or in the name,
-    /// address or phone number of the buyer's contact; at most 200 characters. Letter case, accents and character width are ignored, and so is
-    /// the punctuation of a phone number. A whole booking reference finds only its own order, with an index.
+    /// address or phone number of a contact; at most 200 characters. In a contact, its words may be in any order. Letter case, accents and
+    /// character width are ignored, and so are the punctuation and the country code of a phone number. A whole booking reference finds only
+    /// its own order.
     #[prost(string, tag = "8")]
     pub text: ::prost::alloc::string::String,
     /// Whether the oldest come first, and not the newest.
@@ -6246,6 +6256,9 @@ pub struct ReportTax {
     /// The tax in it.
     #[prost(int64, optional, tag = "8")]
     pub refunded_tax_minor: ::core::option::Option<i64>,
+    /// The third decimal of the percentage.
+    #[prost(uint32, tag = "9")]
+    pub basis_point_tenths: u32,
 }
 /// How the orders of a report compare with the journals.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -215,11 +215,8 @@ fn read_job_argument(text: &str) -> Result<(String, String), String> {
 
 /// Reads a percentage as hundredths of a percent.
 fn read_basis_points(text: &str) -> Result<u32, String> {
-    let number = text.strip_suffix('%').unwrap_or(text);
-    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
-    let points = format!("{whole}{fraction:0<2}").parse::<u32>().ok();
-    points
-        .filter(|points| fraction.len() <= 2 && (1..=10_000).contains(points))
+    earlybird_text::decimals::parse_percent(text, 2)
+        .filter(|points| *points > 0)
         .ok_or_else(|| "expected 0.01 to 100, with at most two decimals".to_owned())
 }
 
@@ -229,8 +226,8 @@ mod tests {
 
     #[test]
     fn percentages_are_exact() {
-        assert_eq!(["10", "12.5%", "0.01", "100"].map(read_basis_points), [1_000, 1_250, 1, 10_000].map(Ok));
-        for text in ["", "0", "100.01", "1.234", "-5", "1,5", "ten"] {
+        assert_eq!(["10", "12,5%", "0.01", "100"].map(read_basis_points), [1_000, 1_250, 1, 10_000].map(Ok));
+        for text in ["", "0", "100.01", "1.234", "-5", "ten"] {
             assert!(read_basis_points(text).is_err(), "{text}");
         }
     }

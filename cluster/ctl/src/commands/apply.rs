@@ -142,7 +142,7 @@ async fn compare_sale<'f>(
         Some(section) => Some(compare_show(on, section, &performances, review).await?),
         None => None,
     };
-    warn_of_dropped_dates(on, &performances, show.as_ref().map(|show| &show.wanted), review).await?;
+    warn_of_dropped_dates(on, &performances, show.as_ref(), review).await?;
     let (mut code_sets, mut campaigns) = (Vec::new(), Vec::new());
     for section in &file.code_sets {
         code_sets.push(compare_codes(on, file, section, &code_sets, review).await?);

@@ -21,8 +21,16 @@ pub(super) async fn read_performance(on: &Node, name: &str) -> Result<Performanc
 }
 
 pub(super) async fn read_performances(on: &Node) -> Result<Vec<Performance>, Failure> {
+    read_performances_from(on, None).await
+}
+
+/// A node of an older release ignores the time.
+pub(super) async fn read_performances_from(
+    on: &Node,
+    from_time: Option<prost_types::Timestamp>,
+) -> Result<Vec<Performance>, Failure> {
     read_all(async |page_size, page_token| {
-        let request = on.quick(ListPerformancesRequest { page_size, page_token });
+        let request = on.quick(ListPerformancesRequest { page_size, page_token, from_time });
         let page =
             on.catalog().max_decoding_message_size(usize::MAX).list_performances(request).await?.into_inner();
         Ok((page.performances, page.next_page_token))

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use earlybird_proto::v1::{GetSellerRequest, Seller, TaxRate, UpdateSellerRequest, UploadPictureRequest};
-use earlybird_text::money::parse_amount;
+use earlybird_text::decimals::parse_percent;
 use prost_types::FieldMask;
 use uuid::Uuid;
 
@@ -70,13 +70,13 @@ pub(super) async fn seller(on: &Node, output: Output, mut given: SellerFields) -
 
 fn read_tax(text: &str) -> Result<Option<TaxRate>, Failure> {
     let rate = text.rsplit_once('=').and_then(|(name, percent)| {
-        // Basis points are to per cent as cents are to dollars.
-        let basis_points =
-            parse_amount(&percent.trim_end_matches('%').replace(',', "."), "USD").ok()?.try_into().ok()?;
-        Some(TaxRate { name: name.trim().to_owned(), basis_points })
+        let rate = parse_percent(percent, 3)?;
+        Some(TaxRate { name: name.trim().to_owned(), basis_points: rate / 10, basis_point_tenths: rate % 10 })
     });
     if rate.is_none() && !text.is_empty() {
-        return Err(Failure::usage("--tax: a name and a percentage are needed, such as VAT=20 or GST=7.25"));
+        return Err(Failure::usage(
+            "--tax: a name and a percentage up to 100 with at most three decimals are needed, such as VAT=20 or GST=7.25",
+        ));
     }
     Ok(rate)
 }

@@ -1,6 +1,7 @@
 //! The sales and refunds of a report by tax rate.
 
 use earlybird_proto::v1;
+use earlybird_text::decimals::format_tax_percent;
 use serde::Serialize;
 
 use super::units::Units;
@@ -15,6 +16,8 @@ pub(super) struct TaxLine {
     performance: String,
     rate: String,
     basis_points: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    basis_point_tenths: Option<u32>,
     currency_code: String,
     sold_minor: i64,
     sold_tax_minor: Option<i64>,
@@ -36,6 +39,7 @@ impl From<v1::ReportTax> for TaxLine {
             performance: line.performance,
             rate: line.rate,
             basis_points: line.basis_points,
+            basis_point_tenths: Some(line.basis_point_tenths).filter(|tenths| *tenths > 0),
             currency_code: line.currency_code,
             sold_minor: line.sold_minor,
             sold_tax_minor: line.sold_tax_minor,
@@ -70,7 +74,9 @@ impl Row for TaxLine {
 
     fn cells(&self) -> Vec<String> {
         let (rate, percent) = match self.basis_points {
-            Some(points) => (self.rate.clone(), (f64::from(points) / 100.0).to_string()),
+            Some(points) => {
+                (self.rate.clone(), format_tax_percent(points, self.basis_point_tenths.unwrap_or(0)))
+            }
             None => (NOT_RECORDED.to_owned(), String::new()),
         };
         let amounts = [

@@ -1,6 +1,7 @@
 //! A seller's profile.
 
 use earlybird_proto::v1::Seller;
+use earlybird_text::decimals::format_tax_percent;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
@@ -14,8 +15,9 @@ struct ProfileField([String; 2]);
 
 impl From<Seller> for SellerProfile {
     fn from(seller: Seller) -> Self {
-        let tax =
-            seller.tax_rate.map(|rate| format!("{}={}", rate.name, f64::from(rate.basis_points) / 100.0));
+        let tax = seller.tax_rate.map(|rate| {
+            format!("{}={}", rate.name, format_tax_percent(rate.basis_points, rate.basis_point_tenths))
+        });
         let texts = [
             ("organiser", seller.organiser),
             ("name", seller.display_name),

@@ -66,6 +66,24 @@ pub(super) fn read_fixed_time(tree: &Tree, zone: &TimeZone) -> Result<Timestamp,
     }
 }
 
+/// A file can state a tax rate as people write it.
+fn set_tax_percent(table: &Tree, percent: &Tree, rate: &mut DynamicMessage) -> Result<(), &'static str> {
+    let text = match &percent.content {
+        Content::Integer(number) => number.to_string(),
+        Content::Float(number) => number.to_string(),
+        _ => percent.text().unwrap_or_default().to_owned(),
+    };
+    let scaled = earlybird_text::decimals::parse_percent(&text, 3)
+        .ok_or("percent must be 0 to 100 with at most three decimals, such as 8.875")?;
+    for (field, value) in [("basis_points", scaled / 10), ("basis_point_tenths", scaled % 10)] {
+        if table.get(field).is_some() {
+            return Err("percent and basis points exclude each other; remove one of them");
+        }
+        rate.set_field_by_name(field, Value::U32(value));
+    }
+    Ok(())
+}
+
 struct FieldReader<'a> {
     section: &'a Tree,
     own_keys: &'a [&'a str],
@@ -81,7 +99,14 @@ impl FieldReader<'_> {
 
     fn merge(&mut self, table: &Tree, outer: &str, message: &mut DynamicMessage) {
         let descriptor = message.descriptor();
-        let own_keys = if outer.is_empty() { self.own_keys } else { &[] };
+        let is_tax_rate = descriptor.name() == "TaxRate";
+        let own_keys = if outer.is_empty() {
+            self.own_keys
+        } else if is_tax_rate {
+            &["percent"][..]
+        } else {
+            &[]
+        };
         let unwritable: &[&str] = match descriptor.name() {
             "Venue" | "Performance" | "Show" => &SET_BY_SERVER,
             "Campaign" => &["name", "issued", "orders", "create_time", "update_time", "etag"],
@@ -121,6 +146,12 @@ impl FieldReader<'_> {
             {
                 self.refuse(&path, tree, Some(format!("{key} cannot be set in a file")));
             }
+        }
+        if let Some(percent) = table.get("percent").filter(|_| is_tax_rate) {
+            if let Err(cause) = set_tax_percent(table, percent, message) {
+                self.refuse(&path_of("percent"), percent, Some(cause.to_owned()));
+            }
+            return;
         }
         for (_, key) in
             REQUIRED.iter().filter(|(name, key)| *name == descriptor.name() && table.get(key).is_none())
@@ -268,7 +299,9 @@ fn describe_accepted(kind: &Kind, path: &str) -> String {
         _ if path.ends_with("_minor") => {
             "a whole number of minor units, such as 90000 won or 2550 for 25.50 dollars,"
         }
-        _ if path.contains("tax_rates") => "a whole number of basis points, such as 1900 for 19%,",
+        _ if path.contains("tax_rates") => {
+            "a whole number of basis points, such as 1900 for 19%, or percent = 8.875,"
+        }
         Kind::Uint32 | Kind::Uint64 => "a whole number of 0 or more",
         _ => "a whole number",
     };

@@ -242,9 +242,14 @@ fn returns_right_tax(order: &OrderRecord<'_>, refund: &RefundRecord<'_>, row: &R
     let are_parts_right = sold.iter().zip(&row.taxes).all(|(sold, back)| {
         let kept = i128::from(sold.gross_minor) - i128::from(back.gross_minor);
         kept_minor += kept;
-        (sold.line, &*sold.rate, sold.basis_points) == (back.line, &*back.rate, back.basis_points)
+        (sold.line, &*sold.rate, sold.basis_points, sold.basis_point_tenths)
+            == (back.line, &*back.rate, back.basis_points, back.basis_point_tenths)
             && (0..=sold.gross_minor).contains(&back.gross_minor)
-            && is_tax_of(kept, sold.basis_points, i128::from(sold.tax_minor) - i128::from(back.tax_minor))
+            && is_tax_of(
+                kept,
+                (sold.basis_points, sold.basis_point_tenths),
+                i128::from(sold.tax_minor) - i128::from(back.tax_minor),
+            )
     });
     sold.len() == row.taxes.len()
         && are_parts_right

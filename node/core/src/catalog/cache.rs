@@ -459,13 +459,13 @@ async fn decode_venue(machine: &Arc<dyn Machine>, row: VenueRow) -> Result<Store
     Ok(StoredVenue { id: row.id, created_at: row.created_at, venue })
 }
 
-fn decode_listed(row: PerformanceRow) -> Result<ListedPerformance, StoreError> {
+pub(super) fn decode_listed(row: PerformanceRow) -> Result<ListedPerformance, StoreError> {
     let spec = PerformanceSpec::decode(&row.body)
         .map_err(|error| corrupt_body(&format!("performance {}", row.id), &error))?;
     Ok(ListedPerformance { id: row.id, venue: row.venue, spec })
 }
 
-fn corrupt_body(what: &str, error: &BodyError) -> StoreError {
+pub(super) fn corrupt_body(what: &str, error: &BodyError) -> StoreError {
     StoreError::Corrupt { what: format!("{what}: {error}") }
 }
 

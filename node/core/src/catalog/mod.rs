@@ -3,6 +3,7 @@
 mod body;
 mod cache;
 mod changes;
+mod current;
 mod info;
 mod sellers;
 mod show;
@@ -15,6 +16,7 @@ pub use body::BodyError;
 pub(crate) use body::{decode_body, decode_extended, encode_extended};
 pub use cache::{Catalog, ListedPerformance, StoredVenue, VenueSummary};
 pub use changes::PerformanceChanges;
+pub use current::list_current_performances;
 pub use earlybird_plans::{PLAN_BYTES_MAX, SEATS_MAX, SeatLabel, SeatView, StandingShape, Venue, VenueArea};
 pub use info::PerformanceInfo;
 pub use sellers::{PICTURES, Sellers, read_picture_id};

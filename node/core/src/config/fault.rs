@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use earlybird_text::toml_faults::{advise_on_syntax, describe_type};
 use figment::error::{Actual, Kind};
 
 /// Everything that is wrong with a configuration.
@@ -50,14 +51,7 @@ impl fmt::Display for ConfigFault {
 /// The parser's message, which quotes the line, with the remedy for a Windows path or for text copied from a web page.
 pub(super) fn describe_syntax_error(kind: &Kind) -> String {
     let message = kind.to_string().trim_end().to_owned();
-    let advice = if message.contains("invalid escape sequence") || message.contains("invalid unicode") {
-        "a backslash in double quotes starts an escape; write a path with / or in single quotes"
-    } else if message.contains(['\u{a0}', '\u{3000}', '\u{200b}', '“', '”']) {
-        "the line has a special space or a curly quote; replace it with an ordinary one"
-    } else {
-        return message;
-    };
-    format!("{message}\n{advice}")
+    advise_on_syntax(&message).map_or_else(|| message.clone(), |advice| format!("{message}\n{advice}"))
 }
 
 /// What an error of the deserialiser says about the key that it names.
@@ -81,30 +75,5 @@ fn describe_value(found: &Actual) -> String {
         Actual::Seq => "a list".into(),
         Actual::Map => "a table".into(),
         other => other.to_string(),
-    }
-}
-
-/// Types in words for those who do not read Rust.
-fn describe_type(expected: &str) -> &str {
-    match expected {
-        "usize" | "u64" | "u32" => "a whole number",
-        "a boolean" | "bool" => "true or false",
-        "path string" => "the path of a file",
-        section if section.starts_with("struct ") => "a section with its keys",
-        other => other,
-    }
-}
-
-/// What to say about a key that does not exist: the nearest that does, or all.
-pub(super) fn describe_unknown_key(name: &str, known: &[&str]) -> String {
-    // At 0.8 a slip or two in a word still match, and other words do not.
-    const SIMILAR_ENOUGH: f64 = 0.8;
-    let similarity = |known: &&str| strsim::jaro_winkler(name, known);
-    let nearest = known.iter().copied().max_by(|left, right| similarity(left).total_cmp(&similarity(right)));
-    match nearest {
-        Some(nearest) if similarity(&nearest) >= SIMILAR_ENOUGH => {
-            format!("no such key; did you mean {nearest:?}?")
-        }
-        _ => format!("no such key; accepted are {}", known.join(", ")),
     }
 }

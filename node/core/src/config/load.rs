@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use earlybird_text::toml_faults::describe_unknown_key;
 use figment::error::Kind;
 use figment::providers::{Format, Serialized, Toml};
 use figment::value::{Dict, Value};
@@ -9,7 +10,7 @@ use figment::{Figment, Profile, Provider};
 
 use super::Config;
 use super::check::Checks;
-use super::fault::{ConfigError, ConfigFault, describe_error, describe_syntax_error, describe_unknown_key};
+use super::fault::{ConfigError, ConfigFault, describe_error, describe_syntax_error};
 use super::read_text_file;
 
 /// Largest configuration file.

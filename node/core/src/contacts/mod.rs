@@ -3,6 +3,7 @@
 mod access;
 mod accounts;
 mod holder;
+mod indexing;
 mod mailboxes;
 mod references;
 mod search;
@@ -21,6 +22,7 @@ use tokio::sync::{Mutex, MutexGuard};
 pub use access::{Visitor, derive_order_key};
 pub use accounts::BuyerAccount;
 pub use holder::{ContactReader, HolderContact, TicketHolder};
+pub(crate) use indexing::keep_indexing;
 pub use search::{ContactFilter, ContactPage, FoundContact};
 pub use share::{PayerShare, ShareClaim};
 

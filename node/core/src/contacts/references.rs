@@ -5,13 +5,11 @@
 use std::sync::Arc;
 
 use earlybird_persistence::{OrderId, PerformanceId, StoreError};
-use earlybird_text::search::{parse_booking_reference, write_booking_reference};
+use earlybird_text::search::{REFERENCE_LETTERS, parse_booking_reference, write_booking_reference};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::Contacts;
 
-/// Without vowels, so that no prefix is a word.
-const LETTERS: &[u8; 16] = b"BCDGHJLMPQRTVWXZ";
 const LETTERS_MIN: u64 = 4;
 /// After so many collisions, a prefix gets one more letter.
 const ATTEMPTS_PER_LENGTH: u64 = 4;
@@ -68,5 +66,5 @@ impl Contacts {
 fn derive_prefix(performance: &PerformanceId, attempt: u64) -> String {
     let hash = xxh3_64_with_seed(performance.as_str().as_bytes(), attempt);
     let places = 0..LETTERS_MIN + attempt / ATTEMPTS_PER_LENGTH;
-    places.map(|place| char::from(LETTERS[((hash >> (4 * place)) & 15) as usize])).collect()
+    places.map(|place| char::from(REFERENCE_LETTERS[((hash >> (4 * place)) & 15) as usize])).collect()
 }

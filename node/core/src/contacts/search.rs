@@ -1,18 +1,17 @@
 //! Finds contacts by a typed text.
 
 use earlybird_persistence::{
-    ContactRow, HoldId, OrderContactFilter, OrderContactKey, OrderContactRow, StoreError,
+    ContactPlace, ContactRow, OrderContactFilter, OrderContactKey, OrderContactRow, PAGE_ROWS_MAX, StoreError,
 };
 use earlybird_proto::names::organiser_of;
 use earlybird_text::contacts::email_key;
-use earlybird_text::names::{Matching, comparison_key};
 use earlybird_text::search::BuyerSearch;
 
 use super::Contacts;
 
 const ROWS_PER_READ: usize = 2_000;
-/// A page looks at 50,000 contacts at most.
-const READS_MAX: usize = 25;
+/// The contacts that one page looks at.
+const SEARCHED_MAX: usize = 50_000;
 
 pub struct ContactFilter {
     pub search: BuyerSearch,
@@ -40,10 +39,10 @@ impl From<OrderContactRow> for FoundContact {
 }
 
 impl FoundContact {
-    /// The buyer, and the organiser or the hold. `~` sorts after every organiser, and `!` before the rest of a performance's id.
-    fn place(&self) -> (String, String) {
-        let of_order = self.key.as_ref().map(|key| format!("~{}!{:020}", key.performance, key.hold.0));
-        (self.contact.buyer.to_string(), of_order.unwrap_or_else(|| self.contact.organiser.clone()))
+    fn place(&self) -> ContactPlace {
+        let of_buyer =
+            || ContactPlace { buyer: self.contact.buyer.to_string(), scope: self.contact.organiser.clone() };
+        self.key.as_ref().map_or_else(of_buyer, ContactPlace::of_order)
     }
 
     /// Whether it is the contact of an order, and says nothing that the earlier ones do not.
@@ -64,7 +63,7 @@ impl FoundContact {
 pub struct ContactPage {
     pub contacts: Vec<FoundContact>,
     /// The place after which the next page begins.
-    pub next: Option<(String, String)>,
+    pub next: Option<ContactPlace>,
 }
 
 impl ContactFilter {
@@ -77,8 +76,8 @@ impl ContactFilter {
 
     fn finds(&self, row: &ContactRow) -> bool {
         self.allows(row)
-            && (self.search.finds_contact(&row.search_text())
-                || comparison_key(row.buyer.as_str(), Matching::Search).contains(&self.search.key))
+            && (self.search.finds_contact(&row.list_search_keys())
+                || self.search.finds_id(row.buyer.as_str()))
     }
 }
 
@@ -90,54 +89,67 @@ impl Contacts {
     pub async fn search(
         &self,
         filter: &ContactFilter,
-        mut after: (String, String),
+        mut after: ContactPlace,
         size: usize,
     ) -> Result<ContactPage, StoreError> {
-        let mut contacts = Vec::new();
-        for _ in 0..READS_MAX {
-            let rows = self.read_after(filter, &after).await?;
-            let last = rows.get(ROWS_PER_READ - 1).map(FoundContact::place);
-            for row in rows.into_iter().take(ROWS_PER_READ) {
-                if !filter.finds(&row.contact) || row.adds_nothing_to(&contacts) {
-                    continue;
+        let (mut contacts, mut searched, mut last_match) = (Vec::new(), 0, None);
+        while searched < SEARCHED_MAX {
+            // Most rows repeat the contact of their buyer for an order.
+            let count = (3 * searched.max(size)).clamp(1, ROWS_PER_READ);
+            let (rows, last) = self.read_after(filter, &after, count).await?;
+            for row in rows.into_iter().filter(|row| filter.finds(&row.contact)) {
+                let is_new = !row.adds_nothing_to(&contacts);
+                if is_new && contacts.len() == size {
+                    return Ok(ContactPage { contacts, next: last_match });
                 }
-                if contacts.len() == size {
-                    return Ok(ContactPage { next: contacts.last().map(FoundContact::place), contacts });
-                }
-                contacts.push(row);
+                last_match = Some(row.place());
+                contacts.extend(is_new.then_some(row));
             }
             let Some(last) = last else { return Ok(ContactPage { contacts, next: None }) };
-            after = last;
+            (after, searched) = (last, searched + count);
         }
         Ok(ContactPage { contacts, next: Some(after) })
     }
 
+    /// The next contacts that may match, and their last place unless the list ends with them.
     async fn read_after(
         &self,
         filter: &ContactFilter,
-        (buyer, place): &(String, String),
-    ) -> Result<Vec<FoundContact>, StoreError> {
-        let of_buyers =
-            self.store.list_contacts(filter.email_key.as_deref(), (buyer, place), ROWS_PER_READ).await?;
+        after: &ContactPlace,
+        count: usize,
+    ) -> Result<(Vec<FoundContact>, Option<ContactPlace>), StoreError> {
+        let email_key = filter.email_key.as_deref();
+        if email_key.is_none()
+            && let Some(places) = self.store.find_contact_candidates(&filter.search, after, count).await?
+        {
+            return Ok((self.read_places(&places).await?, places.get(count - 1).cloned()));
+        }
+        let of_buyers = self.store.list_contacts(email_key, (&after.buyer, &after.scope), count).await?;
         let mut rows: Vec<FoundContact> = of_buyers.into_iter().map(Into::into).collect();
         // The shop of 5f07d615 opens all orders of each buyer that a search by address returns.
-        if filter.email_key.is_none() {
-            let (performance, hold) =
-                place.strip_prefix('~').and_then(|place| place.split_once('!')).unwrap_or_default();
-            let after = OrderContactKey {
-                buyer: buyer.as_str().into(),
-                performance: performance.into(),
-                hold: HoldId(hold.parse().unwrap_or(0)),
-            };
-            rows.extend(
-                self.store
-                    .order_contacts(OrderContactFilter::After(&after), ROWS_PER_READ)
-                    .await?
-                    .into_iter()
-                    .map(Into::into),
-            );
+        if email_key.is_none() {
+            let of_orders =
+                self.store.order_contacts(OrderContactFilter::After(&after.to_order_key()), count).await?;
+            rows.extend(of_orders.into_iter().map(Into::into));
             rows.sort_by_cached_key(FoundContact::place);
+            rows.truncate(count);
         }
+        let last = rows.get(count - 1).map(FoundContact::place);
+        Ok((rows, last))
+    }
+
+    /// `places` must be sorted.
+    async fn read_places(&self, places: &[ContactPlace]) -> Result<Vec<FoundContact>, StoreError> {
+        let (own, keys): (Vec<_>, Vec<_>) = places
+            .iter()
+            .map(ContactPlace::to_order_key)
+            .partition(|key| key.performance.as_str().is_empty());
+        let of_buyers = self.store.contacts_of(&Vec::from_iter(own.into_iter().map(|key| key.buyer))).await?;
+        let of_orders = self.store.order_contacts(OrderContactFilter::Keys(&keys), PAGE_ROWS_MAX).await?;
+        let mut rows: Vec<FoundContact> =
+            of_buyers.into_iter().map(Into::into).chain(of_orders.into_iter().map(Into::into)).collect();
+        rows.retain(|row| places.binary_search(&row.place()).is_ok());
+        rows.sort_by_cached_key(FoundContact::place);
         Ok(rows)
     }
 }

@@ -125,8 +125,8 @@ pub struct LetterOrder {
     pub booking_fees_minor: i64,
     pub discount_minor: i64,
     pub total_minor: i64,
-    /// Each rate in basis points, with the tax that the total includes.
-    pub taxes: Vec<(u32, i64)>,
+    /// Each rate in percent, with the tax that the total includes.
+    pub taxes: Vec<(String, i64)>,
     /// The name of each of `taxes`.
     pub tax_names: Vec<String>,
     pub paid_at: Option<u64>,

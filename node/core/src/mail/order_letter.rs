@@ -300,6 +300,14 @@ fn describe_receipt(source: &LetterSource, state: &State, order: &OrderView<'_>)
         paid_at: order.paid_at.map(|at| at.0),
         refunded_minor: order.refunded_minor,
         tax_names: taxes.iter().map(|tax| tax.rate.clone()).collect(),
-        taxes: taxes.iter().map(|tax| (tax.basis_points, tax.tax_minor)).collect(),
+        taxes: taxes
+            .iter()
+            .map(|tax| {
+                (
+                    earlybird_text::decimals::format_tax_percent(tax.basis_points, tax.basis_point_tenths),
+                    tax.tax_minor,
+                )
+            })
+            .collect(),
     }
 }

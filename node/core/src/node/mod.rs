@@ -23,7 +23,7 @@ use crate::changes::{Changes, measure_stalls};
 use crate::cluster::entrants::ClusterEntrants;
 use crate::cluster::{Cluster, StoreContact};
 use crate::config::Config;
-use crate::contacts::Contacts;
+use crate::contacts::{Contacts, keep_indexing};
 use crate::coupons::Coupons;
 use crate::deliveries::Deliveries;
 use crate::jobs::{JobKind, Jobs};
@@ -170,6 +170,10 @@ impl Node {
         tasks.spawn(Arc::clone(&webhooks).review_until_dropped());
         tasks.spawn(Arc::clone(&payments).count_differences());
         tasks.spawn(keep_sealing(store.clone()));
+        let nodes = Arc::clone(&cluster);
+        tasks.spawn(keep_indexing(store.clone(), move || {
+            nodes.journal_form().form_to_write() >= earlybird_engine::Form::V11
+        }));
         let shows = Shows::new(store.clone(), Arc::clone(&clock));
         tasks.spawn(Arc::clone(&shows).follow_changes());
         tasks.spawn(Arc::clone(&shows).report_sales(Arc::clone(&directory)));

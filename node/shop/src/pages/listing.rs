@@ -1,5 +1,6 @@
 //! The list of events, with its search.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
 use earlybird_proto::v1;
@@ -11,7 +12,7 @@ use minijinja::{Value, context};
 use super::date_picker::arrange_months;
 use super::event::{describe_sale, find_description};
 use crate::answer::Answer;
-use crate::catalogue::{Event, find_show, id_of, list_coming_phases};
+use crate::catalogue::{Event, id_of, list_coming_phases};
 use crate::node::Outcome;
 use crate::values::{show, to_ms};
 use crate::visit::Visit;
@@ -29,7 +30,12 @@ struct ListedDate {
 pub(crate) async fn show_events(visit: &Visit) -> Outcome<Answer> {
     match (visit.form.text("q"), visit.form.text("date")) {
         ("", "") => visit.share(write_list(visit, "", "")).await,
-        (search, day) => write_list(visit, search, day).await,
+        (search, day) => {
+            let (shop, key) = (&visit.shop, format!("{} {search:?} {day:?}", visit.language.tag));
+            Ok(Answer::clone(
+                &*shop.search_pages.get(&key, shop.cache_age_max, write_list(visit, search, day)).await?,
+            ))
+        }
     }
 }
 
@@ -38,11 +44,19 @@ async fn write_list(visit: &Visit, search: &str, day: &str) -> Outcome<Answer> {
     let catalogue = &visit.shop.catalogue;
     let (performances, shows, ballots) =
         tokio::join!(catalogue.list_performances(), catalogue.list_shows(), catalogue.list_ballots(false));
+    // The first show of a performance counts.
+    let shows: HashMap<&str, &Arc<v1::Show>> = shows
+        .iter()
+        .rev()
+        .flat_map(|show| show.dates.iter().map(move |date| (&*date.performance, show)))
+        .collect();
     let mut dates = Vec::new();
     for performance in performances?.iter().filter(|performance| !list_coming_phases(performance).is_empty())
     {
-        match catalogue.add_venue(Arc::new(performance.clone())).await {
-            Ok(event) => dates.push(ListedDate { event, show: find_show(&shows, &performance.name) }),
+        match catalogue.add_venue(Arc::clone(performance)).await {
+            Ok(event) => {
+                dates.push(ListedDate { event, show: shows.get(&*performance.name).copied().cloned() })
+            }
             // One venue that cannot be read must not hide the other events.
             Err(error) => tracing::warn!("{} is not listed: {error}", performance.name),
         }
@@ -55,7 +69,10 @@ async fn write_list(visit: &Visit, search: &str, day: &str) -> Outcome<Answer> {
     let mut groups: Vec<Vec<(&ListedDate, Value)>> = Vec::new();
     for date in &dates {
         let shown = (date, date.describe(visit, seat_maps.next().and_then(Result::ok).as_deref(), &ballots));
-        match groups.iter_mut().find(|group| date.show.is_some() && group[0].0.show == date.show) {
+        match groups
+            .iter_mut()
+            .find(|group| date.show.iter().zip(&group[0].0.show).any(|(own, first)| Arc::ptr_eq(own, first)))
+        {
             Some(group) => group.push(shown),
             None => groups.push(vec![shown]),
         }

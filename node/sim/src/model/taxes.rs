@@ -5,8 +5,9 @@ use earlybird_proto::v1;
 use super::terms::{SaleTerms, sum_charge};
 
 /// The tax in an amount, rounded half up.
-fn find_tax_minor(gross_minor: i64, basis_points: u32) -> i64 {
-    let (product, divisor) = (gross_minor * i64::from(basis_points), 10_000 + i64::from(basis_points));
+fn find_tax_minor(gross_minor: i64, basis_points: u32, tenths: u32) -> i64 {
+    let rate = i64::from(10 * basis_points + tenths);
+    let (product, divisor) = (gross_minor * rate, 100_000 + rate);
     product / divisor + i64::from(product % divisor * 2 >= divisor)
 }
 
@@ -29,8 +30,9 @@ impl SaleTerms {
             let describe = |(rate, gross_minor): (&v1::TaxRate, i64)| v1::TaxAmount {
                 rate: rate.name.clone(),
                 basis_points: rate.basis_points,
+                basis_point_tenths: rate.basis_point_tenths,
                 gross_minor,
-                tax_minor: find_tax_minor(gross_minor, rate.basis_points),
+                tax_minor: find_tax_minor(gross_minor, rate.basis_points, rate.basis_point_tenths),
             };
             charge.taxes = parts.into_iter().map(describe).collect();
         }
@@ -69,7 +71,7 @@ pub(super) fn find_returned_taxes(
             let share_minor = kept_minor * passed_minor / total_minor.max(1) - taken_minor;
             taken_minor += share_minor;
             tax.gross_minor -= share_minor;
-            tax.tax_minor -= find_tax_minor(share_minor, tax.basis_points);
+            tax.tax_minor -= find_tax_minor(share_minor, tax.basis_points, tax.basis_point_tenths);
         }
         fee_minor -= kept_minor;
     }

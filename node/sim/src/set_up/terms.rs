@@ -34,10 +34,16 @@ pub(crate) struct TermsDraft<'d> {
 /// The random start time decides, so that the rates take no draw from the other terms.
 fn add_tax_rates(terms: &mut v1::Performance) {
     let choice = terms.start_time.map_or(0, |time| time.nanos / 1_000_000).cast_unsigned() as usize;
-    let rates = [("standard", [1_000, 1_900, 10_000][choice % 3]), ("reduced", 550), ("free", 0)];
+    let rates = [("standard", [8_875, 19_000, 100_000][choice % 3]), ("reduced", 5_500), ("free", 0)];
     let rates = &rates[..[0, 0, 1, 3, 3][choice / 3 % 5]];
-    terms.tax_rates =
-        rates.iter().map(|&(name, basis_points)| v1::TaxRate { name: name.into(), basis_points }).collect();
+    terms.tax_rates = rates
+        .iter()
+        .map(|&(name, rate)| v1::TaxRate {
+            name: name.into(),
+            basis_points: rate / 10,
+            basis_point_tenths: rate % 10,
+        })
+        .collect();
     if rates.len() > 1 {
         terms.default_tax_rate = rates[choice / 15 % 3].0.into();
         terms.fee_tax_rate = ["", "standard"][choice / 45 % 2].into();

@@ -2,7 +2,7 @@
 
 use earlybird_core::contacts::{ContactFilter, ContactPage, FoundContact, TicketHolder};
 use earlybird_core::runtime::time::to_store;
-use earlybird_persistence::{BuyerId, ContactRow};
+use earlybird_persistence::{BuyerId, ContactPlace, ContactRow};
 use earlybird_proto::v1::{self, contacts_server::Contacts};
 use earlybird_text::buyers::is_random_id;
 use earlybird_text::contacts::email_key;
@@ -236,7 +236,10 @@ impl Api {
                 ContactPage { contacts, next: None }
             }
             None => {
-                self.node.contacts.search(&filter, (buyer.to_owned(), organiser.to_owned()), size).await?
+                self.node
+                    .contacts
+                    .search(&filter, ContactPlace { buyer: buyer.into(), scope: organiser.into() }, size)
+                    .await?
             }
         };
         let wire_found = |FoundContact { contact, key }| v1::Contact {
@@ -247,7 +250,7 @@ impl Api {
             contacts: page.contacts.into_iter().map(wire_found).collect(),
             next_page_token: page
                 .next
-                .map(|(buyer, organiser)| CONTACTS.page_token(&list, &format!("{organiser} {buyer}")))
+                .map(|ContactPlace { buyer, scope }| CONTACTS.page_token(&list, &format!("{scope} {buyer}")))
                 .unwrap_or_default(),
         })
     }

@@ -176,12 +176,13 @@ pub(super) fn wire_taxes(taxes: BTreeMap<TaxLine, TaxSums>) -> Vec<v1::ReportTax
     let lines = taxes.into_iter().map(|(line, sums)| v1::ReportTax {
         performance: names::of_performance(&line.performance),
         currency_code: line.currency.into(),
-        basis_points: line.rate.as_ref().map(|(basis_points, _)| *basis_points),
+        basis_points: line.rate.as_ref().map(|(basis_points, ..)| *basis_points),
+        basis_point_tenths: line.rate.as_ref().map_or(0, |(_, tenths, _)| *tenths),
         sold_minor: minor(sums.sold_minor),
         sold_tax_minor: line.rate.as_ref().map(|_| minor(sums.sold_tax_minor)),
         refunded_minor: minor(sums.refunded_minor),
         refunded_tax_minor: line.rate.as_ref().map(|_| minor(sums.refunded_tax_minor)),
-        rate: line.rate.map(|(_, name)| name.into()).unwrap_or_default(),
+        rate: line.rate.map(|(.., name)| name.into()).unwrap_or_default(),
     });
     lines.collect()
 }

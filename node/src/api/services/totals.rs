@@ -56,7 +56,7 @@ pub(super) fn sum_by_rate(taxes: Vec<v1::ReportTax>) -> Vec<v1::ReportTax> {
     let unnamed = taxes.into_iter().map(|tax| v1::ReportTax { performance: String::new(), ..tax });
     merge(
         unnamed,
-        |tax| (tax.currency_code.clone(), tax.basis_points, tax.rate.clone()),
+        |tax| (tax.currency_code.clone(), tax.basis_points, tax.basis_point_tenths, tax.rate.clone()),
         |total, tax| {
             total.sold_minor = total.sold_minor.saturating_add(tax.sold_minor);
             total.refunded_minor = total.refunded_minor.saturating_add(tax.refunded_minor);

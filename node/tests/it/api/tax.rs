@@ -77,6 +77,9 @@ async fn a_wrong_rate_is_named() {
     let shop = Shop::open().await;
     for (right, wrong, cause) in [
         ("basis_points = 1000", "basis_points = 7.5", "such as 1900 for 19%"),
+        ("basis_points = 1000", "percent = 8.8751", "at most three decimals"),
+        ("basis_points = 1000", "percent = 0.005", "from 0.01%"),
+        ("basis_points = 1000", "basis_points = 1, percent = 8", "exclude each other"),
         (", basis_points = 1000", "", "basis_points is missing"),
         ("basis_points = 1000", "basis_points = 10001", "must be at most 10000"),
         ("\"exempt\"", "\"reduced\"", "unknown tax rate \"reduced\""),
@@ -86,4 +89,19 @@ async fn a_wrong_rate_is_named() {
         let (is_applied, printed) = apply(&shop, &TERMS.replace(right, wrong)).await;
         assert!(!is_applied && printed.contains(cause), "{wrong}: {printed}");
     }
+}
+
+#[tokio::test]
+async fn third_decimal_of_a_rate_reaches_orders_refunds_and_the_report() {
+    let shop = Shop::open().await;
+    let terms = TERMS.replace("basis_points = 1000", "percent = 8.875").replace("1100", "108875");
+    assert!(apply(&shop, &terms).await.0);
+    let order = shop
+        .pay(&shop.house.hold("alice", &[0, 10]).await.expect("free seats"), "key")
+        .await
+        .expect("it is paid");
+    assert_eq!((order.taxes[1].basis_point_tenths, order.taxes[1].tax_minor), (5, 2 * 8_875));
+    shop.house.orders.clone().refund_order(refund(&order, &[10])).await.expect("it goes back");
+    let (agrees, printed) = run_ctl(&shop, &["report", "--csv", "--by-tax-rate"]).await;
+    assert!(agrees && printed.contains(",8.875,KRW,217750,17750,108875,8875,8875"), "{printed}");
 }

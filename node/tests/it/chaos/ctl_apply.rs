@@ -261,10 +261,9 @@ async fn date_that_leaves_the_file_is_named_until_it_is_cancelled() {
     assert_eq!(dropped(&[]).await, [""; 0]);
     let edits = [("14:00", "15:00"), ("carmen-gala", "carmen-finale")];
     assert_eq!(dropped(&edits).await, ["carmen-20990502-1400", "carmen-gala"]);
-    // Another file may have added the gala to the show.
-    assert_eq!(dropped(&edits).await, ["carmen-20990502-1400"]);
+    assert_eq!(dropped(&edits).await, ["carmen-20990502-1400", "carmen-gala"], "also without a new date");
     office.command("cancel carmen-20990502-1400 --reason moved --yes").await;
-    assert_eq!(dropped(&edits).await, [""; 0]);
+    assert_eq!(dropped(&edits).await, ["carmen-gala"]);
 }
 
 #[tokio::test]

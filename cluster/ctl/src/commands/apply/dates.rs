@@ -7,7 +7,7 @@ use earlybird_proto::time::unix_ms;
 use earlybird_proto::v1::{Campaign, GetSeatMapRequest, Performance, SeatCounts, Show};
 
 use super::steps::{Review, Wanted};
-use crate::commands::catalog::read_performances;
+use crate::commands::catalog::read_performances_from;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names::id_of;
@@ -19,28 +19,26 @@ const WARNINGS_MAX: usize = 20;
 pub(super) async fn warn_of_dropped_dates(
     on: &Node,
     performances: &[Wanted<'_, Performance>],
-    show: Option<&Show>,
+    show: Option<&Wanted<'_, Show>>,
     review: &mut Review,
 ) -> Result<(), Failure> {
-    if performances.is_empty() {
-        return Ok(());
-    }
     let stated: HashSet<&str> = performances.iter().map(|date| date.name.as_str()).collect();
     let runs: HashSet<&str> = stated.iter().copied().filter_map(find_run).collect();
-    // Several files may add dates to one show, so its other dates are suspect only beside a new date at the same venue.
-    let new_venues: HashSet<&String> =
-        performances.iter().filter(|date| !date.exists).map(|date| &date.wanted.venue).collect();
-    let show_dates = show.iter().flat_map(|show| &show.dates).filter(|date| new_venues.contains(&date.venue));
-    let show_dates: HashSet<&str> =
-        show_dates.map(|date| date.performance.as_str()).filter(|name| !stated.contains(name)).collect();
-    if runs.is_empty() && show_dates.is_empty() {
+    // Without a show or a run, only the title and the venue tell that a date came from this file.
+    let titles: HashSet<_> =
+        performances.iter().map(|date| (&date.wanted.venue, &date.wanted.display_name)).collect();
+    let of_show =
+        show.filter(|show| !show.section.has_field("dates")).into_iter().flat_map(|show| &show.wanted.dates);
+    let show_dates: HashSet<&str> = of_show.map(|date| date.performance.as_str()).collect();
+    if stated.is_empty() && show_dates.is_empty() {
         return Ok(());
     }
-    let now_ms = unix_ms(&SystemTime::now().into());
-    let mut dropped = read_performances(on).await?;
-    dropped.retain(|Performance { name, cancellation, phases, .. }| {
-        let is_related =
-            show_dates.contains(name.as_str()) || find_run(name).is_some_and(|run| runs.contains(run));
+    let now = SystemTime::now().into();
+    let (now_ms, mut dropped) = (unix_ms(&now), read_performances_from(on, Some(now)).await?);
+    dropped.retain(|Performance { name, venue, display_name, cancellation, phases, .. }| {
+        let is_related = show_dates.contains(name.as_str())
+            || find_run(name).is_some_and(|run| runs.contains(run))
+            || show.is_none() && titles.contains(&(venue, display_name));
         is_related
             && !stated.contains(name.as_str())
             && cancellation.is_none()

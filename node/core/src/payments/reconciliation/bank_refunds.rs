@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use earlybird_engine::{OrderId, Timestamp};
-use earlybird_persistence::{OrderCursor, OrderRow, UnixMillis};
+use earlybird_persistence::OrderRow;
 
+use super::report::changed_orders::visit_orders;
 use super::{PAGE_ROWS, ReconcileError, Reconciliation, Summary};
 use crate::payments::paid_outside;
 use crate::payments::reference::payment_name;
@@ -32,23 +33,21 @@ impl Reconciliation {
         Ok(summary.unanswered)
     }
 
-    /// Scans the whole table of orders, page by page.
     async fn review_watched_orders(
         &self,
         end: Timestamp,
         summary: &mut Summary,
     ) -> Result<(), ReconcileError> {
-        let (since, mut after) = (UnixMillis(end.0.saturating_sub(WATCHED_MS)), None);
-        loop {
-            let page = self.payments.store.changed_orders(None, since, after.as_ref(), PAGE_ROWS).await?;
-            let is_watched = |row: &&OrderRow| row.updated_at.0 < end.0 && has_bank_refund(row);
-            let name = |row: &OrderRow| (row.performance.clone(), OrderId(row.order.0), payment_name(row));
-            let suspects = page.iter().flatten().filter(is_watched).map(name).collect();
-            self.review_orders(suspects, true, summary).await?;
-            if page.len() < PAGE_ROWS {
-                return Ok(());
+        let mut suspects = Vec::new();
+        let note = |row: &OrderRow| {
+            if row.updated_at.0 < end.0 && has_bank_refund(row) {
+                suspects.push((row.performance.clone(), OrderId(row.order.0), payment_name(row)));
             }
-            after = page.last().map(OrderCursor::from).map(|last| (last.performance, last.order));
+        };
+        visit_orders(&*self.payments.store, None, end.0.saturating_sub(WATCHED_MS)..end.0, note).await?;
+        for page in suspects.chunks(PAGE_ROWS) {
+            self.review_orders(page.to_vec(), true, summary).await?;
         }
+        Ok(())
     }
 }

@@ -49,6 +49,7 @@ pub fn tax_details(taxes: &[LineTax]) -> Vec<TaxDetails> {
         line: tax.line,
         rate: tax.rate.as_str().into(),
         basis_points: tax.basis_points,
+        basis_point_tenths: tax.basis_point_tenths,
         gross_minor: tax.gross_minor,
         tax_minor: tax.tax_minor,
     };

@@ -32,6 +32,7 @@ mod venue;
 use std::sync::Arc;
 
 use earlybird_core::catalog::StoredVenue;
+use earlybird_core::catalog::list_current_performances;
 use earlybird_core::node::Node;
 use earlybird_persistence::{PerformanceId, VenueId};
 use earlybird_proto::v1;
@@ -44,6 +45,7 @@ use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
 use crate::api::wire::page::Listing;
+use crate::api::wire::time::required_time;
 use allotments::hide_from_buyers;
 use listings::Listings;
 use performance::{show_changes, wire_cancellation, wire_performance};
@@ -363,25 +365,28 @@ impl Catalog for CatalogService {
     ) -> Result<Response<v1::ListPerformancesResponse>, Status> {
         let caller = Caller::of_request(&request);
         let request = request.into_inner();
+        let from = request.from_time.map(|time| required_time("from_time", Some(time))).transpose()?;
         let (size, after) = PERFORMANCES.check_page("", request.page_size, &request.page_token)?;
         let after = caller.list_after(after).map(PerformanceId::from);
         if let Some(buyer) = caller.buyer() {
             // How many there are is known later, and who has listed too much is refused before they are read.
             self.listings.add_performances(buyer, 0, Instant::now())?;
         }
-        let mut found =
-            self.node.catalog.list_performances(after.as_ref(), size + 1).await.map_err(Problem::from)?;
-        found.retain(|item| caller.sees(item.id.as_str()));
+        let found =
+            list_current_performances(&*self.node.store, from.unwrap_or_default(), after, size + 1).await;
+        let mut found = found.map_err(Problem::from)?;
+        found.retain(|(item, _)| caller.sees(item.id.as_str()));
         if let Some(buyer) = caller.buyer() {
             self.listings.add_performances(buyer, found.len(), Instant::now())?;
         }
-        let next_page_token = PERFORMANCES.cut_page("", &mut found, size, |item| item.id.to_string());
-        let wire = |item: &earlybird_core::catalog::ListedPerformance| {
-            wire_performance(item.id.as_str(), item.venue.as_str(), &item.spec)
-        };
-        let mut performances: Vec<v1::Performance> = found.iter().map(wire).collect();
-        if let (Some(first), Some(last)) = (found.first(), found.last()) {
-            self.show_stored_changes(&mut performances, &first.id, &last.id).await?;
+        let next_page_token = PERFORMANCES.cut_page("", &mut found, size, |(item, _)| item.id.to_string());
+        let mut performances = Vec::with_capacity(found.len());
+        for (item, changes) in &found {
+            let mut shown = wire_performance(item.id.as_str(), item.venue.as_str(), &item.spec);
+            show_changes(&mut shown, changes);
+            performances.push(shown);
+        }
+        if let (Some((first, _)), Some((last, _))) = (found.first(), found.last()) {
             self.show_cancellations(&mut performances, &first.id, &last.id, &caller).await?;
         }
         hide_from_buyers(&mut performances, &caller);

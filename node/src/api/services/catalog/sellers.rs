@@ -1,6 +1,5 @@
 //! The profile of the house and of each organiser.
 
-use earlybird_engine::TAX_BASIS_POINTS_MAX;
 use earlybird_proto::v1;
 use earlybird_text::colours::parse_colour;
 use tonic::Status;
@@ -111,11 +110,6 @@ fn check_seller(seller: &mut v1::Seller, wrong: &mut Violations) {
     }
     if let Some(rate) = &seller.tax_rate {
         wrong.check_field(validate::display_name("seller.tax_rate.name", &rate.name));
-        if rate.basis_points > TAX_BASIS_POINTS_MAX {
-            wrong.add(
-                "seller.tax_rate.basis_points",
-                format!("must be at most {TAX_BASIS_POINTS_MAX}; 1900 is 19%"),
-            );
-        }
+        super::tax::check_percentage("seller.tax_rate", rate, wrong);
     }
 }

@@ -24,12 +24,7 @@ pub(super) fn check_tax(wire: &v1::Performance, wrong: &mut Violations) -> Optio
         } else if find_name(&names[..index], &rate.name).is_some() {
             wrong.add(format!("{path}.name"), format!("{:?} is named twice", rate.name));
         }
-        if rate.basis_points > TAX_BASIS_POINTS_MAX {
-            wrong.add(
-                format!("{path}.basis_points"),
-                format!("must be at most {TAX_BASIS_POINTS_MAX}; 1900 is 19%"),
-            );
-        }
+        check_percentage(&path, rate, wrong);
     }
     if count > 1 && wire.default_tax_rate.is_empty() {
         wrong.add("performance.default_tax_rate", "is required with more than one tax rate");
@@ -53,17 +48,36 @@ pub(super) fn check_tax(wire: &v1::Performance, wrong: &mut Violations) -> Optio
             ))
         })
         .collect();
-    let rates = wire
-        .tax_rates
-        .iter()
-        .map(|rate| TaxRate { name: rate.name.clone(), basis_points: rate.basis_points });
+    let rates = wire.tax_rates.iter().map(read_rate);
     (count > 0).then(|| TaxTerms { rates: rates.collect(), default_rate, fee_rate, rate_by_ticket_type })
+}
+
+pub(super) fn check_percentage(path: &str, rate: &v1::TaxRate, wrong: &mut Violations) {
+    if rate.basis_points > TAX_BASIS_POINTS_MAX {
+        wrong.add(
+            format!("{path}.basis_points"),
+            format!("must be at most {TAX_BASIS_POINTS_MAX}; 1900 is 19%"),
+        );
+    } else if !read_rate(rate).is_in_range() {
+        wrong.add(format!("{path}.basis_point_tenths"), "must be 0 to 9, in a rate from 0.01% to 100%");
+    }
+}
+
+fn read_rate(rate: &v1::TaxRate) -> TaxRate {
+    let v1::TaxRate { name, basis_points, basis_point_tenths } = rate.clone();
+    TaxRate { name, basis_points, basis_point_tenths }
 }
 
 /// Shows the rates of these settings. Ticket types show their own.
 pub(super) fn show_tax(shown: &mut v1::Performance, settings: &Settings) {
     let TaxTerms { rates, default_rate, fee_rate, .. } = settings.tax().cloned().unwrap_or_default();
-    shown.tax_rates =
-        rates.into_iter().map(|TaxRate { name, basis_points }| v1::TaxRate { name, basis_points }).collect();
+    shown.tax_rates = rates
+        .into_iter()
+        .map(|TaxRate { name, basis_points, basis_point_tenths }| v1::TaxRate {
+            name,
+            basis_points,
+            basis_point_tenths,
+        })
+        .collect();
     (shown.default_tax_rate, shown.fee_tax_rate) = (default_rate, fee_rate);
 }

@@ -7,7 +7,7 @@ use earlybird_engine::OrderId;
 use earlybird_persistence::{OrderFilter, PerformanceId};
 use earlybird_proto::v1;
 use earlybird_text::contacts::mailbox_key;
-use earlybird_text::search::BuyerSearch;
+use earlybird_text::phones::phone_key;
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::api::Api;
@@ -147,5 +147,5 @@ fn list_keys(found: &HolderContact, reader: ContactReader) -> BTreeSet<String> {
     let (contact, account) =
         (found.show_to(reader), found.account.as_ref().filter(|_| reader == ContactReader::House));
     let mailboxes = account.into_iter().chain([contact]).map(|contact| mailbox_key(&contact.email));
-    mailboxes.chain([BuyerSearch::new(&contact.phone).phone_key]).filter(|key| !key.is_empty()).collect()
+    mailboxes.chain([phone_key(&contact.phone)]).filter(|key| !key.is_empty()).collect()
 }

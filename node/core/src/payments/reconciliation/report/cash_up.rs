@@ -87,7 +87,7 @@ pub async fn cash_up(
             deal.or_insert((line, CategorySums::default())).1.add(&moved.sums);
         });
     };
-    sheet.damaged = visit_orders(store, None, period.start, add).await?;
+    sheet.damaged = visit_orders(store, None, period.clone(), add).await?;
     sheet.damaged.retain(|(performance, _)| is_included(performance));
     for (performance, deals) in counters {
         let mut cashiers = find_cashiers(store, &performance, &deals).await?;

@@ -12,7 +12,7 @@
 //! the provider, although both sides agree: the report says of how many payments.
 
 mod cash_up;
-mod changed_orders;
+pub(super) mod changed_orders;
 mod record;
 mod settlement_sheet;
 mod sums;
@@ -128,7 +128,7 @@ impl Reconciliation {
                 outside_orders += u64::from(sums::list_movements(order).iter().any(has_moved));
             }
         };
-        report.damaged = visit_orders(&*self.payments.store, performance, wide.start, add).await?;
+        report.damaged = visit_orders(&*self.payments.store, performance, wide.start..u64::MAX, add).await?;
 
         // 2. Compare with the provider's transactions.
         if compares && self.payments.has_books() {

@@ -46,6 +46,6 @@ pub async fn write_settlement_sheet(
             sheet.lines.entry(group).or_default().add(&moved.sums);
         });
     };
-    sheet.damaged = visit_orders(store, Some(performance), 0, add).await?;
+    sheet.damaged = visit_orders(store, Some(performance), 0..u64::MAX, add).await?;
     Ok(sheet)
 }

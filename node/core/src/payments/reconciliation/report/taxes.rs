@@ -12,8 +12,8 @@ use super::sums::{add_order, completed_refunds, paid_at, settled_at};
 pub struct TaxLine {
     pub performance: PerformanceId,
     pub currency: Box<str>,
-    /// The basis points and the name; none for orders without recorded tax.
-    pub rate: Option<(u32, Box<str>)>,
+    /// The basis points, their tenths and the name; none for orders without recorded tax.
+    pub rate: Option<(u32, u32, Box<str>)>,
 }
 
 /// In minor units. The two amounts of tax mean nothing in a line without a rate.
@@ -30,7 +30,7 @@ pub(super) fn add_taxes(lines: &mut BTreeMap<TaxLine, TaxSums>, order: &OrderRow
     let name_line = |tax: Option<&TaxDetails>| TaxLine {
         performance: order.performance.clone(),
         currency: order.currency.as_ref().into(),
-        rate: tax.map(|tax| (tax.basis_points, tax.rate.clone())),
+        rate: tax.map(|tax| (tax.basis_points, tax.basis_point_tenths, tax.rate.clone())),
     };
     if order.details.taxes.is_empty() {
         let mut categories = BTreeMap::new();
