@@ -53,6 +53,11 @@ impl Answer {
         self.with(CONTENT_DISPOSITION, &format!("attachment; filename=\"{name}\""))
     }
 
+    /// Empty unless it leads to another page.
+    pub(crate) fn location(&self) -> &str {
+        self.headers.get(LOCATION).and_then(|value| value.to_str().ok()).unwrap_or_default()
+    }
+
     pub(crate) fn body(&self) -> &[u8] {
         &self.body
     }

@@ -1,7 +1,7 @@
 //! Scripts, styles and pictures: the built-in ones, and those of the venue's folder `public/`.
 
 use std::collections::{BTreeMap, HashMap};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, ensure};
 use bytes::Bytes;
@@ -16,6 +16,8 @@ use crate::settings::Settings;
 pub(crate) const IMMUTABLE: &str = "public, max-age=31536000, immutable";
 const HASHED_FOLDER: &str = "/files-";
 const FILE_BYTES_MAX: u64 = 10 << 20;
+/// All files are kept in memory.
+const FOLDER_BYTES_MAX: u64 = 1 << 30;
 
 macro_rules! embed {
     ($($folder:literal: $($name:literal),*;)*) => {
@@ -39,7 +41,15 @@ pub(crate) fn load_files(settings: &Settings) -> anyhow::Result<HashMap<String, 
     if let Some(folder) =
         settings.files_dir.as_ref().map(|folder| folder.join("public")).filter(|folder| folder.is_dir())
     {
-        read_folder(&folder, "", &mut files)?;
+        let mut listed = Vec::new();
+        let bytes = list_folder(&folder, "", &mut listed)?;
+        ensure!(bytes <= FOLDER_BYTES_MAX, "{} has more than 1 GiB of files", folder.display());
+        for (address, path) in listed {
+            files.insert(
+                address,
+                std::fs::read(&path).with_context(|| format!("cannot read {}", path.display()))?.into(),
+            );
+        }
     }
     if let Some(rule) = write_accent(":root", &settings.accent) {
         files.entry("/shop.css".into()).and_modify(|style| *style = [style, rule.as_bytes()].concat().into());
@@ -85,7 +95,9 @@ pub(crate) fn write_accent(selector: &str, colour: &str) -> Option<String> {
     ))
 }
 
-fn read_folder(folder: &Path, prefix: &str, files: &mut HashMap<String, Bytes>) -> anyhow::Result<()> {
+/// Adds the address and the path of each file, and returns their size.
+fn list_folder(folder: &Path, prefix: &str, files: &mut Vec<(String, PathBuf)>) -> anyhow::Result<u64> {
+    let mut bytes = 0;
     for entry in std::fs::read_dir(folder).with_context(|| format!("cannot read {}", folder.display()))? {
         let entry = entry?;
         let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
@@ -96,13 +108,14 @@ fn read_folder(folder: &Path, prefix: &str, files: &mut HashMap<String, Bytes>) 
             (format!("{prefix}/{name}"), || format!("cannot read {}", path.display()));
         let metadata = path.metadata().with_context(cannot_read)?;
         if metadata.is_dir() {
-            read_folder(&path, &address, files)?;
+            bytes += list_folder(&path, &address, files)?;
         } else {
             ensure!(metadata.len() <= FILE_BYTES_MAX, "{} is larger than 10 MiB", path.display());
-            files.insert(address, std::fs::read(&path).with_context(cannot_read)?.into());
+            bytes += metadata.len();
+            files.push((address, path));
         }
     }
-    Ok(())
+    Ok(bytes)
 }
 
 fn find_type(path: &str) -> &'static str {

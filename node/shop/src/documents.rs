@@ -4,11 +4,12 @@ use std::path::{Path, PathBuf};
 
 use earlybird_text::file::read_text_file;
 use pulldown_cmark::{Event, Options, Parser, html};
+use tonic::Status;
 
 use crate::cookies::hash;
-use crate::node::{Outcome, ShopError};
+use crate::node::Outcome;
 
-const FILE_BYTES_MAX: u64 = 1 << 20;
+pub(crate) const FILE_BYTES_MAX: u64 = 1 << 20;
 
 pub(crate) enum Document<'s> {
     File(PathBuf),
@@ -16,10 +17,28 @@ pub(crate) enum Document<'s> {
     Stored(&'s str),
 }
 
-/// `terms.ko.md`, or else `terms.md`.
+/// The names under which a language's version is looked for: `terms.pt-BR.md` in its usual spellings, `terms.pt.md`, and `terms.md`.
+fn list_file_names(name: &str, language: &str) -> Vec<String> {
+    let (main, rest) = language.split_once('-').unwrap_or((language, ""));
+    let mut tags = Vec::new();
+    if !rest.is_empty() {
+        let spell = |part: &str| {
+            if part.len() == 4 { part[..1].to_uppercase() + &part[1..] } else { part.to_uppercase() }
+        };
+        let usual = format!("{main}-{}", Vec::from_iter(rest.split('-').map(spell)).join("-"));
+        tags = vec![language.to_owned(), usual.replace('-', "_"), usual];
+    }
+    tags.iter()
+        .map(String::as_str)
+        .chain([main])
+        .map(|tag| format!("{name}.{tag}.md"))
+        .chain([format!("{name}.md")])
+        .collect()
+}
+
 pub(crate) fn find_document(folder: Option<&Path>, name: &str, language: &str) -> Option<Document<'static>> {
     let folder = folder?;
-    [format!("{name}.{language}.md"), format!("{name}.md")]
+    list_file_names(name, language)
         .into_iter()
         .map(|file| folder.join(file))
         .find(|path| path.is_file())
@@ -28,8 +47,9 @@ pub(crate) fn find_document(folder: Option<&Path>, name: &str, language: &str) -
 
 fn read_document(document: &Document<'_>) -> Outcome<String> {
     match document {
-        Document::File(path) => read_text_file(path, FILE_BYTES_MAX)
-            .map_err(|error| ShopError::internal(format!("cannot read {}: {error}", path.display()))),
+        Document::File(path) => read_text_file(path, FILE_BYTES_MAX).map_err(|error| {
+            Status::failed_precondition(format!("cannot read {}: {error}", path.display())).into()
+        }),
         Document::Stored(text) => Ok((*text).to_owned()),
     }
 }

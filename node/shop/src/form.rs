@@ -3,6 +3,7 @@
 use earlybird_proto::v1;
 use url::form_urlencoded;
 
+#[derive(Clone, Default)]
 pub(crate) struct Form(Vec<(String, String)>);
 
 impl Form {

@@ -16,6 +16,7 @@ mod catalogue;
 mod clients;
 mod cookies;
 mod documents;
+mod file_check;
 mod filters;
 mod form;
 pub mod node;
@@ -32,6 +33,7 @@ pub mod settings;
 mod shop;
 mod status;
 mod texts;
+mod typed;
 mod values;
 mod visit;
 
@@ -40,5 +42,6 @@ pub mod fuzz;
 #[cfg(test)]
 mod tests;
 
+pub use file_check::FileFindings;
 pub use routes::list_routes;
 pub use server::{ShopServer, run_runtime, wait_for_stop};

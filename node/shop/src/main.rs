@@ -51,6 +51,15 @@ async fn run_command() -> ExitCode {
         Err(error) => return report(&error, ExitCode::from(WRONG_SETTINGS)),
     };
     server.warn_without_budgets();
+    let findings = server.check_files();
+    findings.warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
+    if flags.check_config && !findings.faults.is_empty() {
+        return report(
+            &anyhow::anyhow!("files_dir: {}", findings.faults.join("\n")),
+            ExitCode::from(WRONG_SETTINGS),
+        );
+    }
+    findings.faults.iter().for_each(|fault| tracing::error!("{fault}"));
     if flags.check_config {
         println!("The settings are valid.");
         return ExitCode::SUCCESS;

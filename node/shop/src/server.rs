@@ -28,6 +28,7 @@ use crate::access::PAYER_ONLY;
 use crate::answer::Answer;
 use crate::assets::find_file;
 use crate::catalogue::performance_of;
+use crate::file_check::{FileFindings, check_files};
 use crate::form::{Form, add_query};
 use crate::node::{Outcome, ShopError};
 use crate::pages::entrance::explain_refusal;
@@ -55,6 +56,11 @@ impl ShopServer {
     /// A setting or one of the venue's files is wrong.
     pub fn new(settings: Settings, simulator: Option<Simulator>) -> anyhow::Result<Self> {
         Ok(Self(Arc::new(Shop::new(settings, simulator)?)))
+    }
+
+    #[must_use]
+    pub fn check_files(&self) -> FileFindings {
+        check_files(&self.0)
     }
 
     pub fn warn_without_budgets(&self) {
@@ -233,6 +239,7 @@ async fn answer(shop: Arc<Shop>, route: Option<&'static Route>, head: Parts, bod
 async fn admit(visit: &mut Visit, route: &Route) -> Outcome<Answer> {
     if !matches!(route.audience, Audience::Public | Audience::Leaving) {
         visit.query = if route.is_post { String::new() } else { visit.form.without_language() };
+        visit.typed = visit.recall_typed(route.is_post);
         visit.identify_user().await?;
     }
     match (route.audience, visit.shop.settings.sign_in, &visit.account) {
@@ -245,6 +252,7 @@ async fn admit(visit: &mut Visit, route: &Route) -> Outcome<Answer> {
             };
             Ok(Answer::go_to(&add_query("/sign-in", &[("next", &next)])))
         }
+        _ if route.is_post => (route.handle)(visit).await.inspect(|answer| visit.keep_typed(answer)),
         _ => (route.handle)(visit).await,
     }
 }

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, bail, ensure};
+use anyhow::{Context as _, anyhow, bail, ensure};
 use earlybird_text::colours::parse_colour;
 use earlybird_text::file::read_text_file;
+use earlybird_text::toml_faults::explain_toml_error;
 use jiff::tz::TimeZone;
 use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer};
 use serde::de::{MapAccess, SeqAccess, Visitor};
@@ -207,7 +208,10 @@ impl Settings {
     fn read_file(path: &Path) -> anyhow::Result<Self> {
         let text = read_text_file(path, FILE_BYTES_MAX)
             .with_context(|| format!("cannot read {}", path.display()))?;
-        let mut settings: Self = toml::from_str(&text).with_context(|| path.display().to_string())?;
+        let text = text.replace("\r\n", "\n").replace('\r', "\n");
+        let mut settings: Self = toml::from_str(&text).map_err(|error| {
+            anyhow!("{}: {}", path.display(), explain_toml_error(&text, error.span(), error.message()))
+        })?;
         let client_secrets = settings.openid.iter_mut().map(|openid| openid.client_secret_file.as_mut());
         let paths =
             [settings.token_file.as_mut(), settings.secret_file.as_mut(), settings.files_dir.as_mut()];
@@ -227,6 +231,19 @@ impl Settings {
         self.url = url.origin().ascii_serialization();
         split_addresses(&self.node)
             .try_for_each(|address| parse_address("node (NODE)", address).map(drop))?;
+        ensure!(
+            self.host.parse::<std::net::IpAddr>().is_ok()
+                || url::Host::parse(&self.host).is_ok()
+                || self.host.contains('%'),
+            "host (HOST): must be an address without a port, such as 127.0.0.1"
+        );
+        let has_port = self.status_listen.rsplit_once(':').is_some_and(|(host, port)| {
+            !host.is_empty() && !host.contains('/') && port.parse::<u16>().is_ok()
+        });
+        ensure!(
+            self.status_listen.is_empty() || has_port,
+            "status_listen: must be an address with a port, such as 127.0.0.1:8001"
+        );
         ensure!((1..=1_000).contains(&self.visits_at_once_max), "visits_at_once_max: must be 1 to 1,000");
         self.browsers =
             parse_address("browsers (BROWSERS)", &self.browsers)?.as_str().trim_end_matches('/').to_owned();

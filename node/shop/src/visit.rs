@@ -43,6 +43,8 @@ pub(crate) struct Visit {
     pub(crate) client: Option<IpAddr>,
     pub(crate) path: String,
     pub(crate) form: Form,
+    /// What the fields of a page show again. Empty on a page that buyers share.
+    pub(crate) typed: Form,
     pub(crate) cookies: Cookies,
     pub(crate) language: Language,
     pub(crate) account: Option<Account>,
@@ -75,6 +77,7 @@ impl Visit {
             client: None,
             path: path.to_owned(),
             form,
+            typed: Form::default(),
             cookies,
             language,
             account: None,
@@ -164,7 +167,7 @@ impl Visit {
 
     /// The built-in template replaces one of the venue's that fails.
     pub(crate) fn render(&self, template: &str, values: Value) -> Outcome<Answer> {
-        let values = context! { shop => self.describe_shop(), language => self.language.tag.as_str(), query => self.query.as_str(), ..values };
+        let values = context! { shop => self.describe_shop(), language => self.language.tag.as_str(), direction => self.language.direction(), query => self.query.as_str(), ..values };
         let page = fill_in(&self.language.templates, template, values.clone()).or_else(|error| {
             tracing::warn!("the template {template} fails: {error:#}");
             fill_in(&self.shop.built_in_texts.choose(&[&self.language.tag]).templates, template, values)
@@ -214,6 +217,7 @@ impl Visit {
             style => shown.colour.strip_prefix('#').filter(|_| settings.accent.is_empty()).map(|digits| format!("/seller-style?colour={digits}&of={files}")),
             cached_logo => format!("{}{}", if self.shop.files.contains_key(&shown.logo) { files } else { "" }, shown.logo),
             files,
+            typed => self.describe_typed(),
             terms_link => add_query("/terms", &[("organiser", &stored.organiser)]),
             sign_in_link => self.offer_sign_in(next).filter(|_| !self.path.starts_with("/sign-in")),
             name => shown.display_name.as_str(),

@@ -29,17 +29,39 @@ export function formatAmount(amountMinor, currency) {
   return (amountMinor < 0 ? "-" : "") + (decimals ? `${digits.slice(0, -decimals)}.${digits.slice(-decimals)}` : digits);
 }
 
+const GROUPED = /^[1-9]\d{0,2}([., '’])(?:\d{2,3}\1)*\d{3}$/;
+
 /**
- * The minor units of a typed amount; null unless it is 0 or more, fits the API, and has at most the currency's decimals. Grouping is
- * refused, because `1,250` and `1.250` differ between countries.
+ * A number with a decimal point or comma, times ten to the power of `decimals`; null unless it has one meaning. `node/text/src/decimals.rs`
+ * has the same rules.
+ * @type {(text: string, decimals: number) => bigint | null}
+ */
+function scaleDecimal(text, decimals) {
+  const mayHaveDecimals = decimals > 0 && /^\d+[.,]\d+$/.test(text);
+  if (GROUPED.test(text) && mayHaveDecimals && (decimals < 3 || text.includes(","))) return null;
+  const [, whole = text, mark, fraction = ""] = ((mayHaveDecimals || !GROUPED.test(text)) && /^(.*)([.,])(\d*)$/.exec(text)) || [];
+  const isFormed = /^\d*$/.test(whole) || (GROUPED.test(whole) && !(mark && whole.includes(mark)));
+  return isFormed && whole + fraction && fraction.length <= decimals ? BigInt(whole.replace(/\D/g, "") + fraction.padEnd(decimals, "0")) : null;
+}
+
+/**
+ * The minor units of a typed amount; null unless it is 0 or more, fits the API, and has at most the currency's decimals.
  * @type {(text: string, currency: string) => bigint | null}
  */
 export function parseAmount(text, currency) {
-  const decimals = decimalsOf(currency);
-  const [, whole, fraction = ""] = /^(\d+)(?:\.(\d*))?$/.exec(text.normalize("NFKC").trim()) ?? [];
-  if (!whole || fraction.length > decimals) return null;
-  const amountMinor = BigInt(whole + fraction.padEnd(decimals, "0"));
-  return amountMinor < 2n ** 63n ? amountMinor : null;
+  const [symbol] = new Intl.NumberFormat("en", { style: "currency", currency, currencyDisplay: "narrowSymbol" }).formatToParts(0);
+  const parts = text.normalize("NFKC").split(currency).flatMap(part => part.split(symbol.value)).filter(part => part.trim());
+  const amountMinor = parts.length === 1 ? scaleDecimal(parts[0].trim(), decimalsOf(currency)) : null;
+  return amountMinor !== null && amountMinor < 2n ** 63n ? amountMinor : null;
+}
+
+/**
+ * A typed percentage up to 100, times ten to the power of `decimals`; otherwise null.
+ * @type {(text: string, decimals: number) => number | null}
+ */
+export function parsePercent(text, decimals) {
+  const scaled = scaleDecimal(text.normalize("NFKC").trim().replace(/ *%$/, "").replaceAll(",", "."), decimals);
+  return scaled !== null && scaled <= 100 * 10 ** decimals ? Number(scaled) : null;
 }
 
 /** @type {Map<string, Intl.NumberFormat>} */

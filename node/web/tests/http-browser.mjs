@@ -13,7 +13,7 @@ import { SHOP_SECRET } from "./released-cookies.mjs";
 import { sell } from "./sales.mjs";
 
 export const findLink = mail => mail.text.match(/http:\S+/)?.[0];
-export const readField = (page, name) => new RegExp(`name="${name}" value="(.*?)"`).exec(page.text)?.[1];
+export const readField = (page, name) => new RegExp(`name="${name}"(?: type="tel")? value="(.*?)"`).exec(page.text)?.[1];
 
 /** The shop's settings of `init --live`, without its addresses and keys. */
 async function readLiveSettings(folder) {

@@ -1,8 +1,9 @@
 // Amounts have the decimals of ISO 4217, on their way to the screen and back.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { decimalsOf, formatAmount, formatMoney, parseAmount } from "../src/money.mjs";
+import { decimalsOf, formatAmount, formatMoney, parseAmount, parsePercent } from "../src/money.mjs";
 
 const LETTERS = [..."ABCDEFGHIJKLMNOPQRSTUVWXYZ"];
 /** Those that `Intl` knows, and those of the table that it does not. */
@@ -37,7 +38,7 @@ test("won are written as `Intl` writes them", () => {
 test("a typed amount is read in major units, or refused", () => {
   for (const [text, currency, amountMinor] of [
     ["600000", "IDR", 60_000_000n], [" 25.5 ", "USD", 2_550n], ["1.005", "KWD", 1_005n], ["９９０００", "KRW", 99_000n],
-    ["25,50", "EUR", null], ["1.250", "EUR", null], ["99.000", "KRW", null], ["-1", "USD", null], ["1e3", "USD", null], ["", "USD", null],
+    ["-1", "USD", null], ["1e3", "USD", null], ["", "USD", null],
     ["9223372036854775808", "KRW", null],
   ]) {
     assert.equal(parseAmount(text, currency), amountMinor, `${text} ${currency}`);
@@ -60,5 +61,12 @@ test("every currency round-trips through display and input", () => {
         assert.equal(parseAmount(/\d[\d,.]*/.exec(shown)[0].replaceAll(",", ""), currency), amountMinor, shown);
       }
     }
+  }
+});
+
+test("a typed number means what it means to the command line", () => {
+  for (const line of readFileSync(new URL("../../text/tests/typed_numbers.tsv", import.meta.url), "utf8").trim().split("\n")) {
+    const [typed, unit, expected] = line.split("\t");
+    assert.equal(String((unit === "%" ? parsePercent(typed, 3) : parseAmount(typed, unit)) ?? "refused"), expected, line);
   }
 });

@@ -64,6 +64,17 @@ test("a copy joins its show, and only the codes for the whole show", async () =>
   await assert.rejects(house.ctl("copy", date, "--to", "2099-04-01 19:30"), /run-2 already sells/);
 });
 
+test("a copy passes over the id of a date that has moved, and a list from a time follows the move", async () => {
+  const [date, { api }] = [await house.stage("moved"), house];
+  const copy = async () => (await api.admin.copyPerformance({ name: date, startTime: timestampFromDate(new Date("2099-06-01T18:30Z")) })).name;
+  const listLate = async () => (await api.catalog.listPerformances({ fromTime: timestampFromDate(new Date("2105-01-01")) })).performances.map(each => each.name);
+  const first = await copy();
+  await assert.rejects(copy(), { reason: "PERFORMANCE_EXISTS" });
+  assert.deepEqual(await listLate(), []);
+  await house.ctl("postpone", first, "--to", "2105-06-01 19:30", "--reason", "A tour");
+  assert.deepEqual([await copy(), await listLate()], [`${first}-2`, [first]]);
+});
+
 test("a file with a taken code or a wrong poster creates nothing", async () => {
   await house.stage("first");
   await house.write("large.png", Buffer.alloc((10 << 20) + 1));

@@ -401,3 +401,49 @@ test("a removal cannot be confirmed until the account's keys are read, and then 
   await press(page, "Remove account");
   await page.getByRole("cell", { name: "till@example.com" }).waitFor({ state: "detached" });
 });
+
+test("a long title and its revival get ids that fit and are free, and the first page reaches back to any year", async () => {
+  const house = await openEmptyNode();
+  const [page, api] = [await openConsole(house), new Earlybird(`http://${house.node.grpc}`, { token: house.firstKey })];
+  await page.getByLabel("Access token").fill(house.firstKey);
+  await press(page, "Sign in");
+  await page.getByRole("link", { name: "New show" }).waitFor();
+  const createShow = async (days, code) => {
+    await page.getByLabel("Currency").selectOption("EUR");
+    await fill(page, { Title: "The Importance of Being Earnest", "Start time": evening(days), "Presale opens": evening(5), "Access code for the presale": code, "Floor price": "12,50" });
+    await page.getByLabel(/^Sale opens/).fill(evening(10));
+    await page.locator("[name=tax]").fill("8,875");
+    await press(page, "Create show");
+  };
+  for (const days of [30, 300]) {
+    await page.goto(`${house.url}/#/new-hall`);
+    await page.getByLabel("Name of the hall").fill("Studio");
+    await press(page, "Remove this line");
+    await press(page, "Add a standing area");
+    await fill(page, { Block: "Floor", Category: "Floor", Capacity: "30" });
+    await page.getByRole("heading", { name: "30 places" }).waitFor();
+    await press(page, "Create hall");
+    await createShow(days, `FAN-${days}`);
+    await page.getByText("The show is created, with 1 date.").waitFor();
+  }
+  await page.reload();
+  await createShow(300, "TWICE");
+  await page.getByRole("alert").getByText(/already|exists/).waitFor();
+  const { performances } = await api.catalog.listPerformances({});
+  assert.deepEqual(performances.map(({ venue, prices, taxRates: [rate] }) => [venue, prices[0].amountMinor, rate.basisPoints, rate.basisPointTenths]).sort(),
+    [["venues/studio", 1250n, 887, 5], ["venues/studio-2", 1250n, 887, 5]]);
+  assert.notDeepEqual(performances[0].phases[0].grades, performances[1].phases[0].grades);
+
+  for (const [index, days] of [3, 3, 3, 3, 3, 3, 3000].entries()) {
+    const startTime = { seconds: BigInt(Math.floor((Date.now() - days * DAY_MS) / 1000)) };
+    const terms = { venue: "venues/studio", currencyCode: "EUR", prices: performances[0].prices, phases: [{ kind: 2, openTime: { seconds: 1n }, closeTime: startTime }] };
+    await api.catalog.createPerformance({ performanceId: `past-${index}`, performance: { ...terms, displayName: `Before ${days}`, startTime } });
+  }
+  await page.goto(`${house.url}/#/`);
+  for (const reach of [() => page.getByRole("searchbox").fill("3000"), () => page.locator("[data-more]").click()]) {
+    await page.reload();
+    await page.getByText("Before 3").first().waitFor();
+    await reach();
+    await page.getByText("Before 3000").waitFor();
+  }
+});

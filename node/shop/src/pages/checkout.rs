@@ -7,7 +7,7 @@ use http::StatusCode;
 use minijinja::context;
 
 use super::access_codes::{apply_access_code, find_access};
-use super::contact::{save_checkout, show_details};
+use super::contact::{find_mistyped, save_checkout, show_details};
 use super::coupons::{forget_kept_code, list_coupons, read_kept_code};
 use super::payment_links::link_to_outcome;
 use super::seal::write_seal;
@@ -94,7 +94,7 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
         event => event.show(),
         hold => show("Hold", &v1::Hold { buyer_id: alias.into(), ..hold.clone() }),
         quote => show("PriceQuote", &quote),
-        contact => (shop.settings.sign_in != SignInRule::Off).then(|| show_details(alias, details)),
+        contact => (shop.settings.sign_in != SignInRule::Off).then(|| show_details(visit, alias, details)),
         coupons => list_coupons(visit, buyer, performance, coupon).await?,
         own_price_seats => performance.seat_prices.iter().flat_map(|own| own.seats.clone()).collect::<Vec<_>>(),
         sign_in => visit.offer_sign_in(&visit.path).filter(|_| failure.starts_with("MAILBOX_")),
@@ -167,6 +167,7 @@ async fn claim_coupon(visit: &Visit, buyer: &str, coupon: &str, promo_code: &str
 
 /// The checkout with the ticket types of the form.
 pub(super) fn return_to_checkout(visit: &Visit, coupon: &str, failure: &str) -> Answer {
+    let failure = if failure.is_empty() { find_mistyped(visit).unwrap_or_default() } else { failure };
     Answer::go_to(&link_with_choice(visit, "pay", coupon, failure))
 }
 

@@ -26,20 +26,52 @@ pub(super) async fn read_contact(visit: &Visit, buyer: &str) -> Outcome<v1::Cont
 /// The contact for a form of the visitor's own, with the verified address if there is one.
 pub(super) async fn show_own_contact(visit: &Visit) -> Outcome<Value> {
     let contact = read_contact(visit, visit.buyer()).await?;
-    Ok(show(
-        "Contact",
-        &v1::Contact { email: visit.verified_email().map_or(contact.email, str::to_owned), ..contact },
+    Ok(show_as_typed(
+        visit,
+        v1::Contact { email: visit.verified_email().map_or(contact.email, str::to_owned), ..contact },
     ))
 }
 
 pub(super) fn show_details(
+    visit: &Visit,
     buyer: &str,
     v1::ContactDetails { name, email, phone, language }: v1::ContactDetails,
 ) -> Value {
-    show(
-        "Contact",
-        &v1::Contact { buyer_id: buyer.into(), name, email, phone, language, ..Default::default() },
+    show_as_typed(
+        visit,
+        v1::Contact { buyer_id: buyer.into(), name, email, phone, language, ..Default::default() },
     )
+}
+
+fn show_as_typed(visit: &Visit, mut contact: v1::Contact) -> Value {
+    for (name, field) in
+        [("buyerName", &mut contact.name), ("email", &mut contact.email), ("phone", &mut contact.phone)]
+    {
+        if let Some(typed) = visit.typed.find(name) {
+            typed.clone_into(field);
+        }
+    }
+    show("Contact", &contact)
+}
+
+/// The language of mail. An account keeps its own, which the shop may not have, until its user chooses one on a page.
+pub(super) async fn choose_mail_language(visit: &Visit) -> Outcome<String> {
+    let stored = match visit.account.as_ref().filter(|_| visit.cookies.get("language").is_none()) {
+        Some(account) => read_contact(visit, &account.buyer).await?.language,
+        None => String::new(),
+    };
+    Ok(if stored.is_empty() { visit.language.tag.clone() } else { stored })
+}
+
+/// The failure of the first contact field that is filled in wrongly. Empty fields may still be filled.
+pub(super) fn find_mistyped(visit: &Visit) -> Option<&'static str> {
+    let [name, email, phone] = ["buyerName", "email", "phone"].map(|field| visit.form.text(field));
+    let parsed = [
+        (parse_name(name), "NAME_INVALID"),
+        (parse_email(email), "EMAIL_INVALID"),
+        (parse_phone(phone), "PHONE_INVALID"),
+    ];
+    parsed.into_iter().find(|(field, _)| field.is_err()).map(|(_, failure)| failure)
 }
 
 pub(super) fn read_email(visit: &Visit) -> Option<String> {
@@ -56,7 +88,7 @@ pub(super) struct TypedContact {
 }
 
 impl TypedContact {
-    pub(super) fn read(visit: &Visit) -> Self {
+    pub(super) async fn read(visit: &Visit) -> Outcome<Self> {
         let name = parse_name(visit.form.text("buyerName")).ok().filter(|name| !name.is_empty());
         let (email, phone) = (read_email(visit), parse_phone(visit.form.text("phone")).ok());
         let fields = [
@@ -65,8 +97,8 @@ impl TypedContact {
             ("phone", phone.is_some(), "PHONE_INVALID"),
         ];
         let [name, email, phone] = [name, email, phone].map(Option::unwrap_or_default);
-        Self {
-            details: v1::ContactDetails { name, email, phone, language: visit.language.tag.clone() },
+        Ok(Self {
+            details: v1::ContactDetails { name, email, phone, language: choose_mail_language(visit).await? },
             valid_paths: fields
                 .iter()
                 .filter(|(_, is_valid, _)| *is_valid)
@@ -74,14 +106,14 @@ impl TypedContact {
                 .chain(["language"])
                 .collect(),
             failure: fields.iter().find(|(_, is_valid, _)| !is_valid).map(|(.., failure)| *failure),
-        }
+        })
     }
 }
 
 /// Stores the form as the buyer's contact, and returns its failure. A typed address never replaces a verified one.
 pub(super) async fn save_contact(visit: &Visit, buyer: &str) -> Outcome<Option<&'static str>> {
     let TypedContact { details: v1::ContactDetails { name, email, phone, language }, valid_paths, failure } =
-        TypedContact::read(visit);
+        TypedContact::read(visit).await?;
     let email = visit.verified_email().map_or(email, str::to_owned);
     update_contact(
         visit,
@@ -99,7 +131,7 @@ pub(super) async fn update_contact(visit: &Visit, contact: v1::Contact, paths: V
 
 /// Stores the checkout's form for the hold in the path. Returns the hold's buyer, or the failure that forbids a payment.
 pub(super) async fn save_checkout(visit: &Visit) -> Outcome<Result<String, &'static str>> {
-    let (typed, terms) = (TypedContact::read(visit), visit.find_document("terms"));
+    let (typed, terms) = (TypedContact::read(visit).await?, visit.find_document("terms"));
     let accepted =
         terms.as_ref().filter(|_| visit.form.find("terms").is_some()).map(read_version).transpose()?;
     // The form names the version that it has shown, unless its template is older.

@@ -35,8 +35,8 @@ pub(crate) async fn show_document(visit: &Visit) -> Outcome<Answer> {
 async fn write_event_page(visit: &Visit) -> Outcome<Answer> {
     let name = of_performance(id_of(&visit.path));
     let (event, seat_map, of_show) = visit.shop.catalogue.read_event_page(&name).await?;
-    let description =
-        find_description(visit, &name, of_show.as_deref()).map(|path| render_document(&path)).transpose()?;
+    let description = find_description(visit, &name, of_show.as_deref())
+        .and_then(|path| render_document(&path).inspect_err(|error| tracing::error!("{error}")).ok());
     let (url, poster) = (
         format!("{}{}", visit.shop.settings.url, visit.path),
         of_show.as_ref().map_or("", |show| &show.poster_url),

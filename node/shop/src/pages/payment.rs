@@ -10,7 +10,7 @@ use minijinja::context;
 
 use super::access_codes::find_access;
 use super::checkout::{choose, leave_hold, return_to_checkout};
-use super::contact::{save_checkout, store_for_hold};
+use super::contact::{choose_mail_language, save_checkout, store_for_hold};
 use super::payment_links::{link_to_attempt, link_to_outcome};
 use super::seal::{Seal, read_seal};
 use super::share::{claim_share, link_to_remedy};
@@ -32,7 +32,9 @@ pub(crate) async fn pay(visit: &Visit) -> Outcome<Answer> {
     };
     let coupon = visit.form.text("coupon");
     // A coupon that was not applied yet changes the price, which the buyer has to see first.
-    if coupon.starts_with("campaigns/") || !visit.form.text("promo").is_empty() {
+    if coupon.starts_with("campaigns/")
+        || !["", visit.form.text("triedPromo")].contains(&visit.form.text("promo"))
+    {
         return choose(visit).await;
     }
     let performance = visit.shop.catalogue.read_performance(performance_of(visit.name())).await?;
@@ -127,7 +129,7 @@ async fn check_return(
         Some((_, failure)) => Ok(Err(failure)),
         // There was nothing to type, or the guest has signed in while the window was open.
         None if is_own_browser && stored.payer_id != visit.buyer() => {
-            details.language.clone_from(&visit.language.tag);
+            details.language = choose_mail_language(visit).await?;
             store_for_hold(visit, details, terms_version).await
         }
         None => Ok(Ok(stored.buyer_id)),

@@ -34,7 +34,7 @@ pub(crate) async fn quote_refund(visit: &Visit) -> Outcome<Answer> {
     {
         Ok(quote) => visit.render(
             "refund.html",
-            context! { quote => show("QuoteRefundResponse", &quote), ..describe_order(&order, &event) },
+            context! { quote => show("QuoteRefundResponse", &quote), failure => name_account_failure(visit), ..describe_order(&order, &event) },
         ),
         Err(error) if error.is_outcome_unknown() => Err(error),
         Err(error) => Ok(return_to_order(visit, name_failure(&error))),
@@ -60,6 +60,9 @@ pub(crate) async fn refund(visit: &Visit) -> Outcome<Answer> {
         ..Default::default()
     };
     match (visit.shop.node.call(request).await, &visit.shop.bank) {
+        (Err(error), _) if is_wrong_account(&error) && form.find("seat").is_some() => {
+            return quote_refund(visit).await;
+        }
         (Err(error), _) => return Ok(return_to_order(visit, name_failure(&error))),
         (Ok(order), Some(bank)) => drop(bank.settle(order).await),
         (Ok(_), None) => {}
@@ -91,6 +94,15 @@ pub(crate) async fn cancel_deposit(visit: &Visit) -> Outcome<Answer> {
     }
 }
 
+pub(super) fn is_wrong_account(error: &ShopError) -> bool {
+    error.detail("field").starts_with("refund_account")
+}
+
+/// A form with a bank account comes back only if that was refused.
+pub(super) fn name_account_failure(visit: &Visit) -> Option<&'static str> {
+    visit.form.find("holder").map(|_| "REFUND_ACCOUNT_REQUIRED")
+}
+
 pub(super) fn read_account(form: &Form) -> Option<v1::RefundAccount> {
     form.find("holder").map(|holder| v1::RefundAccount {
         bank_code: form.text("bank").into(),
@@ -112,7 +124,7 @@ fn name_failure(error: &ShopError) -> &str {
     match error.detail("cause") {
         _ if error.is_outcome_unknown() => "REFUND_UNKNOWN",
         cause @ ("TICKET_USED" | "REMAINING_SEATS") => cause,
-        _ if error.detail("field").starts_with("refund_account") => "REFUND_ACCOUNT_REQUIRED",
+        _ if is_wrong_account(error) => "REFUND_ACCOUNT_REQUIRED",
         _ => &error.reason,
     }
 }

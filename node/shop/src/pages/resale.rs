@@ -4,7 +4,9 @@ use earlybird_proto::v1;
 use minijinja::context;
 
 use super::orders::describe_order;
-use super::refunds::{derive_request_id, read_account, return_to_order};
+use super::refunds::{
+    derive_request_id, is_wrong_account, name_account_failure, read_account, return_to_order,
+};
 use super::transfers::name_failure;
 use crate::access::read_order_as_payer;
 use crate::answer::Answer;
@@ -21,7 +23,9 @@ pub(crate) async fn show_resale(visit: &Visit) -> Outcome<Answer> {
         (None, visit.form.find("chosen").map(|_| "TICKETS_NONE".to_owned()))
     } else {
         match visit.shop.node.call(request).await {
-            Ok(quote) => (Some(show("QuoteResaleResponse", &quote)), None),
+            Ok(quote) => {
+                (Some(show("QuoteResaleResponse", &quote)), name_account_failure(visit).map(str::to_owned))
+            }
             Err(error) => (None, Some(name_failure(&error))),
         }
     };
@@ -32,14 +36,15 @@ pub(crate) async fn list(visit: &Visit) -> Outcome<Answer> {
     let v1::Order { name, buyer_id, .. } = read_order_as_payer(visit).await?.0.into_order();
     let (request_id, seats, refund_account) =
         (derive_request_id(visit, &buyer_id), visit.form.seats("seat"), read_account(&visit.form));
-    Ok(finish(
-        visit,
-        visit
-            .shop
-            .node
-            .call(v1::ListForResaleRequest { name, buyer_id, seats, refund_account, request_id })
-            .await,
-    ))
+    match visit
+        .shop
+        .node
+        .call(v1::ListForResaleRequest { name, buyer_id, seats, refund_account, request_id })
+        .await
+    {
+        Err(error) if is_wrong_account(&error) => show_resale(visit).await,
+        outcome => Ok(finish(visit, outcome)),
+    }
 }
 
 pub(crate) async fn withdraw(visit: &Visit) -> Outcome<Answer> {

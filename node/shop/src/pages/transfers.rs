@@ -70,7 +70,7 @@ pub(crate) async fn show_offer(visit: &Visit) -> Outcome<Answer> {
     let contact = if visit.account.is_some() {
         show_own_contact(visit).await?
     } else {
-        show_details(visit.buyer(), Default::default())
+        show_details(visit, visit.buyer(), Default::default())
     };
     write_offer(visit, contact, visit.form.text("failure")).await
 }
@@ -93,9 +93,9 @@ async fn write_offer(visit: &Visit, contact: minijinja::Value, failure: &str) ->
 
 pub(crate) async fn accept(visit: &Visit) -> Outcome<Answer> {
     admit_recipient(visit).await?;
-    let (buyer_id, typed) = (visit.buyer().to_owned(), TypedContact::read(visit));
+    let (buyer_id, typed) = (visit.buyer().to_owned(), TypedContact::read(visit).await?);
     if let Some(failure) = typed.failure {
-        return write_offer(visit, show_details(&buyer_id, typed.details), failure).await;
+        return write_offer(visit, show_details(visit, &buyer_id, typed.details), failure).await;
     }
     let request = v1::AcceptTransferRequest {
         performance: performance_of(visit.name()).into(),

@@ -4,7 +4,7 @@ use earlybird_proto::v1::{self, order_contact::Source};
 use http::StatusCode;
 use minijinja::context;
 
-use super::contact::read_email;
+use super::contact::{choose_mail_language, read_email};
 use crate::answer::Answer;
 use crate::node::Outcome;
 use crate::visit::Visit;
@@ -30,8 +30,11 @@ pub(crate) async fn store_address(visit: &Visit) -> Outcome<Answer> {
             );
         }
     };
-    let contact =
-        Some(v1::ContactDetails { email, language: visit.language.tag.clone(), ..Default::default() });
+    let contact = Some(v1::ContactDetails {
+        email,
+        language: choose_mail_language(visit).await?,
+        ..Default::default()
+    });
     node.call(v1::SetOrderContactRequest {
         name,
         buyer_id,

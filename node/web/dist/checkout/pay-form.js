@@ -37,7 +37,7 @@ var PayForm = class {
 	/** `pay` leaves the page, or fails. */
 	payWith(pay) {
 		this.element.addEventListener("submit", async (event) => {
-			if (event.submitter?.hasAttribute("formaction") || this.text("promo")) return;
+			if (event.submitter?.hasAttribute("formaction") || !["", this.text("triedPromo")].includes(this.text("promo"))) return;
 			event.preventDefault();
 			if (this.button.disabled) return;
 			this.mark("paying", true);

@@ -48,8 +48,8 @@ export class PayForm {
   /** `pay` leaves the page, or fails. */
   payWith(pay: () => Promise<void> | void): void {
     this.element.addEventListener("submit", async (event: SubmitEvent): Promise<void> => {
-      // The shop applies a coupon or a promo code first, and shows the new total.
-      if (event.submitter?.hasAttribute("formaction") || this.text("promo")) return;
+      // The shop applies a coupon or a promo code first, and shows the new total. A code that was refused does not stop the payment.
+      if (event.submitter?.hasAttribute("formaction") || !["", this.text("triedPromo")].includes(this.text("promo"))) return;
       event.preventDefault();
       if (this.button.disabled) return;
       this.mark("paying", true);

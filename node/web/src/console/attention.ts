@@ -12,7 +12,7 @@ import { findOwedRefund, needsRefundAccount } from "./order-list";
 import { CALL } from "./sender";
 
 const PAGE = 1_000;
-const SHOWN_MAX = 20;
+export const SHOWN_MAX = 20;
 
 export interface Task {
   text: string;

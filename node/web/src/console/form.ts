@@ -1,7 +1,7 @@
 // Fields of the manager's forms, and their typed values. A form is built once, so typed text survives each render.
 
 import { h } from "../element/dom";
-import { decimalsOf, formatAmount, parseAmount } from "../money.mjs";
+import { decimalsOf, formatAmount, parseAmount, parsePercent } from "../money.mjs";
 import { fromLocal } from "../time";
 import { button } from "./controls";
 import { setUpWords, words } from "./format";
@@ -69,11 +69,9 @@ export class FormReader {
     return this.text(name) ? (parseAmount(this.text(name), currency) ?? this.refuse(name, cause[0].toUpperCase() + cause.slice(1))) : null;
   }
 
-  /** Hundredths of a percent; null for an empty field. */
-  basisPoints(name: string): number | null {
-    if (!this.text(name)) return null;
-    const points = parseAmount(this.text(name), "USD");
-    return points === null || points > 10_000n ? this.refuse(name, setUpWords.noPercent) : Number(points);
+  /** The percentage times ten to the power of `decimals`; null for an empty field. */
+  percent(name: string, decimals: number): number | null {
+    return this.text(name) ? (parsePercent(this.text(name), decimals) ?? this.refuse(name, setUpWords.noPercent(decimals))) : null;
   }
 
   /** Milliseconds since 1970; null for an empty field. */

@@ -1,6 +1,6 @@
 // Creates a hall from a file or from blocks of rows. The node reads both, so the preview is what `apply` would import.
 
-import { createUuid } from "../element/api";
+import { createUuid, explain } from "../element/api";
 import { h, update } from "../element/dom";
 import type { ConsoleApi } from "./api";
 import { caller } from "./caller";
@@ -10,7 +10,7 @@ import { choice, createRows, field, fields, FormReader, hint, readForm } from ".
 import { BROWSER_ZONE, explainFailure, officeWords, setUpWords as text } from "./format";
 import { writeSeatList } from "./hall-blocks";
 import { HallPreview } from "./hall-preview";
-import { addOrganiser, createFallbackId, suggestId } from "./ids";
+import { createFallbackId, ID_ATTEMPTS_MAX, readId } from "./ids";
 import { brand, type Page } from "./sales";
 import { CALL, Sender } from "./sender";
 
@@ -68,18 +68,20 @@ export function openNewHall(api: ConsoleApi, { head, main }: Page, signal: Abort
     event.preventDefault();
     const hall = readForm(form, () => ({
       seatingPlan: seen ?? reader.refuse("source", text.noPreview),
-      id: addOrganiser(reader.text("id") || suggestId(reader.text("name"), fallbackId), caller.organiser), displayName: reader.text("name"), timeZone: reader.text("zone"),
+      ids: [...new Set(Array.from({ length: ID_ATTEMPTS_MAX }, (_, index) => readId(reader, "name", { fallbackId, organiser: caller.organiser, attempt: index + 1 })))],
+      displayName: reader.text("name"), timeZone: reader.text("zone"),
     }));
     if (!hall) return;
     const [importId, updateId] = [createUuid(), createUuid()];
-    const change = { venue: { name: `venues/${hall.id}`, displayName: hall.displayName, timeZone: hall.timeZone }, updateMask: { paths: ["display_name", "time_zone"] } };
-    let isChecked = false;
+    const describe = (id: string) => ({ venue: { name: `venues/${id}`, displayName: hall.displayName, timeZone: hall.timeZone }, updateMask: { paths: ["display_name", "time_zone"] } });
+    const findFreeId = ([id, ...others]: string[]): Promise<string> => api.catalog.validateVenue({ ...describe(id), isNew: true }, CALL)
+      .then(() => id, error => (others.length && explain(error).reason === "VENUE_EXISTS" ? findFreeId(others) : Promise.reject(error)));
+    let venueId = "";
     void sender.run(async () => {
-      if (!isChecked) await api.catalog.validateVenue({ ...change, isNew: true }, CALL);
-      isChecked = true;
-      await api.catalog.importVenue({ venueId: hall.id, seatingPlan: hall.seatingPlan, requestId: importId }, UPLOAD);
-      await api.catalog.updateVenue({ ...change, requestId: updateId }, CALL);
-      if (!signal.aborted) location.hash = `#/new-show?hall=${hall.id}`;
+      venueId ||= await findFreeId(hall.ids);
+      await api.catalog.importVenue({ venueId, seatingPlan: hall.seatingPlan, requestId: importId }, UPLOAD);
+      await api.catalog.updateVenue({ ...describe(venueId), requestId: updateId }, CALL);
+      if (!signal.aborted) location.hash = `#/new-show?hall=${venueId}`;
     });
   });
   onPress(form, does => {

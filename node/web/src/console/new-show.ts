@@ -7,10 +7,10 @@ import { button, onPress } from "./controls";
 import { download } from "./download";
 import { choice, readForm } from "./form";
 import { setUpWords as text, shorten, words } from "./format";
-import { createFallbackId } from "./ids";
+import { createFallbackId, ID_ATTEMPTS_MAX } from "./ids";
 import { brand, type Page } from "./sales";
 import { Sender } from "./sender";
-import { ShowCreation, withFreshIds } from "./show-creation";
+import { needsOtherId, ShowCreation, withFreshIds } from "./show-creation";
 import { type ShowDraft, writeSaleFile } from "./show-draft";
 import { type ChosenHall, describeShowForm, readShowForm } from "./show-form";
 import { listVenues } from "./takings-of-days";
@@ -40,6 +40,7 @@ function createForm(api: ConsoleApi, chosen: ChosenHall): HTMLElement {
   /** The last creation that has begun, and the sale file of the form that it was made from. */
   let begun: { creation: ShowCreation; file: string } | null = null;
   let created: ShowDraft | null = null;
+  let attempt = 1;
 
   const render = (): void => {
     entries.hidden = submit.hidden = created !== null;
@@ -47,24 +48,37 @@ function createForm(api: ConsoleApi, chosen: ChosenHall): HTMLElement {
     update(status, [sender.describe(), ...(done ? [done] : [])]);
   };
   const sender = new Sender(render);
-  const read = (): ShowDraft | null => created ?? readForm(form, reader => readShowForm(reader, chosen, fallbackId, nowMs));
+  const read = (): ShowDraft | null => created ?? readForm(form, reader => readShowForm(reader, chosen, fallbackId, nowMs, attempt));
+  /** Has the node check the draft. An id that is derived from the title and taken, as for a revival, gets a number. */
+  const check = async (draft: ShowDraft): Promise<{ creation: ShowCreation; file: string }> => {
+    const creation = new ShowCreation(api, begun ? withFreshIds(draft) : draft, chosen.venue);
+    try {
+      await creation.check();
+      return { creation, file: writeSaleFile(draft) };
+    } catch (error) {
+      attempt++;
+      const next = attempt <= ID_ATTEMPTS_MAX && (await needsOtherId(api, draft, error).catch(() => false)) && read();
+      if (next && next.id !== draft.id) return check(next);
+      attempt = begun ? attempt - 1 : 1;
+      throw error;
+    }
+  };
   const prepare = async (draft: ShowDraft): Promise<ShowCreation> => {
     const file = writeSaleFile(draft);
     if (begun?.file === file) return begun.creation;
     if (begun) begun.file = "";
     await begun?.creation.abandon();
-    const creation = new ShowCreation(api, begun ? withFreshIds(draft) : draft, chosen.venue);
-    await creation.check();
-    begun = { creation, file };
-    return creation;
+    begun = await check(draft);
+    return begun.creation;
   };
 
   form.addEventListener("submit", event => {
     event.preventDefault();
     const draft = read();
     if (!draft || created) return;
+    let creation: ShowCreation | undefined;
     void sender.run(async () => {
-      const creation = await prepare(draft);
+      creation ??= await prepare(draft);
       await creation.run();
       created = creation.draft;
       status.focus();
@@ -75,8 +89,9 @@ function createForm(api: ConsoleApi, chosen: ChosenHall): HTMLElement {
     const draft = read();
     if (!draft) return;
     void sender.run(async () => {
-      if (!begun) await new ShowCreation(api, draft, chosen.venue).check();
-      download(`${draft.id}.toml`, writeSaleFile(draft), "application/toml");
+      const checked = begun ? draft : (await check(draft)).creation.draft;
+      if (!begun) attempt = 1;
+      download(`${checked.id}.toml`, writeSaleFile(checked), "application/toml");
     });
   });
   return form;

@@ -1,5 +1,6 @@
 // The other performances whose door one device can serve.
 
+import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import type { Performance } from "../../api/earlybird/v1/catalog_pb.js";
 import { DOOR_OPEN_MS } from "../pairing-life";
 import { toMs } from "../time";
@@ -14,7 +15,7 @@ export async function listOtherDates({ api, sale: { performance: own } }: DoorCo
   const dates: Performance[] = [];
   let pageToken = "";
   do {
-    const page = await api.catalog.listPerformances({ pageSize: 200, pageToken }, CALL);
+    const page = await api.catalog.listPerformances({ pageSize: 200, pageToken, fromTime: timestampFromMs(Date.now() - DOOR_OPEN_MS) }, CALL);
     dates.push(...page.performances.filter(({ name, venue, startTime }) => {
       const aheadMs = toMs(startTime) - Date.now();
       return name !== own.name && venue === own.venue && aheadMs > -DOOR_OPEN_MS && aheadMs < PAIRING_DAYS_MAX * 86_400_000;

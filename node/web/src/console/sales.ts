@@ -1,5 +1,6 @@
 // The first page: today's dates and takings, what needs attention, and all other performances with how their sale stands.
 
+import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import type { Performance, Venue } from "../../api/earlybird/v1/catalog_pb.js";
 import type { SeatCounts } from "../../api/earlybird/v1/seating_pb.js";
 import { explain, readPages, sleep } from "../element/api";
@@ -18,6 +19,8 @@ const REFRESH_MS = 3_000;
 const COUNTED_MAX = 50;
 /** How many past performances are shown, and how many more with each press. */
 const OVER = { first: 5, more: 50 };
+/** How many days the list reaches back. It takes the next span while it has too few past performances, and the last one for a search. */
+const DAYS_BACK = [7, 60, 400, Infinity];
 /** The largest page of a list. */
 const PAGE = 1000;
 
@@ -56,18 +59,36 @@ export async function openSales(api: ConsoleApi, { head, main }: Page, signal: A
   update(head, describeMenu("", h("div", { class: "find", role: "search" }, input)));
   const today = new Today(api);
   let shownOver = OVER.first;
-  /** Draws the last loaded data, so typing in the search box sends no requests. */
+  let span = 0;
+  let hasAll = false;
+  /** Draws the last loaded data, so only the first letter of a search sends requests. */
   let render = (): void => {};
-  input.addEventListener("input", () => render());
+  let wake = (): void => {};
+  input.addEventListener("input", () => {
+    render();
+    if (!hasAll) wake();
+  });
   main.addEventListener("click", event => {
     if (!(event.target as HTMLElement).dataset.more) return;
     shownOver += OVER.more;
     render();
+    wake();
   }, { signal });
+
+  async function listPerformances(): Promise<Performance[]> {
+    for (; ; span++) {
+      const days = input.value.trim() ? Infinity : DAYS_BACK[span];
+      const fromTime = timestampFromMs(Math.max(0, Date.now() - days * 86_400_000));
+      const listed = await readPages(pageToken => api.catalog.listPerformances({ pageSize: PAGE, pageToken, fromTime }), page => page.performances);
+      hasAll = days === Infinity;
+      // Those of today are not listed as past ones.
+      if (hasAll || listed.filter(each => endOf(each) < Date.now() - 86_400_000).length > shownOver) return listed;
+    }
+  }
 
   async function refresh() {
     try {
-      const [performances, venues] = await Promise.all([readPages(pageToken => api.catalog.listPerformances({ pageSize: PAGE, pageToken }), page => page.performances), listVenues(api)]);
+      const [performances, venues] = await Promise.all([listPerformances(), listVenues(api)]);
       void today.refresh(performances, venues);
       const timeZones = new Map(venues.map(({ name, timeZone }) => [name, timeZone]));
       const findMatches = () => sortOut(searchPerformances(performances, venues, input.value), timeZones);
@@ -98,8 +119,11 @@ export async function openSales(api: ConsoleApi, { head, main }: Page, signal: A
   }
 
   while (!signal.aborted) {
+    const woken = new Promise<void>(resolve => {
+      wake = resolve;
+    });
     await refresh();
-    await sleep(REFRESH_MS);
+    await Promise.race([sleep(REFRESH_MS), woken]);
   }
 }
 
@@ -117,10 +141,11 @@ function searchPerformances(performances: Performance[], venues: Venue[], text: 
   });
 }
 
+const endOf = ({ startTime, phases }: Performance) => Math.max(toMs(startTime), ...phases.map(phase => toMs(phase.closeTime)));
+
 /** What starts today at its venue; what is sold or still to take place, the next one first and those without a date last; and what is over, the latest first. */
 function sortOut(all: Performance[], timeZones: Map<string, string>) {
   const startOf = ({ startTime }: Performance) => (startTime ? toMs(startTime) : Infinity);
-  const endOf = ({ startTime, phases }: Performance) => Math.max(toMs(startTime), ...phases.map(phase => toMs(phase.closeTime)));
   const now = Date.now();
   const isToday = ({ startTime, venue }: Performance): boolean =>
     Math.abs(toMs(startTime) - now) < 2 * 86_400_000 && new Set([toMs(startTime), now].map(ms => toLocal(ms, timeZones.get(venue) || undefined).slice(0, 10))).size === 1;

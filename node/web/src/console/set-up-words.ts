@@ -4,7 +4,8 @@ import type { Language } from "../element/words";
 
 const en = {
   offerHours: "Hours for an early waitlist offer",
-  id: "ID in addresses (optional)", removeRow: "Remove this line", noPercent: "Enter a percentage up to 100, such as 10 or 7.5.",
+  noId: (most: number) => `Use up to ${most} small letters, digits and hyphens, such as carmen-2027.`,
+  id: "ID in addresses (optional)", removeRow: "Remove this line", noPercent: (decimals: number) => `Enter a percentage up to 100 with at most ${decimals} decimals, such as 10 or 7.5.`,
 
   newHall: "New hall", hall: "Hall", hallName: "Name of the hall", createHall: "Create hall", seatsFrom: "Seats", fromBlocks: "Enter blocks of rows", fromFile: "Upload a seating plan or seat list",
   file: "File", fileHint: "A plan from pretix's seating editor, or a CSV or Excel list with a line for each seat and the columns zone, row, seat and category.",
@@ -40,7 +41,8 @@ const en = {
 
 const ko: typeof en = {
   offerHours: "공연이 멀 때의 대기자 결제 기한(시간)",
-  id: "주소에 쓸 ID(선택)", removeRow: "이 줄 삭제", noPercent: "100 이하의 비율을 입력하세요. 예: 10, 7.5",
+  noId: most => `영문 소문자, 숫자, 하이픈으로 ${most}자까지 입력하세요. 예: carmen-2027`,
+  id: "주소에 쓸 ID(선택)", removeRow: "이 줄 삭제", noPercent: decimals => `100 이하의 비율을 소수점 아래 ${decimals}자리까지 입력하세요. 예: 10, 7.5`,
 
   newHall: "공연장 등록", hall: "공연장", hallName: "공연장 이름", createHall: "공연장 만들기", seatsFrom: "좌석", fromBlocks: "구역과 열 직접 입력", fromFile: "배치도 또는 좌석 목록 올리기",
   file: "파일", fileHint: "pretix 좌석 편집기의 배치도, 또는 좌석마다 한 줄씩 구역, 열, 번호, 등급을 적은 CSV나 엑셀 파일을 올리세요.",

@@ -85,8 +85,8 @@ function tabulateTickets(totals: Settlement[]): SheetTable {
 function tabulateTax(taxes: ReportTax[]): SheetTable | null {
   if (taxes.every(tax => tax.basisPoints === undefined)) return null;
   const kept = taxes.map(tax => ({ tax, gross: tax.soldMinor - tax.refundedMinor, included: (tax.soldTaxMinor ?? 0n) - (tax.refundedTaxMinor ?? 0n) }));
-  const rows = kept.map(({ tax: { currencyCode: currency, rate, basisPoints }, gross, included }): SheetRow =>
-    ({ currency, cells: basisPoints === undefined ? [text.noTaxRecorded, { minor: gross }, ""] : [`${rate} (${basisPoints / 100}%)`, { minor: gross }, { minor: included }] }));
+  const rows = kept.map(({ tax: { currencyCode: currency, rate, basisPoints, basisPointTenths }, gross, included }): SheetRow =>
+    ({ currency, cells: basisPoints === undefined ? [text.noTaxRecorded, { minor: gross }, ""] : [`${rate} (${(basisPoints * 10 + basisPointTenths) / 1000}%)`, { minor: gross }, { minor: included }] }));
   return { title: text.tax, heads: [text.taxRate, text.withTax, text.taxIncluded], rows, totals: [] };
 }
 

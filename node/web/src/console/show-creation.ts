@@ -5,7 +5,8 @@ import { CreateAccessCodesRequestSchema } from "../../api/earlybird/v1/access_co
 import { PerformanceSchema, type Venue } from "../../api/earlybird/v1/catalog_pb.js";
 import { CampaignSchema } from "../../api/earlybird/v1/coupons_pb.js";
 import { ShowSchema } from "../../api/earlybird/v1/shows_pb.js";
-import { createUuid } from "../element/api";
+import { createUuid, explain } from "../element/api";
+import { toMs } from "../time";
 import type { ConsoleApi } from "./api";
 import { CALL } from "./sender";
 import { type ShowDraft, writePerformance } from "./show-draft";
@@ -37,6 +38,18 @@ export class ShowCreation {
   async abandon(): Promise<void> {
     for (; this.done > 0; this.done--) await this.steps[this.done - 1].undo?.(this.steps[this.done - 1].undoId);
   }
+}
+
+/** Whether a check has failed only for its ids. A date that is on sale in the same hall at the same time must not be created twice. */
+export async function needsOtherId(api: ConsoleApi, draft: ShowDraft, error: unknown): Promise<boolean> {
+  const { reason } = explain(error);
+  if (reason !== "PERFORMANCE_EXISTS") return reason === "SHOW_EXISTS" || reason === "CAMPAIGN_EXISTS";
+  for (const { id, startMs } of draft.dates) {
+    const found = await api.catalog.getPerformance({ name: `performances/${id}` }, CALL)
+      .catch(missing => (explain(missing).reason === "PERFORMANCE_NOT_FOUND" ? null : Promise.reject(missing)));
+    if (found?.venue === `venues/${draft.venue.id}` && toMs(found.startTime) === startMs && !found.cancellation && !found.draft) return false;
+  }
+  return true;
 }
 
 /** Access codes keep their sets, because a code cannot move to another. */

@@ -8,7 +8,7 @@ import { h } from "../element/dom";
 import type { Hall } from "../hall/types";
 import { choice, createRows, field, fields, type FormReader, hint, tick, timeField } from "./form";
 import { BROWSER_ZONE, counterWords, officeWords, setUpWords as text, shorten, words } from "./format";
-import { addOrganiser, findOrganiser, nameDate, suggestId } from "./ids";
+import { findOrganiser, nameDate, nameGrade, readId, suggestId } from "./ids";
 import { SeatNames } from "./seat-names";
 import type { DraftAllotment, ShowDraft } from "./show-draft";
 
@@ -57,17 +57,17 @@ export function describeShowForm({ venue, hall }: ChosenHall): HTMLElement[] {
   ];
 }
 
-/** `nowMs` is when a sale without an opening time opens. */
-export function readShowForm(form: FormReader, { venue, hall }: ChosenHall, fallbackId: string, nowMs: number): ShowDraft {
+/** `nowMs` is when a sale without an opening time opens. `attempt` numbers an id that is derived from the title. */
+export function readShowForm(form: FormReader, { venue, hall }: ChosenHall, fallbackId: string, nowMs: number, attempt: number): ShowDraft {
   const timeZone = venue.timeZone || BROWSER_ZONE;
-  const id = addOrganiser(form.text("id") || suggestId(form.text("title"), fallbackId), findOrganiser(venue.name));
+  const id = readId(form, "title", { fallbackId, organiser: findOrganiser(venue.name), attempt });
   const openMs = form.time("opens", timeZone) ?? nowMs;
   const dates = readDates(form, id, timeZone, Math.max(openMs, nowMs));
   const accessCodes: ShowDraft["accessCodes"] = [];
   /** Each code gets a grade that only this show knows, so it also works on dates that are added later. */
   const readCode = (row: FormReader, name: string, purpose: string): string[] => {
-    const grade = `${id}-${purpose}`;
-    if (row.text(name)) accessCodes.push({ id: grade, grade, codes: [row.text(name)], buyers_max: CODE_BUYERS, frees_when_unused: true });
+    const grade = nameGrade(`${id}-${purpose}`);
+    if (row.text(name)) accessCodes.push({ id: `${id}-${purpose}`, grade, codes: [row.text(name)], buyers_max: CODE_BUYERS, frees_when_unused: true });
     return row.text(name) ? [grade] : [];
   };
   const presaleMs = form.time("presale", timeZone);
@@ -78,7 +78,7 @@ export function readShowForm(form: FormReader, { venue, hall }: ChosenHall, fall
   const show = { title: form.text("title"), artist: form.text("artist"), genre: form.text("genre"), poster_url: form.text("poster"), running_time: form.text("minutes") && `${Number(form.text("minutes")) * 60}s` };
   const campaigns = form.rows("promos").map((row, index) => ({
     id: `${id}-promo-${index + 1}`, display_name: row.text("code"), promo_code: dates.length > PROMO_DATES_MAX ? row.refuse("code", text.tooManyDates(PROMO_DATES_MAX)) : row.text("code"),
-    percent_basis_points: row.basisPoints("percent") || row.refuse("percent", text.noPercent), orders_max: Number(row.text("orders")), claimable: true, per_member_max: 1, valid_days: 30,
+    percent_basis_points: row.percent("percent", 2) || row.refuse("percent", text.noPercent(2)), orders_max: Number(row.text("orders")), claimable: true, per_member_max: 1, valid_days: 30,
   }));
   return {
     id, venue: { id: shorten(venue.name), timeZone, hall }, show: Object.fromEntries(Object.entries(show).filter(([, value]) => value)), dates, terms: readTerms(form, venue, timeZone),
@@ -106,8 +106,8 @@ function readTerms(form: FormReader, { categories }: Venue, timeZone: string): J
   };
   const readPrices = (scope: FormReader): JsonObject[] =>
     categories.map((category, index) => ({ category, amount_minor: readAmount(scope, `price-${index}`) })).filter(price => price.amount_minor !== null);
-  const taxPoints = form.basisPoints("tax");
-  if (form.text("tax-name") && taxPoints === null) form.refuse("tax", text.noPercent);
+  const taxPoints = form.percent("tax", 3);
+  if (form.text("tax-name") && taxPoints === null) form.refuse("tax", text.noPercent(3));
   // Its fee of 4,000 per seat is an amount in won.
   if (form.text("refunds") === "usual" && currency !== "KRW") form.refuse("refunds", text.onlyInWon);
   const policy = REFUND_POLICIES[form.text("refunds")] as JsonObject;
@@ -118,7 +118,7 @@ function readTerms(form: FormReader, { categories }: Venue, timeZone: string): J
       const prices = readPrices(row);
       return { name: row.text("name"), prices: prices.length ? prices : row.refuse("price-0", text.typeWithoutPrice), box_office_only: row.input("counter").checked };
     }),
-    tax_rates: taxPoints === null ? [] : [{ name: form.text("tax-name") || officeWords.tax, basis_points: taxPoints }],
+    tax_rates: taxPoints === null ? [] : [{ name: form.text("tax-name") || officeWords.tax, basis_points: Math.floor(taxPoints / 10), ...(taxPoints % 10 > 0 && { basis_point_tenths: taxPoints % 10 }) }],
     ...(Object.keys(policy).length > 0 && { refund_policy: policy.steps ? { ...policy, time_zone: timeZone } : policy }),
     ...(form.text("offer-hours") !== "" && { offer_ttl_max: `${Number(form.text("offer-hours")) * 3600}s` }),
     ...(form.input("transfer").checked && { transfer_policy: CLOSING }),
@@ -137,8 +137,8 @@ function readAllotments(form: FormReader, hall: Hall, readCode: (row: FormReader
       if (taken.has(seat)) row.refuse("seats", text.seatTwice(names.name(seat)));
       taken.add(seat);
     }
-    const wanted = suggestId(row.text("name"), "");
-    const id = wanted && !ids.has(wanted) ? wanted : `allotment-${index + 1}`;
+    let id = suggestId(row.text("name"), "");
+    for (let number = index + 1; !id || ids.has(id); number++) id = `allotment-${number}`;
     ids.add(id);
     return { id, name: row.text("name"), seats, grades: readCode(row, "code", `seats-${index + 1}`), releaseHours: row.text("release") ? Number(row.text("release")) : null };
   });

@@ -4,11 +4,11 @@ import type { Performance, Venue } from "../../api/earlybird/v1/catalog_pb.js";
 import { h, update } from "../element/dom";
 import { toLocal } from "../time";
 import type { ConsoleApi } from "./api";
-import { describeTasks, findTasks } from "./attention";
+import { describeTasks, findTasks, SHOWN_MAX } from "./attention";
 import { count, day, explainFailure, money, nameChannel, officeWords as text, words } from "./format";
 import { listTimeZones } from "./takings-of-days";
 
-/** Each read makes the database go through all orders. */
+/** Each read makes the database go through the orders of the day. */
 const REFRESH_MS = 60_000;
 
 export class Today {
@@ -39,8 +39,11 @@ export class Today {
 
   private async describeAttention(performances: Performance[], venues: Venue[]): Promise<HTMLElement[]> {
     const tasks = await findTasks(this.api, performances);
+    // A refund can wait for longer than the list reaches back.
+    const unlisted = new Set(tasks.slice(0, SHOWN_MAX).flatMap(task => task.performance ?? []).filter(name => !performances.some(each => each.name === name)));
+    const dates = [...performances, ...(await Promise.all([...unlisted].map(name => this.api.catalog.getPerformance({ name }))))];
     const nameDate = (name: string): string => {
-      const date = performances.find(each => each.name === name);
+      const date = dates.find(each => each.name === name);
       return date ? [date.displayName, day(date.startTime, venues.find(venue => venue.name === date.venue)?.timeZone)].filter(Boolean).join(", ") : "";
     };
     return tasks.length ? [h("h2", {}, text.attention), describeTasks(tasks, nameDate)] : [];

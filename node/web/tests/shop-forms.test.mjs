@@ -1,0 +1,62 @@
+// A form keeps what was typed, and the box office finds its buyer.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { HttpBrowser, importMember, openMailingShop, readField } from "./http-browser.mjs";
+
+let house;
+before(async () => (house = await openMailingShop()));
+after(() => house?.close());
+
+const TYPO = "olaf@example,org";
+
+test("a second checkout returns with the mistyped address and its message, whichever button was pressed", async () => {
+  const [performance, browser] = [await house.sellDate(), new HttpBrowser(house)];
+  await browser.buy(performance, [0], "ida@example.org");
+  const hold = await browser.hold(performance, [1]);
+  const form = { ...(await browser.fillCheckout(hold, TYPO)), phone: "ask me", terms: readField(await browser.open(`pay/${hold}`), "terms") };
+  for (const button of ["pay", "choice"]) {
+    const page = await browser.open(`${button}/${hold}`, form);
+    assert.deepEqual([readField(page, "email"), readField(page, "phone"), page.url.search], [TYPO, "ask me", "?failure=EMAIL_INVALID"]);
+    assert.match(page.text, /name="terms"[^>]* checked/);
+  }
+  const mended = { ...form, email: "o’dwyer@example.org", phone: "", promo: "SPRNG" };
+  const refused = await browser.open(`pay/${hold}`, mended);
+  assert.equal(readField(refused, "promo"), "SPRNG");
+  await browser.open(`pay/${hold}`, { ...mended, triedPromo: readField(refused, "triedPromo") });
+  assert.ok(await house.takeLink("o'dwyer@example.org"));
+  assert.equal(browser.cookies.has("typed"), false);
+});
+
+test("the account, a code, a transfer and its acceptance keep their fields", async () => {
+  const [performance, browser] = [await house.sellDate({ allotments: [{ id: "fans", seats: [20], grades: ["fan"] }] }), await new HttpBrowser(house).signIn("ann@example.org")];
+  assert.equal(readField(await browser.open("account", { buyerName: "Ann", email: TYPO }), "email"), TYPO);
+  assert.equal(readField(await browser.open("account"), "email"), "ann@example.org");
+  assert.equal(readField(await browser.open(`code/${performance}`, { code: '"><b>' }), "code"), "&quot;&gt;&lt;b&gt;");
+  const order = await browser.buy(performance, [0, 1], "ann@example.org");
+  const page = await browser.open(`transfer/${order}`, { seat: 1, email: TYPO, request: "a" });
+  assert.deepEqual([readField(page, "email"), page.text.match(/"\d" checked/g)], [TYPO, ['"1" checked']]);
+  const [link] = /transfers\/[^"]+/.exec((await browser.open(`transfer/${order}`, { seat: 1, request: "b" })).text);
+  assert.equal(readField(await new HttpBrowser(house).open(`${performance}/${link}`, { buyerName: "Olaf", email: TYPO }), "email"), TYPO);
+});
+
+test("a member keeps the language of their mail until they choose another", async () => {
+  await importMember(house, "1001", "gia@example.org");
+  await house.api.contacts.updateContact({ contact: { buyerId: "1001", email: "gia@example.org", language: "it" } });
+  const [performance, browser] = [await house.sellDate(), await new HttpBrowser(house).signIn("gia@example.org")];
+  const buy = async seat => (await house.api.orderContacts.getOrderContact({ name: await browser.buy(performance, [seat], "gia@example.org") })).details.language;
+  await browser.open("account", { buyerName: "Gia", email: "gia@example.org" });
+  assert.equal(await buy(0), "it");
+  await browser.open("orders?language=ko");
+  assert.equal(await buy(1), "ko");
+});
+
+test("a guest is found by some words of the name, and by the national form of the number", async () => {
+  const [performance, browser] = [await house.sellDate(), new HttpBrowser(house)];
+  const hold = await browser.hold(performance, [0]);
+  await browser.open(`pay/${hold}`, { ...(await browser.fillCheckout(hold, "m@example.org")), buyerName: "Mara Elise Quill", phone: "+82 2 555 0123" });
+  for (const text of ["Mara Quill", "Quill, Mara", "02-555-0123"]) {
+    assert.deepEqual((await house.api.orders.listOrders({ parent: "performances/-", text })).orders.map(order => order.hold), [hold]);
+    assert.deepEqual((await house.api.contacts.searchContacts({ text })).contacts.map(contact => contact.orderContact), [hold]);
+  }
+});
