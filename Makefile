@@ -98,16 +98,25 @@ bench: ## Measure earlybird beside PostgreSQL and Valkey or Redis (installed if 
 	PATH="$$node:$$PATH:$$redis:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side \
 	-- $(addprefix --only ,$(ONLY)) $(if $(OLD),--old $(OLD_WORKTREE)/target/release/earlybird) $(if $(RECORD),--page docs/reference/benchmarks.md)
 
-.PHONY: bench-shop
-bench-shop: ## Play on-sales through nginx, shop and node; ONLY="buyers orders" picks runs, OLD=5f07d615 adds that release, PROXY=caddy uses Caddy
-	@scripts/ensure-python.sh
-	@scripts/ensure-mail-tools.sh
-	@for program in caddy nginx openssl wrk; do scripts/ensure-program.sh $$program; done
+.PHONY: website-programs
+website-programs:
 	$(if $(OLD),[[ -e $(OLD_WORKTREE) ]] || git worktree add --force --detach $(OLD_WORKTREE) $(OLD))
 	$(if $(OLD),cd $(OLD_WORKTREE) && $(CARGO) build --locked --release --target-dir target -p earlybird -p earlybird-shop -p earlybirdctl)
 	$(CARGO) build --locked --release $(addprefix -p ,$(ALL_PROGRAMS) earlybird-benches) $(addprefix --bin ,$(ALL_PROGRAMS) temp-postgres)
+
+.PHONY: bench-shop
+bench-shop: website-programs ## Play on-sales through nginx, shop and node; ONLY="buyers orders" picks runs, OLD=5f07d615 adds that release, PROXY=caddy uses Caddy
+	@scripts/ensure-python.sh
+	@scripts/ensure-mail-tools.sh
+	@for program in caddy nginx openssl wrk; do scripts/ensure-program.sh $$program; done
 	postgres=$$(scripts/ensure-postgres.sh) && PATH="$$PATH:$$postgres" $(PYTHON) benches/website/bench_shop.py "$(TARGET)/release" \
 	$(addprefix --only ,$(ONLY)) $(addprefix --proxy ,$(PROXY)) $(if $(OLD),--old $(OLD_WORKTREE)/target/release)
+
+.PHONY: bench-history
+bench-history: website-programs ## Measure everyday reads after one year and after ten; ONLY=sqlite picks a store, OLD=5f07d615 upgrades from that release
+	@scripts/ensure-python.sh
+	postgres=$$(scripts/ensure-postgres.sh) && PATH="$$PATH:$$postgres" $(PYTHON) benches/website/bench_history.py "$(TARGET)/release" \
+	$(addprefix --only ,$(ONLY)) $(if $(OLD),--old $(OLD_WORKTREE)/target/release)
 
 .PHONY: bench-instructions
 bench-instructions: ## Count the instructions of a rejected hold, and of a hold and its release; they repeat, unlike times
