@@ -326,6 +326,7 @@ mod tests {
             cause.starts_with("line 3: the code \"x\" must have 3 to 64") && cause.contains("line 4:"),
             "{cause}"
         );
+        assert!(parse("code\nAB12\n7.30264e+11\n", &[]).unwrap_err().contains("was rounded"));
         assert!(parse("AB12,ann\n", &["--no-header"]).unwrap_err().starts_with("line 1: 2 values"));
         assert_eq!(parse("code\n", &[]).unwrap_err(), "the file has no codes");
     }

@@ -84,6 +84,25 @@ pub(super) fn parse_birth_date(
     }
 }
 
+/// Whether it is empty, or the zeros that Outlook and MySQL write for no date.
+pub(super) fn is_blank_date(text: &str) -> bool {
+    text.is_empty()
+        || text.contains(['/', '.', '-'])
+            && text.starts_with('0')
+            && text.chars().all(|sign| "0/.-: ".contains(sign))
+}
+
+/// Whether it has only a day and a month, such as `03/25`, `25.03.` or `--03-25`.
+pub(super) fn lacks_year(text: &str) -> bool {
+    let Some((first, second)) =
+        text.trim_start_matches("--").trim_end_matches('.').split_once(['/', '.', '-'])
+    else {
+        return false;
+    };
+    let (Ok(first), Ok(second)) = (first.parse::<u8>(), second.parse::<u8>()) else { return false };
+    (1..=12).contains(&first.min(second)) && first.max(second) <= 31
+}
+
 /// Drops a time of day. None for a time with a zone other than midnight: such an export has often shifted the day.
 fn without_time(text: &str) -> Option<&str> {
     let Some(colon) = text.find(':') else { return Some(text) };

@@ -2,7 +2,7 @@
 
 use earlybird_proto::v1::MemberContact;
 use earlybird_tables::{Cell, Column};
-use earlybird_text::contacts::parse_phone;
+use earlybird_text::contacts::{parse_email, parse_phone};
 use earlybird_text::names::{Matching, comparison_key};
 
 use super::full_name::NameParts;
@@ -11,7 +11,7 @@ const fn optional(field: &'static str, names: &'static [&'static str]) -> Column
     Column { field, names, is_required: false }
 }
 
-/// Mobile numbers come first. Each of the three fields takes the best column that is left.
+/// Mobile numbers come first. Each of the four fields takes the best column that is left.
 #[rustfmt::skip]
 const PHONE_HEADINGS: &[&str] = &[
     "mobile", "mobile phone", "mobile number", "mobile phone number", "mobile no", "cell", "cell phone", "cell number", "cell phone number",
@@ -19,11 +19,11 @@ const PHONE_HEADINGS: &[&str] = &[
     "phone", "phone number", "telephone", "tel", "휴대폰", "휴대폰 번호", "휴대전화", "핸드폰", "전화번호", "연락처", "telefon", "teléfono",
     "telefoon", "電話番号", "phone no", "telephone number", "contact number", "telefonnummer", "telefoonnummer", "telefone", "primary phone",
     "phone 1", "phone 1 value", "home phone", "day phone", "evening phone", "landline", "phone 2", "phone 2 value", "work phone",
-    "business phone", "billing phone", "default address phone",
+    "business phone", "billing phone", "default address phone", "telefon privat", "telefon geschäftlich",
 ];
 
 #[rustfmt::skip]
-pub(super) const CONTACT_COLUMNS: [Column; 9] = [
+pub(super) const CONTACT_COLUMNS: [Column; 10] = [
     optional("name", &[
         "full name", "member name", "customer name", "name", "성명", "회원명", "고객명", "이름", "nom", "nombre", "naam", "氏名", "名前", "nome",
         "contact name",
@@ -46,8 +46,12 @@ pub(super) const CONTACT_COLUMNS: [Column; 9] = [
     optional("phone", PHONE_HEADINGS),
     optional("phone_2", PHONE_HEADINGS),
     optional("phone_3", PHONE_HEADINGS),
+    optional("phone_4", PHONE_HEADINGS),
     optional("language", &["language", "locale", "언어", "sprache", "langue", "idioma", "taal", "言語", "lingua", "preferred language"]),
 ];
+
+/// The place of the address in [`CONTACT_COLUMNS`].
+pub(super) const EMAIL_COLUMN: usize = 4;
 
 /// Each tag with the search keys of its language's names.
 #[rustfmt::skip]
@@ -85,20 +89,34 @@ pub(super) fn read_contact(
     Some(contact).filter(|contact| *contact != MemberContact::default())
 }
 
-/// Exports write `'+44…` or `="020…"` to keep a spreadsheet from computing, and a word for a missing value.
-fn remove_export_marks(text: &str) -> &str {
-    let is_guarded =
-        |rest: &&str| rest.starts_with(|first: char| first.is_ascii_digit() || "+-=@(".contains(first));
-    let guarded = text.strip_prefix(['\'', '’']).filter(is_guarded).map(|rest| rest.trim_end_matches('\''));
-    match guarded.or_else(|| text.strip_prefix("=\"")?.strip_suffix('"')).unwrap_or(text) {
+/// Empty for the words that exports write for a missing value.
+pub(super) fn remove_export_marks(text: &str) -> &str {
+    match remove_formula_guard(text) {
         "NULL" | "\\N" | "N/A" | "n/a" | "-" => "",
         text => text,
     }
 }
 
+/// Exports write `'+44…` or `="020…"` to keep a spreadsheet from computing.
+pub(super) fn remove_formula_guard(text: &str) -> &str {
+    let is_guarded =
+        |rest: &&str| rest.starts_with(|first: char| first.is_ascii_digit() || "+-=@(".contains(first));
+    let guarded = text.strip_prefix(['\'', '’']).filter(is_guarded).map(|rest| rest.trim_end_matches('\''));
+    guarded.or_else(|| text.strip_prefix("=\"")?.strip_suffix('"')).unwrap_or(text)
+}
+
 fn unwrap_phone(text: &str) -> &str {
     let whole = text.strip_suffix(".0").filter(|whole| whole.bytes().all(|byte| byte.is_ascii_digit()));
     whole.or(text.strip_prefix("tel:")).unwrap_or(text)
+}
+
+/// The id of a row whose address is its id. Its letter case stays, because a backend may send it so.
+pub(super) fn read_address_as_id(text: &str) -> Result<&str, String> {
+    let address = unwrap_email(remove_export_marks(text));
+    match parse_email(address) {
+        Ok(parsed) if !parsed.is_empty() => Ok(address),
+        _ => Err(format!("{text:?} is not one e-mail address; --column email= reads it only as an id")),
+    }
 }
 
 /// The address in `mailto:ada@example.org` or `Ada <ada@example.org>`.

@@ -18,13 +18,16 @@ use earlybird_tables::{
 };
 use jiff::civil::Date;
 
-use self::birth_date::{DateError, DateFormat, parse_birth_date};
-use self::contact::{CONTACT_COLUMNS, read_contact};
+use self::birth_date::{DateError, DateFormat, is_blank_date, lacks_year, parse_birth_date};
+use self::contact::{
+    CONTACT_COLUMNS, EMAIL_COLUMN, read_address_as_id, read_contact, remove_export_marks,
+    remove_formula_guard,
+};
 use self::contact_notes::ContactNotes;
 use crate::failure::Failure;
 use crate::list_flags::{ListFlags, describe_list_error, list_notes};
 
-const MEMBER_LIST: ListKind<12> = ListKind {
+const MEMBER_LIST: ListKind<13> = ListKind {
     columns: [
         Column { field: "member_id", names: ID_HEADINGS, is_required: true },
         Column { field: "grade", names: GRADE_HEADINGS, is_required: false },
@@ -38,6 +41,7 @@ const MEMBER_LIST: ListKind<12> = ListKind {
         CONTACT_COLUMNS[6],
         CONTACT_COLUMNS[7],
         CONTACT_COLUMNS[8],
+        CONTACT_COLUMNS[9],
     ],
     key: 0,
     bytes_max: 1 << 30,
@@ -49,7 +53,7 @@ const ID_HEADINGS: &[&str] = &[
     "member number", "member no", "membership id", "membership number", "membership no", "customer number",
     "customer no", "회원 번호", "고객 번호", "member", "회원", "mitgliedsnummer", "mitglieds nr", "mitglied nr", "mitglieds id",
     "kundennummer", "kunden nr", "numéro d'adhérent", "numéro de membre", "numéro client", "número de socio", "lidnummer", "会員番号",
-    "会員ID",
+    "会員ID", "n° client", "klantnummer",
 ];
 #[rustfmt::skip]
 const GRADE_HEADINGS: &[&str] = &[
@@ -133,8 +137,17 @@ impl MemberList {
         let today = jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date();
         let (mut notes, mut contacts) = (Vec::new(), ContactNotes::default());
         let mut visit_row = |TableRow { line, cells }| {
-            let read = |[id, grade, birth, contact @ ..]: [Cell; 12]| {
-                let mut member = self.read_member(&[id, grade, birth], today)?;
+            let read = |[id, grade, birth, contact @ ..]: [Cell; 13]| {
+                let is_address = id != Cell::Empty && id == contact[EMAIL_COLUMN];
+                let has_no_year = birth.text().is_ok_and(lacks_year);
+                let mut member = self.read_member(
+                    &[id, grade, if has_no_year { Cell::Empty } else { birth }],
+                    is_address,
+                    today,
+                )?;
+                if has_no_year {
+                    contacts.add_unreadable(line, "birth_date", "has no year");
+                }
                 member.contact = read_contact(&contact, self.has_both_name_parts, |field, cause| {
                     contacts.add_unreadable(line, field, &cause)
                 });
@@ -213,7 +226,7 @@ impl MemberList {
             options.columns.extend(heading.iter().map(|heading| format!("{}={heading}", column.field)));
         }
         // A user who names the phone's column, or none, gets no other.
-        for spare in ["phone_2=", "phone_3="] {
+        for spare in ["phone_2=", "phone_3=", "phone_4="] {
             let is_named = |field| {
                 options.columns.iter().any(|choice| choice.to_lowercase().replace(' ', "").starts_with(field))
             };
@@ -224,19 +237,30 @@ impl MemberList {
         options
     }
 
-    fn read_member(&self, [id, grade, birth]: &[Cell; 3], today: Date) -> Result<Member, RowError> {
+    fn read_member(
+        &self,
+        [id, grade, birth]: &[Cell; 3],
+        is_id_address: bool,
+        today: Date,
+    ) -> Result<Member, RowError> {
         let wrong = |field: &'static str| move |cause: String| RowError::Wrong(format!("{field} {cause}"));
-        let member_id = id.text().map_err(wrong("member_id"))?.to_owned();
+        let id = id.text().map_err(wrong("member_id"))?;
+        let member_id = if is_id_address {
+            read_address_as_id(id).map_err(wrong("member_id"))?
+        } else {
+            remove_formula_guard(id)
+        }
+        .to_owned();
         if is_rounded_number(&member_id) {
             return Err(wrong("member_id")(format!(
                 "{member_id:?} was rounded by a spreadsheet; format the column as text"
             )));
         }
-        let grade = grade.text().map_err(wrong("grade"))?.to_owned();
+        let grade = remove_export_marks(grade.text().map_err(wrong("grade"))?).to_owned();
         let birth_date = match birth {
             Cell::Date(date) => date.to_string(),
-            cell => match cell.text().map_err(wrong("birth_date"))? {
-                "" => String::new(),
+            cell => match remove_export_marks(cell.text().map_err(wrong("birth_date"))?) {
+                text if is_blank_date(text) => String::new(),
                 text => match parse_birth_date(text, self.date_format, today) {
                     Ok(date) => date.to_string(),
                     Err(DateError::Invalid(cause)) => return Err(wrong("birth_date")(cause)),

@@ -8,7 +8,7 @@ struct Flags {
     list: MemberList,
 }
 
-/// Each member as `id|name|email|phone`, or the cause why its row is wrong.
+/// Each member as `id|name|email|phone` with its grade and birth date, or the cause why its row is wrong.
 fn read(text: &str, flags: &str) -> (Vec<String>, MemberListReport) {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, text).unwrap();
@@ -24,6 +24,8 @@ fn read(text: &str, flags: &str) -> (Vec<String>, MemberListReport) {
             |(_, member)| {
                 let contact = member.contact.unwrap_or_default();
                 [member.member_id, contact.name, contact.email, contact.phone].join("|")
+                    + &member.grade
+                    + &member.birth_date
             },
         ));
         Ok(())
@@ -35,7 +37,10 @@ fn read(text: &str, flags: &str) -> (Vec<String>, MemberListReport) {
 fn one_column_is_the_id_and_the_address() {
     for flags in ["--id-column Email", "--id-column Email --column email=Email", "--column member_id=e-mail"]
     {
-        assert_eq!(read("Name,Email,Tier\nAda,a@x.example,gold", flags).0, ["a@x.example|Ada|a@x.example|"]);
+        assert_eq!(
+            read("Name,Email,Tier\nAda,a@x.example,gold", flags).0,
+            ["a@x.example|Ada|a@x.example|gold"]
+        );
     }
     assert_eq!(read("Name,Mobile\nAda,555 0123", "--id-column Mobile").0, ["555 0123|Ada||555 0123"]);
     assert!(read("id,Name\na@x.example,Ada", "").1.notes.concat().contains("--column email="));
@@ -68,6 +73,8 @@ fn cells_are_read_as_exports_write_them() {
         read(list, "").0,
         ["1||a@x.example|+44 20 7946 0018", "2||b@x.example|0205550100", "3|||2125550100"]
     );
+    let outlook = "id,Business Phone,Home Phone,Mobile Phone,Primary Phone\n1,555 0111,,,";
+    assert_eq!(read(outlook, "").0, ["1|||555 0111"]);
     assert_eq!(read(list, "--column phone=").0[0], "1||a@x.example|");
 }
 
@@ -85,4 +92,23 @@ fn rounded_id_is_refused_in_each_notation() {
         assert!(read(&format!("id;tier\n{id};gold"), "").0[0].contains("rounded"), "{id}");
     }
     assert!(!["12E4", "1.5", "e.1", "1E-5"].into_iter().any(is_rounded_number));
+}
+
+#[test]
+fn id_loses_the_marks_of_its_export() {
+    assert_eq!(read("Customer ID\n'7302641234567\n't Hart", "").0, ["7302641234567|||", "'t Hart|||"]);
+    let list = "Email,Tier\nmailto:a@x.example,gold\nCy <C@x.example>,gold\nN/A,gold\nInfo Requested,gold";
+    let (rows, _) = read(list, "--id-column Email");
+    assert_eq!(rows[..2], ["a@x.example||a@x.example|gold", "C@x.example||C@x.example|gold"]);
+    assert_eq!(rows.iter().filter(|row| row.contains("is not one e-mail address")).count(), 2, "{rows:?}");
+    assert_eq!(read(list, "--id-column Email --column email=").0[3], "Info Requested|||gold");
+}
+
+#[test]
+fn missing_grade_or_year_keeps_no_member_out() {
+    let file = "id,tier,birthday\n1,NULL,0/0/00\n2,-,0000-00-00\n3,N/A,03/25\n4,,--03-25\n5,,NULL";
+    let (rows, report) = read(file, "");
+    assert_eq!(rows, ["1|||", "2|||", "3|||", "4|||", "5|||"]);
+    assert_eq!(Vec::from_iter(report.left_out), [("birth_date", 2)]);
+    assert_eq!(read("id,tier,birthday\n1,gold,2004-02-29", "").0, ["1|||gold2004-02-29"]);
 }
