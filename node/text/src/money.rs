@@ -5,6 +5,9 @@ use unicode_normalization::UnicodeNormalization as _;
 
 use crate::decimals::{DecimalFault, scale_decimal};
 
+/// The signs that are written after an amount in place of its symbol.
+const UNIT_WORDS: [(&str, &str); 4] = [("KRW", "원"), ("JPY", "円"), ("CNY", "元"), ("TWD", "元")];
+
 /// Why a text is not an amount.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AmountError {
@@ -57,9 +60,12 @@ pub fn parse_amount(text: &str, currency: &str) -> Result<i64, AmountError> {
         String::from_iter(text.nfkc()),
         Currency::from_code(currency).map(|found| found.symbol().symbol).unwrap_or_default(),
     );
-    let bare = [currency, &symbol].iter().fold(plain.trim(), |rest, unit| {
+    let word = UNIT_WORDS.iter().find(|(code, _)| *code == currency).map_or("", |(_, word)| word);
+    let bare = [currency, &symbol, word].iter().fold(plain.trim(), |rest, unit| {
         rest.strip_prefix(unit).or(rest.strip_suffix(unit)).unwrap_or(rest).trim()
     });
+    // Price lists write `12,-` for a whole amount.
+    let bare = bare.strip_suffix(['-', '–']).and_then(|rest| rest.strip_suffix([',', '.'])).unwrap_or(bare);
     let (sign, number) = bare.strip_prefix('-').map_or(("", bare), |number| ("-", number));
     let digits = scale_decimal(number, decimals as usize).map_err(|fault| match fault {
         DecimalFault::Syntax => AmountError::Syntax(text.to_owned()),

@@ -23,7 +23,9 @@ pub struct BuyerSearch {
 impl BuyerSearch {
     #[must_use]
     pub fn new(typed: &str) -> Self {
-        let spellings = list_spellings(typed).iter().map(|key| split_words(key)).collect();
+        let keys = list_spellings(typed);
+        let swapped = Vec::from_iter(keys.iter().filter_map(|key| open_double_names(key)));
+        let spellings = keys.iter().chain(&swapped).map(|key| split_words(key)).collect();
         Self { key: search_key(typed), spellings }
     }
 
@@ -60,7 +62,40 @@ impl BuyerSearch {
 /// The form in which a text is searched.
 #[must_use]
 pub fn search_key(text: &str) -> String {
-    comparison_key(text, Matching::Search).replace(['’', '‘', 'ʼ', '`'], "'")
+    comparison_key(text, Matching::Search).chars().filter_map(unify_character).collect()
+}
+
+/// One form for the characters that people type in place of each other, and none for the vowel marks that they leave out.
+fn unify_character(sign: char) -> Option<char> {
+    let shift = |from: char, to: char| char::from_u32(u32::from(sign) - u32::from(from) + u32::from(to));
+    match sign {
+        '’' | '‘' | 'ʼ' | '`' => Some('\''),
+        '\u{2010}'..='\u{2015}' | '\u{2212}' => Some('-'),
+        // The points of Hebrew, and the vowel marks and the tatweel of Arabic.
+        '\u{5b0}'..='\u{5bd}'
+        | '\u{5bf}'
+        | '\u{5c1}'
+        | '\u{5c2}'
+        | '\u{640}'
+        | '\u{64b}'..='\u{652}'
+        | '\u{670}' => None,
+        // An alef with a hamza or a madda.
+        '\u{622}' | '\u{623}' | '\u{625}' => Some('\u{627}'),
+        // Arabic and Persian digits.
+        '\u{660}'..='\u{669}' => shift('\u{660}', '0'),
+        '\u{6f0}'..='\u{6f9}' => shift('\u{6f0}', '0'),
+        'ぁ'..='ゖ' => shift('ぁ', 'ァ'),
+        other => Some(other),
+    }
+}
+
+/// The key with spaces in its double names, because callers swap their halves.
+fn open_double_names(key: &str) -> Option<String> {
+    let is_name =
+        |part: &str| part.chars().count() >= INNER_LETTERS_MIN && part.chars().all(char::is_alphabetic);
+    let mut joined = key.split([' ', ',']).filter(|word| word.contains('-')).peekable();
+    (joined.peek().is_some() && joined.all(|word| word.split('-').all(is_name)))
+        .then(|| key.replace('-', " "))
 }
 
 /// The keys in which a search looks for a contact.
@@ -106,7 +141,7 @@ fn has_part(key: &str, word: &str) -> bool {
 
 /// Whether the word is a run of whole words of the key, joined in another way: `obrien` in `sean o'brien`.
 fn has_joined_words(key: &str, word: &str) -> bool {
-    let is_joiner = |sign: char| matches!(sign, ' ' | '\'' | '-' | '.' | '\u{2010}'..='\u{2015}');
+    let is_joiner = |sign: char| matches!(sign, ' ' | '\'' | '-' | '.');
     let starts = key.match_indices(is_joiner).map(|(at, joiner)| at + joiner.len());
     word.contains(char::is_alphabetic)
         && starts.chain([0]).any(|start| {
@@ -137,7 +172,7 @@ pub fn write_booking_reference(letters: &str, order: u64) -> String {
 /// The letters and the order number of a booking reference, typed in any case and with or without its hyphen.
 #[must_use]
 pub fn parse_booking_reference(typed: &str) -> Option<(String, u64)> {
-    let key = comparison_key(typed, Matching::Search).replace([' ', '-'], "");
+    let key = search_key(typed).trim_matches(['#', '.', ',', '(', ')', '"']).replace([' ', '-'], "");
     let (letters, number) = key.split_at(key.find(|sign: char| !sign.is_ascii_alphabetic())?);
     let is_formed = letters.len() >= REFERENCE_PART_MIN && number.bytes().all(|byte| byte.is_ascii_digit());
     Some((letters.to_ascii_uppercase(), number.parse().ok().filter(|_| is_formed)?))
@@ -176,6 +211,9 @@ mod tests {
             ("Jörg Müller", "Joerg Mueller|muller jorg", "miller"),
             ("Soeren Mueller", "Müller|Søren", "moller"),
             ("김민지", "김 민지|민지 김", "이 민지"),
+            ("Eva Groß-Müller", "Müller-Groß|Eva Mueller–Gross", "Müller-Klein|e-g"),
+            ("مُحَمَّد أحمد", "محمد|احمد|٠١٢٣", "محمود"),
+            ("ヤマダ タロウ", "やまだ|たろう ﾔﾏﾀﾞ", "やまた"),
             ("山田 太郎", "山田太郎|太郎　山田", "田中"),
         ] {
             let finds = |typed| {
@@ -211,7 +249,7 @@ mod tests {
 
     #[test]
     fn booking_reference_is_read_as_it_is_said() {
-        for typed in ["CMRT-17", "cmrt 17", "C M R T 1 7", "ｃｍｒｔ17"] {
+        for typed in ["CMRT-17", "cmrt 17", "C M R T 1 7", "ｃｍｒｔ17", "#CMRT–17."] {
             assert_eq!(parse_booking_reference(typed), Some(("CMRT".to_owned(), 17)), "{typed}");
         }
         for typed in ["", "CMRT", "17", "A-17", "CMRT+17", "CMRT-17b", "CMRT-99999999999999999999", "cmrt김"]

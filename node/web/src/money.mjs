@@ -29,6 +29,8 @@ export function formatAmount(amountMinor, currency) {
   return (amountMinor < 0 ? "-" : "") + (decimals ? `${digits.slice(0, -decimals)}.${digits.slice(-decimals)}` : digits);
 }
 
+/** @type {Record<string, string>} */
+const UNIT_WORDS = { KRW: "원", JPY: "円", CNY: "元", TWD: "元" };
 const GROUPED = /^[1-9]\d{0,2}([., '’])(?:\d{2,3}\1)*\d{3}$/;
 
 /**
@@ -50,8 +52,8 @@ function scaleDecimal(text, decimals) {
  */
 export function parseAmount(text, currency) {
   const [symbol] = new Intl.NumberFormat("en", { style: "currency", currency, currencyDisplay: "narrowSymbol" }).formatToParts(0);
-  const parts = text.normalize("NFKC").split(currency).flatMap(part => part.split(symbol.value)).filter(part => part.trim());
-  const amountMinor = parts.length === 1 ? scaleDecimal(parts[0].trim(), decimalsOf(currency)) : null;
+  const parts = text.normalize("NFKC").split(currency).flatMap(part => part.split(symbol.value)).flatMap(part => part.split(UNIT_WORDS[currency] ?? currency)).filter(part => part.trim());
+  const amountMinor = parts.length === 1 ? scaleDecimal(parts[0].trim().replace(/[.,][-–]$/, ""), decimalsOf(currency)) : null;
   return amountMinor !== null && amountMinor < 2n ** 63n ? amountMinor : null;
 }
 

@@ -382,7 +382,7 @@ test("terms are typed in major units, and an unclear amount or a skipped time is
   await save("2036-03-30T02:30", "600000");
   await page.getByText("Start time: 2036-03-30 02:30 does not exist in Europe/Berlin.").waitFor();
   await save("2036-10-26T02:30", "600,000");
-  await page.getByText("VIP price: enter an amount in IDR without thousands separators").waitFor();
+  await page.getByText("VIP price: enter an amount in IDR with at most 2 digits").waitFor();
   await save("2036-10-26T02:30", "600000");
   await page.getByRole("button", { name: "Edit performance" }).waitFor();
   const { startTime, prices, bookingFeeMinor } = await house.api.catalog.getPerformance({ name });

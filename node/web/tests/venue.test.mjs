@@ -408,10 +408,11 @@ test("a long title and its revival get ids that fit and are free, and the first 
   await page.getByLabel("Access token").fill(house.firstKey);
   await press(page, "Sign in");
   await page.getByRole("link", { name: "New show" }).waitFor();
+  await api.catalog.updateSeller({ seller: { currencyCode: "EUR", taxRate: { name: "VAT", basisPoints: 712, basisPointTenths: 5 } }, updateMask: { paths: ["currency_code", "tax_rate"] } });
   const createShow = async (days, code) => {
-    await page.getByLabel("Currency").selectOption("EUR");
     await fill(page, { Title: "The Importance of Being Earnest", "Start time": evening(days), "Presale opens": evening(5), "Access code for the presale": code, "Floor price": "12,50" });
     await page.getByLabel(/^Sale opens/).fill(evening(10));
+    assert.equal(await page.locator("[name=tax]").inputValue(), "7.125");
     await page.locator("[name=tax]").fill("8,875");
     await press(page, "Create show");
   };

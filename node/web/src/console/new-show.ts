@@ -1,5 +1,6 @@
 // The page that creates a show with its dates and codes.
 
+import type { Seller } from "../../api/earlybird/v1/sellers_pb.js";
 import { h, update } from "../element/dom";
 import { loadVenue } from "../element/venue";
 import type { ConsoleApi } from "./api";
@@ -7,7 +8,7 @@ import { button, onPress } from "./controls";
 import { download } from "./download";
 import { choice, readForm } from "./form";
 import { setUpWords as text, shorten, words } from "./format";
-import { createFallbackId, ID_ATTEMPTS_MAX } from "./ids";
+import { createFallbackId, findOrganiser, ID_ATTEMPTS_MAX } from "./ids";
 import { brand, type Page } from "./sales";
 import { Sender } from "./sender";
 import { needsOtherId, ShowCreation, withFreshIds } from "./show-creation";
@@ -23,17 +24,18 @@ export async function openNewShow(api: ConsoleApi, hallId: string, { head, main 
   if (signal.aborted) return;
   if (!hallId && !venues.length) return location.replace("#/new-hall");
   const chosen = await loadVenue(api.buyers, hallId ? `venues/${hallId}` : venues[0].name, null);
+  const seller = await api.catalog.getSeller({ organiser: findOrganiser(chosen.venue.name), asShown: true });
   if (signal.aborted) return;
   const halls = new Map([...venues, chosen.venue].map(({ name, displayName }) => [shorten(name), displayName || shorten(name)]));
   const hallChoice = choice("hall", text.hall, [...halls], shorten(chosen.venue.name));
   hallChoice.addEventListener("change", event => location.replace(`#/new-show?hall=${(event.target as HTMLSelectElement).value}`));
   update(head, [brand(), h("h1", {}, text.newShow)]);
-  update(main, [h("div", { class: "setting typed" }, hallChoice, h("a", { class: "door", href: "#/new-hall" }, text.newHall)), createForm(api, chosen)]);
+  update(main, [h("div", { class: "setting typed" }, hallChoice, h("a", { class: "door", href: "#/new-hall" }, text.newHall)), createForm(api, chosen, seller)]);
 }
 
-function createForm(api: ConsoleApi, chosen: ChosenHall): HTMLElement {
+function createForm(api: ConsoleApi, chosen: ChosenHall, seller: Seller): HTMLElement {
   const status = h("div", { tabindex: -1 });
-  const entries = h("fieldset", {}, describeShowForm(chosen)) as HTMLFieldSetElement;
+  const entries = h("fieldset", {}, describeShowForm(chosen, seller)) as HTMLFieldSetElement;
   const submit = h("button", { class: "main" }, text.createShow);
   const form = h("form", { class: "setting" }, entries, h("div", { class: "acts" }, submit, button("file", text.downloadSaleFile)), status) as HTMLFormElement;
   const [fallbackId, nowMs] = [createFallbackId("show"), Math.floor(Date.now() / MINUTE_MS) * MINUTE_MS];

@@ -4,6 +4,7 @@ import type { JsonObject } from "@bufbuild/protobuf";
 import KOREAN_STANDARD from "../../../../venues/refunds-korea-standard.json" with { type: "json" };
 import KOREAN_USUAL from "../../../../venues/refunds-korea.json" with { type: "json" };
 import type { Venue } from "../api/earlybird/v1/catalog_pb";
+import type { Seller } from "../../api/earlybird/v1/sellers_pb.js";
 import { h } from "../element/dom";
 import type { Hall } from "../hall/types";
 import { choice, createRows, field, fields, type FormReader, hint, tick, timeField } from "./form";
@@ -29,11 +30,11 @@ export interface ChosenHall {
 const section = (title: string, ...children: HTMLElement[]): HTMLElement => h("fieldset", { class: "part" }, h("legend", {}, title), children);
 const codeField = (name: string, label: string, required = false): HTMLElement => field(name, label, { required, minlength: 3, maxlength: 64, spellcheck: "false" });
 
-export function describeShowForm({ venue, hall }: ChosenHall): HTMLElement[] {
+export function describeShowForm({ venue, hall }: ChosenHall, { currencyCode, taxRate }: Seller): HTMLElement[] {
   const prices = (required: boolean): HTMLElement[] => venue.categories.map((category, index) => field(`price-${index}`, words.priceOf(category, ""), { required, inputmode: "decimal" }));
   const name = (label: string): HTMLElement => field("name", label, { required: true, maxlength: 200 });
   const currencies = Intl.supportedValuesOf("currency").map((code): [string, string] => [code, code]);
-  const currency = choice("currency", officeWords.currency, [["", ""], ...currencies]);
+  const currency = choice("currency", officeWords.currency, [["", ""], ...currencies], currencyCode);
   currency.querySelector("select")?.setAttribute("required", "");
   return [
     section(text.show, fields(
@@ -45,7 +46,8 @@ export function describeShowForm({ venue, hall }: ChosenHall): HTMLElement[] {
       field("offer-hours", text.offerHours, { type: "number", min: 1, max: 24, value: 12 })),
       choice("refunds", text.refunds, Object.keys(REFUND_POLICIES).map(key => [key, text.refundPolicies[key]])), tick("transfer", text.transfer), tick("resale", text.resale)),
     section(text.prices, fields(currency, ...prices(true), field("fee", text.bookingFee, { inputmode: "decimal" })),
-      fields(field("tax-name", text.taxName, { maxlength: 200 }), field("tax", text.taxPercent, { inputmode: "decimal" }))),
+      fields(field("tax-name", text.taxName, { maxlength: 200, value: taxRate?.name ?? "" }),
+        field("tax", text.taxPercent, { inputmode: "decimal", value: taxRate ? (taxRate.basisPoints * 10 + taxRate.basisPointTenths) / 1000 : "" }))),
     section(text.ticketTypes, hint(text.typesHint), createRows("types", text.addType, () => [name(officeWords.ticketType), ...prices(false), tick("counter", text.onlyAtCounter)])),
     section(counterWords.allotments, hint(text.allotmentsHint(new SeatNames(hall).name(0))), createRows("allotments", text.addAllotment, () => [
       name(counterWords.allotment), field("seats", counterWords.seats, { required: true, spellcheck: "false" }),

@@ -73,7 +73,7 @@ const en = {
     `Changes apply immediately. Existing holds keep their prices, and existing orders keep their refund terms. Times are in ${timeZone}, and amounts are in ${currency}.`,
   noSuchTime: (time: string, timeZone: string) => `${time} does not exist in ${timeZone}. The clocks go forward at that time, so choose another.`,
   noAmount: (currency: string, decimals: number, example: string) =>
-    `enter an amount in ${currency} without thousands separators, with ${decimals ? `at most ${decimals} digits after the decimal point` : "no decimals"}, such as ${example}.`,
+    `enter an amount in ${currency} with ${decimals ? `at most ${decimals} digits after the decimal point` : "no decimals"}, such as ${example}.`,
   displayName: "Name", begins: "Start time", generalSale: "General sale", presaleFor: (grades: string) => `Presale for ${grades}`,
   phaseOpens: (phase: string) => `${phase} opens`, phaseCloses: (phase: string) => `${phase} closes`, priceOf: (category: string, ticketType: string) => `${category} price${ticketType && ` (${ticketType})`}`, bookingFee: "Booking fee",
 
@@ -194,7 +194,7 @@ const ko: Words = {
   changeTerms: "공연 정보 수정", terms: "공연 정보", save: "저장",
   termsNote: (timeZone, currency) => `변경 사항은 즉시 적용됩니다. 이미 선점된 좌석의 가격과 기존 주문의 환불 조건은 유지됩니다. 시각은 ${timeZone}, 금액은 ${currency} 기준입니다.`,
   noSuchTime: (time, timeZone) => `${timeZone}에는 서머타임 전환으로 ${time} 시각이 없습니다. 다른 시각을 입력하세요.`,
-  noAmount: (currency, decimals, example) => `${currency} 금액을 쉼표 없이 ${decimals ? `소수점 아래 ${decimals}자리까지` : "정수로"} 입력하세요. 예: ${example}`,
+  noAmount: (currency, decimals, example) => `${currency} 금액을 ${decimals ? `소수점 아래 ${decimals}자리까지` : "정수로"} 입력하세요. 예: ${example}`,
   displayName: "공연명", begins: "공연 일시", generalSale: "일반 예매", presaleFor: grades => `${grades} 선예매`,
   phaseOpens: phase => `${phase} 오픈`, phaseCloses: phase => `${phase} 마감`, priceOf: (category, ticketType) => `${category} 가격${ticketType && `(${ticketType})`}`, bookingFee: "예매 수수료",
 
