@@ -8,8 +8,9 @@ use earlybird_print::TicketPage;
 use earlybird_proto::v1::mail_message::Kind;
 use earlybird_templates::{Language, fill_in};
 use earlybird_text::colours::{choose_text_colour, parse_colour};
+use earlybird_text::phones::keep_digits;
 use minijinja::value::Serde;
-use minijinja::{Error, Value, context};
+use minijinja::{Error, ErrorKind, Value, context};
 use serde::Serialize;
 
 use crate::formats::{write_money, write_time};
@@ -73,7 +74,17 @@ pub(crate) fn write_content(
         ..writer.values
     };
     let text = fill_in(&language.templates, "layout.txt", values.clone())?.trim_end().to_owned() + "\n";
-    Ok(MailContent { subject, text, html: fill_in(&language.templates, "layout.html", values)? })
+    let html = fill_in(&language.templates, "layout.html", values)?;
+    let has_code = |part: &str| keep_digits(part).contains(&letter.sign_in_code);
+    if letter.kind == Kind::SignIn && !has_code(&subject) && !(has_code(&text) && has_code(&html)) {
+        let part = if has_code(&body) {
+            if has_code(&text) { "layout.html" } else { "layout.txt" }
+        } else {
+            "sign_in.body"
+        };
+        return Err(Error::new(ErrorKind::InvalidOperation, format!("{part} leaves the sign-in code out")));
+    }
+    Ok(MailContent { subject, text, html })
 }
 
 /// The logo and the poster, each with its `Content-ID`.

@@ -5,6 +5,7 @@ mod content;
 mod formats;
 mod mime;
 mod refusal;
+mod setting_check;
 mod smtp;
 
 use std::sync::OnceLock;
@@ -41,7 +42,7 @@ pub struct SmtpMailer {
 }
 
 impl SmtpMailer {
-    /// Also returns the faults of templates and fonts. They stop no sale and no mail: the built-in texts replace a broken template.
+    /// Also returns the faults of templates, links and fonts. They stop no sale and no mail: the built-in texts replace a broken template.
     ///
     /// # Errors
     /// The password or the certificates cannot be read.
@@ -54,6 +55,7 @@ impl SmtpMailer {
             faults.extend(custom.languages().flat_map(|language| content::find_faults(&language)));
         }
         faults.iter_mut().for_each(|fault| fault.insert_str(0, "mail.templates_dir: "));
+        faults.extend(setting_check::find_link_faults(config));
         if let Some(folder) = &config.fonts_dir
             && fonts.get_or_init(|| Fonts::find(Some(folder))).is_empty()
         {
@@ -76,6 +78,12 @@ impl SmtpMailer {
             client.try_sender(&sender.from).await.with_context(|| format!("mail.organisers.{name}.from"))?;
         }
         Ok(())
+    }
+
+    /// Names the settings and files that have no effect, or not the intended one.
+    #[must_use]
+    pub fn list_warnings(&self) -> Vec<String> {
+        setting_check::list_warnings(&self.config, self.custom.as_ref().unwrap_or(&self.built_in))
     }
 
     pub fn has_fonts(&self) -> bool {

@@ -104,3 +104,47 @@ fn amounts_have_the_decimals_of_their_currency() {
         assert_eq!(formats::write_money(&english, minor, currency).unwrap(), written);
     }
 }
+
+#[test]
+fn sign_in_mail_without_its_code_is_reported_and_replaced() {
+    let letter = Letter { sign_in_code: "481527".into(), ..sample_in("en", Kind::SignIn) };
+    for (name, content, part) in [
+        ("layout.txt", "Hello", "layout.txt"),
+        ("layout.html", "<p>Hello</p>", "layout.html"),
+        ("en.toml", "sign_in.body = 'Hello'", "sign_in.body"),
+    ] {
+        let (mailer, faults) = open_mailer(&[(name, content.as_bytes())]);
+        assert!(faults.concat().contains(&format!("{part} leaves the sign-in code out")), "{faults:?}");
+        assert_eq!(mailer.preview(&letter).unwrap(), open_mailer(&[]).0.preview(&letter).unwrap());
+    }
+    let spaced = b"sign_in.body = '{{ sign_in_code[:3] }} {{ sign_in_code[3:] }}'";
+    assert!(open_mailer(&[("en.toml", spaced)]).0.preview(&letter).unwrap().text.contains("481 527"));
+}
+
+#[test]
+fn wrong_links_and_files_without_effect_are_named() {
+    let folder = TempDir::new().unwrap();
+    let mut config = MailConfig { templates_dir: Some(folder.path().into()), ..MailConfig::default() };
+    assert_eq!(SmtpMailer::open(&config).unwrap().0.list_warnings(), [""; 0]);
+    for (name, content) in
+        [("fr.toml.txt", ""), ("layout.txt", "{{ paragraphs }} {{ tables }}"), (".password", "\n")]
+    {
+        std::fs::write(folder.path().join(name), content).unwrap();
+    }
+    (config.language, config.password_file) = ("fr".into(), Some(folder.path().join(".password")));
+    config.order_url = "https://a.example/{oder}?key={key}".into();
+    config.organisers.entry("blue".into()).or_default().transfer_url =
+        "https://a.example/{performance}".into();
+    let (mailer, faults) = SmtpMailer::open(&config).unwrap();
+    let named = [faults, mailer.list_warnings()].concat().concat();
+    for cause in [
+        "mail.order_url: has an unknown placeholder",
+        "blue.transfer_url: needs {token}",
+        "no texts for \"fr\"",
+        ".password is empty",
+        "layout.txt does not use `link`",
+        "fr.toml.txt is not used",
+    ] {
+        assert!(named.contains(cause), "{cause}: {named}");
+    }
+}

@@ -8,7 +8,9 @@ use earlybird_text::file::read_text_file;
 use minijinja::context;
 
 use crate::documents::{Document, FILE_BYTES_MAX, find_document};
+use crate::settings::Settings;
 use crate::shop::Shop;
+use crate::template_check::find_template_faults;
 use crate::texts::BUILT_IN_TEXTS;
 
 const DOCUMENTS: [&str; 2] = ["terms", "privacy"];
@@ -24,8 +26,11 @@ pub struct FileFindings {
 
 pub(crate) fn check_files(shop: &Shop) -> FileFindings {
     let mut findings = FileFindings::default();
+    findings.check_keys(&shop.settings);
     findings.check_languages(shop);
     let Some(folder) = &shop.settings.files_dir else { return findings };
+    findings.check_templates(shop);
+    DOCUMENTS.iter().for_each(|name| findings.check_translations(shop, folder, name));
     let mut language_files = BTreeMap::new();
     for (name, path) in findings.list_folder(folder) {
         let lower = name.to_lowercase();
@@ -41,6 +46,8 @@ pub(crate) fn check_files(shop: &Shop) -> FileFindings {
             findings.warn(&path, "not used; no built-in template has this name");
         } else if ["events", "public"].contains(&&*lower) && !folder.join(&lower).is_dir() {
             findings.warn(&path, &format!("not used; it must be a folder named {lower}"));
+        } else if path.is_dir() && !["events", "public"].contains(&&*name) {
+            findings.warn(&path, "not used; the shop reads only the folders events and public");
         } else if [".css", ".js", ".png", ".jpg", ".svg"].iter().any(|end| lower.ends_with(end)) {
             findings.warn(&path, "not used; move it into public/");
         } else if lower.ends_with(".md") && lower != "readme.md" {
@@ -94,10 +101,49 @@ impl FileFindings {
         match read_text_file(path, FILE_BYTES_MAX) {
             Err(error) => self.faults.push(format!("{}: {error}", path.display())),
             Ok(text) if text.trim().is_empty() => self.warn(path, "the file is empty"),
+            Ok(text) if text.contains('\0') => {
+                self.warn(path, "the file is not plain text; save it as UTF-8")
+            }
             Ok(text) if text.starts_with("{\\rtf") => {
                 self.warn(path, "the file is rich text; save it as plain text")
             }
             Ok(_) => {}
+        }
+    }
+
+    fn check_keys(&mut self, settings: &Settings) {
+        if let Some(path) = settings.token_file.as_ref().filter(|_| settings.token.is_empty()) {
+            self.warn(path, "the token_file is empty, so the shop calls the node without a key");
+        }
+        if !settings.stripe_key.is_empty() && !settings.toss_client_key.is_empty() {
+            self.warnings.push("toss_client_key: not used, because stripe_key is set".to_owned());
+        }
+    }
+
+    fn check_templates(&mut self, shop: &Shop) {
+        for language in shop.texts.languages() {
+            for (name, cause) in find_template_faults(&language.templates) {
+                let file =
+                    if name.ends_with(".html") { String::new() } else { format!("{}.toml: ", language.tag) };
+                self.faults.push(format!("{file}{name}: {cause}"));
+            }
+        }
+        self.faults.sort();
+        self.faults.dedup();
+    }
+
+    /// Terms in only some languages would let the other buyers pay without accepting any.
+    fn check_translations(&mut self, shop: &Shop, folder: &Path, name: &str) {
+        let (served, missing): (Vec<_>, Vec<_>) = shop
+            .texts
+            .languages()
+            .map(|language| language.tag)
+            .partition(|tag| find_document(Some(folder), name, tag).is_some());
+        if !served.is_empty() && !missing.is_empty() {
+            self.warn(
+                &folder.join(format!("{name}.md")),
+                &format!("missing, so pages in {} have no such file", missing.join(", ")),
+            );
         }
     }
 
@@ -142,7 +188,7 @@ mod tests {
 
     use super::*;
     use crate::form::Form;
-    use crate::settings::{Settings, Simulator};
+    use crate::settings::Simulator;
     use crate::visit::Visit;
 
     fn open(files: &[(&str, &[u8])]) -> (Shop, tempfile::TempDir) {
@@ -170,12 +216,33 @@ mod tests {
             ("events/La Traviata.md", b"a", "by the id", false),
             ("layuot.html", b"a", "no built-in template", false),
             ("de.toml", b"", "language_name", false),
+            ("de.toml", b"formats.money = '{{ amount | komma }}'", "no filter named komma", true),
+            ("de.toml", b"formats.money = '{{ betrag }}'", "formats.money", true),
+            ("de.toml", b"formats.first_weekday = 'Monday'", "1 for Monday", true),
+            (
+                "layout.html",
+                b"{% if 0 %}{% include 'foot.html' %}{% endif %}",
+                "no template named foot.html",
+                true,
+            ),
+            ("order.html", b"{{ t('shwos') }}", "no text named shwos", true),
+            ("terms.md", b"a\0b", "not plain text", false),
             ("en.toml", b"words.from = '{{ prize }}'", "prize", false),
         ] {
             let FileFindings { faults, warnings } = check_files(&open(&[(name, content)]).0);
             let named = if is_fault { faults } else { warnings }.concat();
             assert!(named.contains(name) && named.contains(cause), "{name}: {named}");
         }
+    }
+
+    #[tokio::test]
+    async fn missing_translation_and_unused_folder_are_named() {
+        let (shop, folder) = open(&[("terms.ko.md", b"a")]);
+        std::fs::create_dir(folder.path().join("templates")).unwrap();
+        let FileFindings { faults, warnings } = check_files(&shop);
+        assert_eq!(faults, [""; 0]);
+        assert!(warnings[0].contains("terms.md: missing, so pages in en"), "{warnings:?}");
+        assert!(warnings[1].contains("templates: not used"), "{warnings:?}");
     }
 
     #[tokio::test]

@@ -32,6 +32,7 @@ mod session;
 pub mod settings;
 mod shop;
 mod status;
+mod template_check;
 mod texts;
 mod typed;
 mod values;

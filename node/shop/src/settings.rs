@@ -244,6 +244,10 @@ impl Settings {
             self.status_listen.is_empty() || has_port,
             "status_listen: must be an address with a port, such as 127.0.0.1:8001"
         );
+        ensure!(
+            self.port == 0 || self.status_listen != format!("{}:{}", self.host, self.port),
+            "status_listen: needs another port than the shop's own"
+        );
         ensure!((1..=1_000).contains(&self.visits_at_once_max), "visits_at_once_max: must be 1 to 1,000");
         self.browsers =
             parse_address("browsers (BROWSERS)", &self.browsers)?.as_str().trim_end_matches('/').to_owned();

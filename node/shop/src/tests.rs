@@ -40,6 +40,7 @@ async fn wrong_settings_are_refused_with_their_key() {
         ("port = '80'", "port: must be a whole number"),
         ("sign_in = 'yes'", "not one of off, optional, required"),
         ("status_listen = '8001'", "with a port"),
+        ("host = '127.0.0.1'\nport = 81\nstatus_listen = '127.0.0.1:81'", "another port"),
         ("host = '0.0.0.0:80'", "without a port"),
         ("sign_in = 'required'", "secret_file"),
         ("secret_file = 'short'", "at least 32"),

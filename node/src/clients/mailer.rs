@@ -5,13 +5,14 @@ use std::sync::Arc;
 use earlybird_core::config::MailConfig;
 use earlybird_core::mail::Mailer;
 
-/// The mailer, and the faults of its templates and fonts.
-pub(crate) type OpenedMailer = (Option<Arc<dyn Mailer>>, Vec<String>);
+/// The mailer, the faults of its templates, links and fonts, and warnings about them.
+pub(crate) type OpenedMailer = (Option<Arc<dyn Mailer>>, Vec<String>, Vec<String>);
 
 #[cfg(feature = "mail")]
 pub(crate) fn open_mailer(config: &MailConfig) -> anyhow::Result<OpenedMailer> {
     let (mailer, faults) = earlybird_mail::SmtpMailer::open(config)?;
-    Ok((Some(Arc::new(mailer)), faults))
+    let warnings = mailer.list_warnings();
+    Ok((Some(Arc::new(mailer)), faults, warnings))
 }
 
 #[cfg(not(feature = "mail"))]
@@ -20,7 +21,7 @@ pub(crate) fn open_mailer(config: &MailConfig) -> anyhow::Result<OpenedMailer> {
         !config.is_on(),
         "mail.smtp_url: this program was built without mail; build it with its default features"
     );
-    Ok((None, Vec::new()))
+    Ok((None, Vec::new(), Vec::new()))
 }
 
 /// Tries the SMTP server, and returns whether there is a font for tickets.

@@ -90,7 +90,8 @@ async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow
     let issuer = IssuerClient::new(&config.auth)?;
     let recorder = metrics::install_recorder()?;
     let tls = Tls::load(&config.tls).await?;
-    let (mailer, mail_faults) = open_mailer(&config.mail)?;
+    let (mailer, mail_faults, mail_warnings) = open_mailer(&config.mail)?;
+    mail_warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
     for fault in mail_faults {
         ::metrics::counter!("earlybird_mail_warnings_total").increment(1);
         tracing::error!("{fault}");

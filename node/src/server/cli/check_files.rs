@@ -26,6 +26,7 @@ pub(super) async fn find_file_faults(config: &Config) -> Vec<String> {
         }
     }
     results.push(check_postgres_address(&config.store.url).context("store.url"));
+    results.push(check_ports(config));
     results.push(Tls::load(&config.tls).await.map(drop));
     if let Some(path) = &config.cluster.key_file {
         let clock = Arc::new(Clock::unsynchronised());
@@ -33,8 +34,37 @@ pub(super) async fn find_file_faults(config: &Config) -> Vec<String> {
     }
     results.push(check_gateway_keys(&config.payments, connect_provider));
     match open_mailer(&config.mail) {
-        Ok((_, faults)) => results.extend(faults.into_iter().map(|fault| Err(anyhow::Error::msg(fault)))),
+        Ok((_, faults, warnings)) => {
+            warnings.iter().for_each(|warning| eprintln!("{warning}"));
+            results.extend(faults.into_iter().map(|fault| Err(anyhow::Error::msg(fault))));
+        }
         Err(error) => results.push(Err(error)),
     }
     results.into_iter().filter_map(Result::err).map(|error| format!("{error:#}")).collect()
+}
+
+fn check_ports(config: &Config) -> anyhow::Result<()> {
+    let listeners = [
+        ("grpc", Some(config.grpc.listen)),
+        ("http", Some(config.http.listen)),
+        ("browsers", config.browsers.listen),
+        ("console", config.console.listen),
+    ];
+    let fixed =
+        Vec::from_iter(listeners.into_iter().filter_map(|(section, address)| {
+            Some((section, address.filter(|address| address.port() != 0)?))
+        }));
+    for (index, (section, address)) in fixed.iter().enumerate() {
+        for (earlier, other) in &fixed[..index] {
+            let [ip, other_ip] = [address.ip(), other.ip()];
+            let overlaps = ip == other_ip
+                || ip.is_ipv4() == other_ip.is_ipv4() && (ip.is_unspecified() || other_ip.is_unspecified());
+            anyhow::ensure!(
+                !overlaps || address.port() != other.port(),
+                "{section}.listen: {earlier}.listen has the same port, {}",
+                address.port()
+            );
+        }
+    }
+    Ok(())
 }

@@ -63,3 +63,13 @@ async fn configuration_and_key_set_may_be_saved_on_windows() {
         assert!(code == Some(2) && said.contains(advice), "{said}");
     }
 }
+
+#[tokio::test]
+async fn shared_port_and_unused_mail_language_are_named() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let config = "grpc.listen = '127.0.0.1:7001'\nbrowsers.listen = '0.0.0.0:7001'\nmail.language = 'fr'\n";
+    let (code, said) = check(folder.path(), config).await;
+    assert!(code == Some(2) && said.contains("browsers.listen: grpc.listen has the same port"), "{said}");
+    let (code, said) = check(folder.path(), config.replace("0.0.0.0", "127.0.0.2")).await;
+    assert!(code == Some(0) && said.contains("no texts for \"fr\""), "{said}");
+}
