@@ -16,15 +16,15 @@ const ENTRIES_MAX: usize = 4_096;
 
 type Entry<T> = Arc<OnceCell<(Instant, Outcome<Arc<T>>)>>;
 
-pub(crate) struct Cache<T, const MAX: usize = ENTRIES_MAX>(Mutex<HashMap<String, Entry<T>>>);
+pub(crate) struct Cache<T>(Mutex<HashMap<String, Entry<T>>>);
 
-impl<T, const MAX: usize> Default for Cache<T, MAX> {
+impl<T> Default for Cache<T> {
     fn default() -> Self {
         Self(Mutex::default())
     }
 }
 
-impl<T, const MAX: usize> Cache<T, MAX> {
+impl<T> Cache<T> {
     pub(crate) async fn get(
         &self,
         key: &str,
@@ -44,7 +44,7 @@ impl<T, const MAX: usize> Cache<T, MAX> {
         if let Some(entry) = entries.get(key).filter(|entry| entry.get().is_none_or(is_fresh)) {
             return Arc::clone(entry);
         }
-        if entries.len() >= MAX {
+        if entries.len() >= ENTRIES_MAX {
             entries.clear();
         }
         let entry = Entry::default();

@@ -24,7 +24,6 @@ use crate::settings::{Settings, SignInRule, Simulator, read_secret};
 use crate::texts::BUILT_IN_TEXTS;
 
 const PICTURES_MAX: usize = 128;
-const SEARCH_PAGES_MAX: usize = 64;
 const SECRET_BYTES_MIN: usize = 32;
 
 pub(crate) struct Shop {
@@ -47,7 +46,7 @@ pub(crate) struct Shop {
     pub(crate) hashed_folder: String,
     pub(crate) queues: RequestQueues,
     pub(crate) public_pages: Cache<Answer>,
-    pub(crate) search_pages: Cache<Answer, SEARCH_PAGES_MAX>,
+    pub(crate) search_rows: Cache<minijinja::Value>,
     pub(crate) pictures: quick_cache::sync::Cache<String, Answer>,
     pub(crate) sessions: Cache<CheckSessionResponse>,
     pub(crate) cache_age_max: Duration,
@@ -93,7 +92,7 @@ impl Shop {
             files,
             queues: RequestQueues::new(settings.visits_at_once_max),
             public_pages: Cache::default(),
-            search_pages: Cache::default(),
+            search_rows: Cache::default(),
             pictures: quick_cache::sync::Cache::new(PICTURES_MAX),
             sessions: Cache::default(),
             cache_age_max,

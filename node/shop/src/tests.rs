@@ -204,7 +204,7 @@ fn next_page_stays_in_the_shop() {
 
 #[tokio::test]
 async fn callers_at_one_time_share_a_read() {
-    let (cache, reads) = (Cache::<usize>::default(), AtomicUsize::new(0));
+    let (cache, reads) = (Cache::default(), AtomicUsize::new(0));
     let get = |age_max| {
         cache.get("key", age_max, async {
             tokio::task::yield_now().await;

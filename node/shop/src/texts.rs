@@ -22,6 +22,7 @@ pub(crate) const BUILT_IN_TEXTS: BuiltInTexts = BuiltInTexts {
         "document.html",
         "duplicate.html",
         "erasure.html",
+        "event-row.html",
         "event.html",
         "events.html",
         "exchange-confirm.html",

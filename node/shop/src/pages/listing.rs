@@ -30,12 +30,7 @@ struct ListedDate {
 pub(crate) async fn show_events(visit: &Visit) -> Outcome<Answer> {
     match (visit.form.text("q"), visit.form.text("date")) {
         ("", "") => visit.share(write_list(visit, "", "")).await,
-        (search, day) => {
-            let (shop, key) = (&visit.shop, format!("{} {search:?} {day:?}", visit.language.tag));
-            Ok(Answer::clone(
-                &*shop.search_pages.get(&key, shop.cache_age_max, write_list(visit, search, day)).await?,
-            ))
-        }
+        (search, day) => write_list(visit, search, day).await,
     }
 }
 
@@ -61,24 +56,52 @@ async fn write_list(visit: &Visit, search: &str, day: &str) -> Outcome<Answer> {
             Err(error) => tracing::warn!("{} is not listed: {error}", performance.name),
         }
     }
-    dates.retain(|date| date.matches(search, day));
+    let words = Vec::from_iter(search.split_whitespace().map(|word| comparison_key(word, Matching::Search)));
+    dates.retain(|date| date.matches(&words, day));
     dates.sort_by_key(|date| to_ms(date.event.performance.start_time).unwrap_or(u64::MAX));
-    let counted =
-        dates.iter().take(COUNTED_MAX).map(|date| catalogue.read_seat_map(&date.event.performance.name));
-    let mut seat_maps = join_all(counted).await.into_iter();
-    let mut groups: Vec<Vec<(&ListedDate, Value)>> = Vec::new();
-    for date in &dates {
-        let shown = (date, date.describe(visit, seat_maps.next().and_then(Result::ok).as_deref(), &ballots));
-        match groups
-            .iter_mut()
-            .find(|group| date.show.iter().zip(&group[0].0.show).any(|(own, first)| Arc::ptr_eq(own, first)))
-        {
-            Some(group) => group.push(shown),
-            None => groups.push(vec![shown]),
+    let mut groups: Vec<Vec<(&ListedDate, bool)>> = Vec::new();
+    for (index, date) in dates.iter().enumerate() {
+        let is_same_show = |group: &&mut Vec<(&ListedDate, bool)>| {
+            date.show.iter().zip(&group[0].0.show).any(|(own, first)| Arc::ptr_eq(own, first))
+        };
+        match groups.iter_mut().find(is_same_show) {
+            Some(group) => group.push((date, index < COUNTED_MAX)),
+            None => groups.push(vec![(date, index < COUNTED_MAX)]),
         }
     }
-    let rows: Vec<Value> = groups.iter().map(|group| describe_row(visit, group)).collect();
+    // Different searches share their rows. The whole list is cached as a page, and must not age twice.
+    let read_row = async |group: &Vec<(&ListedDate, bool)>| {
+        let write = write_row(visit, group, &ballots);
+        if search.is_empty() && day.is_empty() {
+            return write.await;
+        }
+        let mut key = visit.language.tag.clone();
+        for (date, is_counted) in group {
+            key.extend([if *is_counted { "+" } else { " " }, &date.event.performance.name]);
+        }
+        Ok(Value::clone(&*visit.shop.search_rows.get(&key, visit.shop.cache_age_max, write).await?))
+    };
+    let mut reads = Vec::new();
+    for group in &groups {
+        reads.push(read_row(group));
+    }
+    let rows = join_all(reads).await.into_iter().collect::<Outcome<Vec<Value>>>()?;
     visit.render("events.html", context! { rows, search, day })
+}
+
+/// The values of a row, with its `html`. Each date comes with whether its free seats are counted.
+async fn write_row(visit: &Visit, dates: &[(&ListedDate, bool)], ballots: &[v1::Ballot]) -> Outcome<Value> {
+    let mut reads = Vec::new();
+    for (date, _) in dates.iter().filter(|(_, is_counted)| *is_counted) {
+        reads.push(visit.shop.catalogue.read_seat_map(&date.event.performance.name));
+    }
+    let mut seat_maps = join_all(reads).await.into_iter();
+    let described = Vec::from_iter(dates.iter().map(|(date, _)| {
+        (*date, date.describe(visit, seat_maps.next().and_then(Result::ok).as_deref(), ballots))
+    }));
+    let row = describe_row(visit, &described);
+    let part = visit.render("event-row.html", context! { row => row.clone() })?;
+    Ok(context! { html => Value::from_safe_string(String::from_utf8_lossy(part.body()).into_owned()), ..row })
 }
 
 fn describe_row(visit: &Visit, dates: &[(&ListedDate, Value)]) -> Value {
@@ -105,7 +128,7 @@ fn describe_row(visit: &Visit, dates: &[(&ListedDate, Value)]) -> Value {
 
 impl ListedDate {
     /// `SearchShows` would miss performances that belong to no show.
-    fn matches(&self, search: &str, day: &str) -> bool {
+    fn matches(&self, words: &[String], day: &str) -> bool {
         let Event { performance, venue, time_zone, .. } = &self.event;
         let of_show = self.show.iter().flat_map(|show| [&show.title, &show.artist, &show.genre]);
         let texts: Vec<&str> = [&performance.display_name, &venue.display_name]
@@ -117,7 +140,7 @@ impl ListedDate {
         (day.is_empty()
             || to_ms(performance.start_time)
                 .is_some_and(|start| to_zoned(start, time_zone).date().to_string() == day))
-            && search.split_whitespace().all(|word| text.contains(&comparison_key(word, Matching::Search)))
+            && words.iter().all(|word| text.contains(word))
     }
 
     fn describe(&self, visit: &Visit, seat_map: Option<&v1::SeatMap>, ballots: &[v1::Ballot]) -> Value {
