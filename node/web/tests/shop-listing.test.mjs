@@ -103,3 +103,9 @@ test("a show with 30 dates is listed compactly", async () => {
   assert.ok((await page.locator(".show").boundingBox()).height < 1_000);
   await checkPage(page);
 });
+
+test("searches at one time each get their own dates and language", async () => {
+  const read = async query => (await fetch(`${shop.url}/?${query}`)).text();
+  const pages = await Promise.all(["q=tosca", "q=tosca&date=2035-05-02", "q=tosca&language=ko"].map(read));
+  assert.deepEqual(pages.map(html => [html.match(/href="[^"]*tosca-\d+"/g).length, html.includes("May 2035")]), [[30, true], [1, true], [30, false]]);
+});
