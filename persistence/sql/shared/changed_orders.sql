@@ -5,7 +5,7 @@ SELECT orders.performance_id, orders.order_id, buyer_id, state, amount_minor, re
     hold_id, CAST(seats_left AS TEXT) AS seats_left, decline_reason, CAST(details AS TEXT) AS details, reference
 FROM (
     SELECT performance_id, order_id FROM orders
-    WHERE updated_at_ms - created_at_ms > 3600000 AND updated_at_ms >= $4
+    WHERE updated_at_ms - created_at_ms > 3600000 AND {changed_since}
         AND created_at_ms + 0 < $5 AND (created_at_ms + 0, performance_id, order_id) > ($1, $2, $3)
     ORDER BY created_at_ms + 0, performance_id, order_id
     LIMIT $6

@@ -165,7 +165,9 @@ with_own_statements!(
             after: Option<&OrderCursor>,
             limit: usize,
         ) -> Result<Vec<Result<OrderRow, DamagedOrder>>, StoreError> {
-            let query = sqlx::query(include_str!("../../sql/shared/changed_orders.sql"))
+            let changed_since = include_str!(concat!("../../sql/", dialect!(), "/changed_since.sql"));
+            let sql = format!(include_str!("../../sql/shared/changed_orders.sql"), changed_since = changed_since);
+            let query = sqlx::query(&sql)
                 .bind(after.map_or(0, |after| saturating(after.created_at.0)))
                 .bind(after.map_or("", |after| after.performance.as_str()))
                 .bind(after.map_or(0, |after| saturating(after.order.0)))
