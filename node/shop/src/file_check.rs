@@ -226,7 +226,7 @@ mod tests {
                 true,
             ),
             ("order.html", b"{{ t('shwos') }}", "no text named shwos", true),
-            ("terms.md", b"a\0b", "not plain text", false),
+            ("terms.md", b"PK\x03\x04\0\0", "not plain text", false),
             ("en.toml", b"words.from = '{{ prize }}'", "prize", false),
         ] {
             let FileFindings { faults, warnings } = check_files(&open(&[(name, content)]).0);

@@ -96,7 +96,7 @@ fn rounded_id_is_refused_in_each_notation() {
 
 #[test]
 fn id_loses_the_marks_of_its_export() {
-    assert_eq!(read("Customer ID\n'7302641234567\n't Hart", "").0, ["7302641234567|||", "'t Hart|||"]);
+    assert_eq!(read("Customer ID\n'7302641234567\n'tHart7", "").0, ["7302641234567|||", "'tHart7|||"]);
     let list = "Email,Tier\nmailto:a@x.example,gold\nCy <C@x.example>,gold\nN/A,gold\nInfo Requested,gold";
     let (rows, _) = read(list, "--id-column Email");
     assert_eq!(rows[..2], ["a@x.example||a@x.example|gold", "C@x.example||C@x.example|gold"]);
