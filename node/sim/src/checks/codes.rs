@@ -34,10 +34,25 @@ fn find_use(request: &Request) -> Option<(&str, &str)> {
     (!code.is_empty()).then_some((buyer, code))
 }
 
+/// Whether the buyer may have a number from another call. The room then tells that place, whatever code this call has.
+fn may_enter_again(records: &Records<'_>, call: &Call) -> bool {
+    let Request::EnterWaitingRoom(sent) = &*call.request else { return false };
+    records.told.calls.iter().any(|other| {
+        let Request::EnterWaitingRoom(first) = &*other.request else { return false };
+        // Two calls with one code must not excuse each other.
+        let may_be_first = other.first_sent < call.first_sent
+            || first.access_code != sent.access_code
+                && call.attempts.iter().any(|attempt| other.first_sent < attempt.ended);
+        may_be_first && first.buyer_ids.contains(&sent.buyer_ids[0]) && other.may_be_executed()
+    })
+}
+
 pub(super) fn check_codes(records: &Records<'_>, allowances: &Allowances) -> Vec<String> {
     let mut violations = Vec::new();
     for (call, attempt) in records.attempts().filter(|(_, attempt)| attempt.is_acknowledged()) {
-        if find_use(&call.request).is_some_and(|(_, typed)| records.sale().find_code(typed).is_none()) {
+        if find_use(&call.request).is_some_and(|(_, typed)| records.sale().find_code(typed).is_none())
+            && !may_enter_again(records, call)
+        {
             violations.push(format!("I16: an unknown code is accepted: {}", describe_attempt(call, attempt)));
         }
     }
@@ -117,8 +132,9 @@ impl CodeJudge<'_> {
     }
 
     fn check_buyers(&self) -> Option<String> {
-        let accepted =
-            self.uses.iter().filter(|(_, call)| call.attempts.iter().any(Attempt::is_acknowledged));
+        let accepted = self.uses.iter().filter(|(_, call)| {
+            call.attempts.iter().any(Attempt::is_acknowledged) && !may_enter_again(self.records, call)
+        });
         let buyers: BTreeSet<&str> = accepted.map(|(buyer, _)| *buyer).collect();
         let has_too_many =
             !self.code.frees_when_unused && buyers.len() > self.code.buyers_max as usize * (1 + self.frees);
@@ -231,7 +247,7 @@ impl CodeJudge<'_> {
                 || attempt
                     .reply::<v1::RedeemAccessCodeResponse>()
                     .is_some_and(|told| told.grade == self.code.grade);
-            return !is_elsewhere && has_grade && !is_revoked;
+            return !is_elsewhere && has_grade && !is_revoked || may_enter_again(self.records, call);
         }
         let Some(failure) = attempt.refusal() else { return true };
         let earlier = || self.uses.iter().filter(|(_, other)| other.first_sent < attempt.ended);
@@ -251,7 +267,9 @@ impl CodeJudge<'_> {
             }
             Reason::AccessCodeUsed => {
                 let is_bound = earlier().any(|(own, call)| {
-                    *own == buyer && call.first_reply().is_some_and(|reply| reply.ended < attempt.sent)
+                    *own == buyer
+                        && !may_enter_again(self.records, call)
+                        && call.first_reply().is_some_and(|reply| reply.ended < attempt.sent)
                 });
                 others >= self.code.buyers_max as usize && (!is_bound || self.frees > 0)
             }
