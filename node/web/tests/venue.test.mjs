@@ -115,7 +115,7 @@ async function createShow(house, page) {
   }
   await page.getByLabel("Refunds by buyers").selectOption("standard");
   await page.getByLabel("Currency").selectOption("GBP");
-  await fill(part("Prices"), { "Premium price": "30", "Standard price": "20,50", "Booking fee": "1", "Name of the tax": "VAT", "Tax included": "20" });
+  await fill(part("Prices"), { "Premium price": "30", "Standard price": "20,500", "Booking fee": "1", "Name of the tax": "VAT", "Tax included": "20" });
   await press(page, "Add a ticket type");
   await fill(part("Ticket types"), { "Ticket type": "Child", "Standard price": "10" });
   await press(page, "Add an allotment");

@@ -5,6 +5,7 @@ import { decimalsOf, formatAmount, parseAmount, parsePercent } from "../money.mj
 import { fromLocal } from "../time";
 import { button } from "./controls";
 import { setUpWords, words } from "./format";
+import { addOrganiser, suggestId, WHOLE_ID_CHARS_MAX } from "./ids";
 
 type Attributes = Parameters<typeof h>[1];
 
@@ -97,4 +98,13 @@ export function readForm<T>(form: HTMLFormElement, read: (reader: FormReader) =>
     form.addEventListener("input", () => error.input.setCustomValidity(""), { once: true });
     return null;
   }
+}
+
+/** The form's field `id`, or else an id from its field `nameField`: `carmen`, and `carmen-2` at the second attempt. */
+export function readId(form: FormReader, nameField: string, { fallbackId, organiser, attempt }: { fallbackId: string; organiser: string; attempt: number }): string {
+  const id = addOrganiser(form.text("id") || suggestId(form.text(nameField), fallbackId), organiser);
+  const number = attempt > 1 ? `-${attempt}` : "";
+  if (!form.text("id")) return id.slice(0, WHOLE_ID_CHARS_MAX - number.length).replace(/-$/, "") + number;
+  const charsMax = WHOLE_ID_CHARS_MAX - id.length + form.text("id").length;
+  return /^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(id) && id.length <= WHOLE_ID_CHARS_MAX ? id : form.refuse("id", setUpWords.noId(charsMax));
 }

@@ -2,12 +2,10 @@
 
 import { createUuid } from "../element/api";
 import { toSearchKey } from "../names";
-import type { FormReader } from "./form";
-import { setUpWords } from "./format";
 
 const ID_CHARS_MAX = 28;
 /** With its organiser and number. Of the API's 63, this leaves room for a date and for the mark of a second try. */
-const WHOLE_ID_CHARS_MAX = 45;
+export const WHOLE_ID_CHARS_MAX = 45;
 const GRADE_CHARS_MAX = 32;
 /** How many numbers are tried for a derived id that is taken. */
 export const ID_ATTEMPTS_MAX = 100;
@@ -21,16 +19,7 @@ export function suggestId(name: string, fallback: string): string {
 export const createFallbackId = (noun: string): string => `${noun}-${createUuid().slice(0, 6)}`;
 
 /** Puts an id among those of an organiser, unless it names one itself. */
-const addOrganiser = (id: string, organiser: string): string => (organiser && !id.includes("--") ? `${organiser}--${id}` : id);
-
-/** The form's field `id`, or else an id from its field `nameField`: `carmen`, and `carmen-2` at the second attempt. */
-export function readId(form: FormReader, nameField: string, { fallbackId, organiser, attempt }: { fallbackId: string; organiser: string; attempt: number }): string {
-  const id = addOrganiser(form.text("id") || suggestId(form.text(nameField), fallbackId), organiser);
-  const number = attempt > 1 ? `-${attempt}` : "";
-  if (!form.text("id")) return id.slice(0, WHOLE_ID_CHARS_MAX - number.length).replace(/-$/, "") + number;
-  const charsMax = WHOLE_ID_CHARS_MAX - id.length + form.text("id").length;
-  return /^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(id) && id.length <= WHOLE_ID_CHARS_MAX ? id : form.refuse("id", setUpWords.noId(charsMax));
-}
+export const addOrganiser = (id: string, organiser: string): string => (organiser && !id.includes("--") ? `${organiser}--${id}` : id);
 
 /** The grade of a set of access codes. A long id ends in its hash, because two shows with one grade would accept each other's codes. */
 export function nameGrade(setId: string): string {

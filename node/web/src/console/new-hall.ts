@@ -6,11 +6,11 @@ import type { ConsoleApi } from "./api";
 import { caller } from "./caller";
 import { button, onPress } from "./controls";
 import { download } from "./download";
-import { choice, createRows, field, fields, FormReader, hint, readForm } from "./form";
+import { choice, createRows, field, fields, FormReader, hint, readForm, readId } from "./form";
 import { BROWSER_ZONE, explainFailure, officeWords, setUpWords as text } from "./format";
 import { writeSeatList } from "./hall-blocks";
 import { HallPreview } from "./hall-preview";
-import { createFallbackId, ID_ATTEMPTS_MAX, readId } from "./ids";
+import { createFallbackId, ID_ATTEMPTS_MAX } from "./ids";
 import { brand, type Page } from "./sales";
 import { CALL, Sender } from "./sender";
 

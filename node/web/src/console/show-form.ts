@@ -7,9 +7,9 @@ import type { Venue } from "../api/earlybird/v1/catalog_pb";
 import type { Seller } from "../../api/earlybird/v1/sellers_pb.js";
 import { h } from "../element/dom";
 import type { Hall } from "../hall/types";
-import { choice, createRows, field, fields, type FormReader, hint, tick, timeField } from "./form";
+import { choice, createRows, field, fields, type FormReader, hint, readId, tick, timeField } from "./form";
 import { BROWSER_ZONE, counterWords, officeWords, setUpWords as text, shorten, words } from "./format";
-import { findOrganiser, nameDate, nameGrade, readId, suggestId } from "./ids";
+import { findOrganiser, nameDate, nameGrade, suggestId } from "./ids";
 import { SeatNames } from "./seat-names";
 import type { DraftAllotment, ShowDraft } from "./show-draft";
 
