@@ -75,7 +75,8 @@ pub(crate) fn write_content(
     };
     let text = fill_in(&language.templates, "layout.txt", values.clone())?.trim_end().to_owned() + "\n";
     let html = fill_in(&language.templates, "layout.html", values)?;
-    let has_code = |part: &str| keep_digits(part).contains(&letter.sign_in_code);
+    // A preview has stars in place of the digits, and passes.
+    let has_code = |part: &str| keep_digits(part).contains(&keep_digits(&letter.sign_in_code));
     if letter.kind == Kind::SignIn && !has_code(&subject) && !(has_code(&text) && has_code(&html)) {
         let part = if has_code(&body) {
             if has_code(&text) { "layout.html" } else { "layout.txt" }
