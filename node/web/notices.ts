@@ -24,7 +24,8 @@ function describePackage(folder: string, modules: string[]): string[] {
   const files = readdirSync(folder).filter(file => LICENCE_FILE.test(file)).sort();
   const headers = modules.map(readHeader).filter(header => /copyright/i.test(header));
   const texts = new Set([...files.map(file => readText(join(folder, file))), ...headers].map(text => text.trim()));
-  if (texts.size === 0) throw new Error(`${name} ${version} has neither a licence file nor a copyright header`);
+  // The Unlicense asks for no notice.
+  if (texts.size === 0 && license !== "Unlicense") throw new Error(`${name} ${version} has neither a licence file nor a copyright header`);
   return [`--- ${name} ${version}: ${license} ---`, ...texts];
 }
 

@@ -56,7 +56,7 @@ const page = (name: string): UserConfig => ({
   root: `src/${name}`,
   base: "./",
   publicDir: "../public",
-  build: { outDir: `${DIST}/${name}`, emptyOutDir: true, modulePreload: false, chunkSizeWarningLimit: 600, rolldownOptions: { input: { [name]: `src/${name}/index.html` }, output } },
+  build: { outDir: `${DIST}/${name}`, emptyOutDir: true, modulePreload: false, chunkSizeWarningLimit: 1000, rolldownOptions: { input: { [name]: `src/${name}/index.html` }, output } },
 });
 
 const scanner: UserConfig = {

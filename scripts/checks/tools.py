@@ -14,6 +14,7 @@ SDK_SOURCE = Path("sdk/typescript/src")
 PYTHON_SDK = Path("sdk/python")
 # One finding of tsc: a line, and the indented lines that explain it.
 TSC_FINDING = re.compile(r"^\S.*\n?(?:^ .*\n?)*", re.MULTILINE)
+TYPESCRIPT = (".ts", ".tsx")
 
 
 def run(*command: str | Path, folder: Path = ROOT) -> bool:
@@ -22,7 +23,7 @@ def run(*command: str | Path, folder: Path = ROOT) -> bool:
 
 
 def check_javascript() -> bool:
-    """Biome on source and tests, and tsc on source."""
+    """Biome on source and tests, its formatter on the console, and tsc on source."""
     files = find_checked("javascript")
     linted = not files or run("biome", "lint", "--error-on-warnings", *files)
     # This also builds the SDK, which runs tsc on it with its own strict tsconfig.json.
@@ -30,12 +31,13 @@ def check_javascript() -> bool:
         return False
     # Exempt files may not form a cycle either.
     acyclic = run("biome", "lint", "--only=suspicious/noImportCycles", WEB)
+    formatted = run("biome", "format", WEB / "src/console")
     # tsconfig.json covers all TypeScript in src/, exempt or not, and keeps the API of Node.js out of it.
     browser_typed = run("tsc", "--project", WEB)
-    others = [path for path in files if not (path.is_relative_to(WEB / "src") and path.suffix == ".ts")]
+    others = [path for path in files if not (path.is_relative_to(WEB / "src") and path.suffix in TYPESCRIPT)]
     sources = [path for path in others if not is_test(path) and not path.is_relative_to(SDK_SOURCE)]
     others_typed = not sources or check_javascript_types(sources)
-    return linted and acyclic and browser_typed and others_typed
+    return linted and acyclic and formatted and browser_typed and others_typed
 
 
 def check_javascript_types(files: list[Path]) -> bool:

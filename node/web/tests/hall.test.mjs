@@ -65,7 +65,7 @@ test("only a number or a letter stands for the name of a block", async () => {
 });
 
 test("the console finds seats as people name them", async () => {
-  const { SeatNames } = await load("console/seat-names.ts");
+  const { SeatNames } = await load("console/halls/seat-names.ts");
   const { buildHall } = await load("hall/hall.ts");
   const names = new SeatNames(buildHall([{ zone: "Lower 106", row: "C", seats: ["13", "14"], categories: [0, 0], x: [0, 25], y: [0, 0] }], ["A"]));
   assert.deepEqual(["106 C 14", "Lower 106 C 14", "lower 106 c 13-14", "Upper 106 C 14"].map(name => names.find(name)), [[1], [1], [0, 1], []]);
@@ -74,7 +74,7 @@ test("the console finds seats as people name them", async () => {
 });
 
 test("the console ignores case, accents, width and normal form, unless they tell seats apart", async () => {
-  const { SeatNames } = await load("console/seat-names.ts");
+  const { SeatNames } = await load("console/halls/seat-names.ts");
   const { buildHall } = await load("hall/hall.ts");
   const rows = [["Balcón", "A"], ["Balcón", "Ä"], ["Balcón", "a"], ["Große Loge", "Ø"], ["1층".normalize("NFD"), "가".normalize("NFD")]];
   const names = new SeatNames(buildHall(rows.map(([zone, row], index) => ({ zone, row, seats: ["1"], categories: [0], x: [0], y: [40 * index] })), ["A"]));

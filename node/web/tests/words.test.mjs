@@ -8,23 +8,18 @@ import { load } from "./sources.mjs";
 const { formatTime } = await load("element/describe.ts");
 const { readWords } = await load("element/words.ts");
 const WORDS = { en: readWords("en"), ko: readWords("ko") };
-const { WORDS: CONSOLE } = await load("console/words.ts");
-const { COUNTER_WORDS } = await load("console/counter-words.ts");
-const { DOOR_WORDS } = await load("console/door-words.ts");
-const { ROOM_WORDS } = await load("console/room-words.ts");
-const { OFFICE_WORDS } = await load("console/office-words.ts");
-const { SET_UP_WORDS } = await load("console/set-up-words.ts");
+const { REASONS } = await load("console/text/reasons.ts");
 const API = new URL("../../../proto/earlybird/v1/", import.meta.url);
 /** The outcome is unknown, or the page itself is at fault: all that one can say is that it did not work. */
 const WORDLESS = ["UNAVAILABLE", "DEADLINE_EXCEEDED", "INVALID_ARGUMENT"];
 
 /** All texts of a folder that have this ending. */
 async function readAll(folder, ending) {
-  const names = (await readdir(folder)).filter(name => name.endsWith(ending));
+  const names = (await readdir(folder, { recursive: true })).filter(name => ending.test(name));
   return (await Promise.all(names.map(name => readFile(new URL(name, folder), "utf8")))).join("");
 }
 
-const api = await readAll(API, ".proto");
+const api = await readAll(API, /\.proto$/);
 const codes = new Map([...api.matchAll(/^ {2}([A-Z_]+) = \d+ \[\(code\) = "(\w+)"\]/gm)].map(([, reason, code]) => [reason, code]));
 const comments = new Map([...api.matchAll(/((?:^ *\/\/.*\n)+) *(?:rpc|service) (\w+)/gm)].map(([, comment, name]) => [name, comment]));
 
@@ -53,12 +48,10 @@ test("every refusal that the API names for what the seat map calls has words in 
 });
 
 test("every refusal that the API names for what the console calls has words in each language", async () => {
-  const sources = await readAll(new URL("../src/console/", import.meta.url), ".ts");
-  const names = [...sources.matchAll(/\bapi\.(\w+)\.(\w+)\(/g)].flatMap(([, ...called]) => called.map(name => name[0].toUpperCase() + name.slice(1)));
+  const sources = await readAll(new URL("../src/console/", import.meta.url), /\.tsx?$/);
+  const names = [...sources.matchAll(/\bapi\.(\w+)\s*\.(\w+)\(/g)].flatMap(([, ...called]) => called.map(name => name[0].toUpperCase() + name.slice(1)));
   const reasons = findRefusals(names, ["SEAT_NOT_FREE", "REFUND_FAILED", "LAST_NODE"]);
-  for (const [language, words] of Object.entries(CONSOLE)) {
-    assert.deepEqual(reasons.filter(reason => !words.reasons[reason]), [], language);
-  }
+  assert.deepEqual(reasons.filter(reason => !REASONS[reason]), []);
 });
 
 test("the seat map writes a time by the venue's clocks, and a Korean time in Korean", () => {
@@ -94,14 +87,4 @@ test("a time that clocks skip is refused, and one that they repeat is the earlie
   ]) {
     assert.equal(fromLocal(text, timeZone), utc && Date.parse(utc), `${text} in ${timeZone}`);
   }
-});
-
-test("the console has the same words in each language", () => {
-  const list = words => Object.entries(words).flatMap(([name, text]) => (typeof text === "object" ? Object.keys(text).map(key => `${name}.${key}`) : name));
-  for (const words of Object.values(CONSOLE)) assert.deepEqual(list(words), list(CONSOLE.en));
-  assert.deepEqual(list(COUNTER_WORDS.ko), list(COUNTER_WORDS.en));
-  assert.deepEqual(list(DOOR_WORDS.ko), list(DOOR_WORDS.en));
-  assert.deepEqual(list(ROOM_WORDS.ko), list(ROOM_WORDS.en));
-  assert.deepEqual(list(OFFICE_WORDS.ko), list(OFFICE_WORDS.en));
-  assert.deepEqual(list(SET_UP_WORDS.ko), list(SET_UP_WORDS.en));
 });

@@ -1,0 +1,41 @@
+// Ids for what a manager creates, who gives only names.
+
+import { createUuid } from "../../element/api";
+import { toSearchKey } from "../../names";
+
+const ID_CHARS_MAX = 28;
+/** With its organiser and number. Of the API's 63, this leaves room for a date and for the mark of a second try. */
+export const WHOLE_ID_CHARS_MAX = 45;
+const GRADE_CHARS_MAX = 32;
+/** How many numbers are tried for a derived id that is taken. */
+export const ID_ATTEMPTS_MAX = 100;
+
+/** `The Paper Orchard` becomes `the-paper-orchard`. A name without Latin letters gets `fallback`. */
+export function suggestId(name: string, fallback: string): string {
+  const id = toSearchKey(name)
+    .replace(/[^a-z0-9]+/g, "-")
+    .replace(/^[^a-z]+/, "")
+    .slice(0, ID_CHARS_MAX)
+    .replace(/-$/, "");
+  return id || fallback;
+}
+
+export const createFallbackId = (noun: string): string => `${noun}-${createUuid().slice(0, 6)}`;
+
+/** Puts an id among those of an organiser, unless it names one itself. */
+export const addOrganiser = (id: string, organiser: string): string =>
+  organiser && !id.includes("--") ? `${organiser}--${id}` : id;
+
+/** The grade of a set of access codes. A long id ends in its hash, because two shows with one grade would accept each other's codes. */
+export function nameGrade(setId: string): string {
+  const hash = [...setId]
+    .reduce((sum, sign) => BigInt.asUintN(48, sum * 1_000_003n + BigInt(sign.charCodeAt(0))), 0n)
+    .toString(36);
+  return setId.length <= GRADE_CHARS_MAX ? setId : `${setId.slice(0, GRADE_CHARS_MAX - hash.length - 1)}-${hash}`;
+}
+
+/** The organiser in a name such as `venues/blue--hall`; empty for none. */
+export const findOrganiser = (name: string): string => /\/([a-z0-9-]+?)--/.exec(name)?.[1] ?? "";
+
+/** The id of one date, as `apply` makes it. `start` is a time at the venue, such as `2027-04-07T19:30`. */
+export const nameDate = (id: string, start: string): string => `${id}-${start.replace(/[-:]/g, "").replace("T", "-")}`;

@@ -1,0 +1,2 @@
+/** Vite bundles an imported style sheet. */
+declare module "*.css";

@@ -1,0 +1,212 @@
+// The fields of a form. Each shows its error beside it.
+
+import type { ComponentChildren, JSX } from "preact";
+import { useContext, useId, useLayoutEffect, useRef } from "preact/hooks";
+import { words } from "../text/words";
+import { Button } from "./button";
+import { FieldErrorContext } from "./field-errors";
+import type { Form, NameOf, RowOf } from "./form";
+
+interface Props<Values, Type> {
+  form: Form<Values>;
+  name: NameOf<Values, Type>;
+  label: string;
+  hint?: string;
+  /** The node's refusals that belong to this field, with spaces between: reasons, and paths in the request, such as `CODE_EXISTS campaign.code`. */
+  refusals?: string;
+}
+
+type Own<Tag extends keyof JSX.IntrinsicElements> = Omit<JSX.IntrinsicElements[Tag], "form" | "name" | "label">;
+
+interface FrameProps {
+  path: string;
+  label: string;
+  hint?: string;
+  refusals?: string;
+  class?: string;
+  /** Gets the attributes of the control. */
+  children: (attributes: Record<string, string | boolean | undefined>) => ComponentChildren;
+}
+
+/** The label, hint and error around a control. */
+export function FieldFrame({ path, label, hint, refusals, class: kind = "", children }: FrameProps): JSX.Element {
+  const id = useId();
+  const error = useContext(FieldErrorContext)[path];
+  const described = [error && `${id}-error`, hint && `${id}-hint`].filter(Boolean).join(" ") || undefined;
+  return (
+    <div class={`field ${kind}`}>
+      <label for={id}>{label}</label>
+      {children({
+        id,
+        name: path,
+        "data-path": path,
+        "data-refusals": refusals,
+        "aria-invalid": !!error,
+        "aria-describedby": described,
+      })}
+      {error && (
+        <p id={`${id}-error`} class="danger" role="alert">
+          {error}
+        </p>
+      )}
+      {hint && (
+        <p id={`${id}-hint`} class="hint">
+          {hint}
+        </p>
+      )}
+    </div>
+  );
+}
+
+export function Field<Values>({
+  form,
+  name,
+  label,
+  hint,
+  refusals,
+  ...own
+}: Props<Values, string> & Own<"input">): JSX.Element {
+  return (
+    <FieldFrame path={form.pathOf(name)} {...{ label, hint, refusals }}>
+      {attributes => (
+        <input
+          autocomplete="off"
+          {...attributes}
+          {...(own as object)}
+          value={String(form.values[name] ?? "")}
+          onInput={event => form.put(name, event.currentTarget.value)}
+        />
+      )}
+    </FieldFrame>
+  );
+}
+
+/** `Form.time` reads it. */
+export function TimeField<Values>(props: Props<Values, string> & Own<"input">): JSX.Element {
+  return <Field type="datetime-local" min="1970-01-02T00:00" max="2199-12-31T23:59" {...props} />;
+}
+
+export function TextArea<Values>({
+  form,
+  name,
+  label,
+  hint,
+  refusals,
+  ...own
+}: Props<Values, string> & Own<"textarea">): JSX.Element {
+  return (
+    <FieldFrame path={form.pathOf(name)} class="whole" {...{ label, hint, refusals }}>
+      {attributes => (
+        <textarea
+          rows={4}
+          {...attributes}
+          {...own}
+          value={String(form.values[name] ?? "")}
+          onInput={event => form.put(name, event.currentTarget.value)}
+        />
+      )}
+    </FieldFrame>
+  );
+}
+
+export type Option = [value: string, label: string];
+
+export function Choice<Values>({
+  form,
+  name,
+  label,
+  hint,
+  refusals,
+  options,
+  ...own
+}: Props<Values, string> & Own<"select"> & { options: Option[] }): JSX.Element {
+  return (
+    <FieldFrame path={form.pathOf(name)} {...{ label, hint, refusals }}>
+      {attributes => (
+        <select
+          {...attributes}
+          {...own}
+          value={String(form.values[name] ?? "")}
+          onChange={event => form.put(name, event.currentTarget.value)}
+        >
+          {options.map(([value, text]) => (
+            <option key={value} value={value}>
+              {text}
+            </option>
+          ))}
+        </select>
+      )}
+    </FieldFrame>
+  );
+}
+
+export function Tick<Values>({
+  form,
+  name,
+  label,
+  hint,
+  refusals,
+  disabled,
+}: Props<Values, boolean> & { disabled?: boolean }): JSX.Element {
+  return (
+    <FieldFrame path={form.pathOf(name)} class="tick" {...{ label, hint, refusals }}>
+      {attributes => (
+        <input
+          type="checkbox"
+          {...attributes}
+          disabled={disabled}
+          checked={!!form.values[name]}
+          onChange={event => form.put(name, event.currentTarget.checked)}
+        />
+      )}
+    </FieldFrame>
+  );
+}
+
+interface RowsProps<Values, Name extends NameOf<Values, object[]>> {
+  form: Form<Values>;
+  name: Name;
+  addLabel: string;
+  /** The values of a new row. */
+  blank: RowOf<Values[Name]>;
+  children: (row: Form<RowOf<Values[Name]>>, index: number) => ComponentChildren;
+}
+
+/** Rows of fields that can be added and removed. */
+export function Rows<Values, Name extends NameOf<Values, object[]>>({
+  form,
+  name,
+  addLabel,
+  blank,
+  children,
+}: RowsProps<Values, Name>): JSX.Element {
+  const element = useRef<HTMLDivElement>(null);
+  const rows = form.values[name] as object[];
+  const focusNewRow = useRef(false);
+  const add = (): void => {
+    focusNewRow.current = true;
+    form.put(name, [...rows, blank]);
+  };
+  const remove = (index: number): void => {
+    form.put(name, rows.toSpliced(index, 1));
+    element.current?.querySelector<HTMLElement>(":scope > button")?.focus();
+  };
+  useLayoutEffect(() => {
+    if (focusNewRow.current)
+      element.current?.querySelector<HTMLElement>(":scope > .row:last-of-type [data-path]")?.focus();
+    focusNewRow.current = false;
+  });
+  return (
+    <div class="repeated" data-rows={name} ref={element}>
+      {form.rows(name).map((row, index) => (
+        <div class="row" key={index}>
+          <div class="fields">{children(row, index)}</div>
+          <Button kind="close" aria-label={words.removeRow} onPress={() => remove(index)}>
+            ×
+          </Button>
+        </div>
+      ))}
+      <Button onPress={add}>{addLabel}</Button>
+    </div>
+  );
+}
