@@ -1,0 +1,107 @@
+// What has happened to a seat, an order or a buyer, the oldest first, as the journal has it. Only administrators may read it.
+
+import "./history.css";
+import { type UseQueryResult, useQuery } from "@tanstack/preact-query";
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { type Change, Change_Type as Type } from "../../../api/earlybird/v1/changes_pb.js";
+import { readPages } from "../../element/api";
+import { api } from "../api/client";
+import { PAGE, type ShowingDate } from "../api/queries";
+import { clock, count, instant, money, shorten } from "../text/format";
+import { Button } from "../ui/button";
+import { Loaded } from "../ui/loaded";
+import { BuyerLink } from "./buyer-name";
+import { type HallData, useHall } from "./hall-data";
+import { CHANGES, text } from "./words";
+
+const SHOWN = 30;
+/** So many seats are named, and more are counted. */
+const NAMED_MAX = 10;
+
+const COLORS: { [type in Type]?: string } = {
+  [Type.HELD]: "held",
+  [Type.OFFERED]: "held",
+  [Type.EXTENDED]: "held",
+  [Type.PAYING]: "paying",
+  [Type.AWAITING_DEPOSIT]: "paying",
+  [Type.PAID]: "sold",
+  [Type.TICKET_REISSUED]: "sold",
+  [Type.CHECKED_IN]: "good",
+  [Type.BLOCKED]: "taken",
+  [Type.SCAN_REFUSED]: "taken",
+  [Type.DECLINED]: "danger",
+  [Type.REFUND_FAILED]: "danger",
+  [Type.CANCELLED]: "danger",
+  [Type.SCAN_CONFLICT]: "danger",
+};
+
+/** One of the three. `order` is `performances/{performance}/orders/{order}`. */
+export interface Subject {
+  order?: string;
+  seat?: number;
+  buyerId?: string;
+}
+
+export const useHistory = (performance: string, { order, seat, buyerId }: Subject): UseQueryResult<Change[]> =>
+  useQuery({
+    queryKey: ["history", performance, { order, seat, buyerId }],
+    // For each page the node reads the journal from its beginning, so pages are large.
+    queryFn: () =>
+      readPages(
+        pageToken =>
+          api.changes.listHistory({ parent: order ?? performance, seat, buyerId, pageSize: PAGE, pageToken }),
+        page => page.changes,
+      ),
+  });
+
+function listFacts(change: Change, { performance, timeZone }: ShowingDate, hall: HallData | undefined): string[] {
+  const { seats, oldSeats, allotment, order, amountMinor, expireTime, reason, scan, causedBy } = change;
+  const name = (all: number[]): string =>
+    all.length > NAMED_MAX ? text.countSeats(count(all.length)) : (hall?.nameSeats(all) ?? "");
+  // Others than the buyer and the server have a role and a name.
+  const [role, ...subject] = causedBy.split(":");
+  return [
+    oldSeats.length ? `${name(oldSeats)} → ${name(seats)}` : name(seats),
+    performance.allotments.find(({ id }) => id === allotment)?.displayName || allotment,
+    order && text.order(shorten(order)),
+    amountMinor > 0n ? money(amountMinor, performance.currencyCode) : "",
+    expireTime ? text.until(clock(expireTime, timeZone)) : "",
+    reason,
+    scan ? text.scannedBy(scan.byHand ? 0 : scan.scanner, scan.offlineVerdict > 0) : "",
+    subject.length && role !== "scanner" && role !== "bff" ? text.by(shorten(subject.join(":"))) : "",
+  ].filter(Boolean);
+}
+
+export function History({ date, ...subject }: Subject & { date: ShowingDate }): JSX.Element {
+  const { name, venue } = date.performance;
+  const query = useHistory(name, subject);
+  const { data: hall } = useHall(venue);
+  const [shown, setShown] = useState(SHOWN);
+  const describe = (change: Change): JSX.Element => {
+    const { id, type, changeTime, buyerId } = change;
+    return (
+      <li key={id} style={{ "--color": `var(--${COLORS[type] ?? "free"})` }}>
+        <time>{instant(changeTime, date.timeZone)}</time>
+        <p>
+          <b class="dot">{CHANGES[Type[type]] ?? text.otherChange}</b>{" "}
+          {buyerId && buyerId !== subject.buyerId && <BuyerLink performance={name} buyerId={buyerId} />}
+          <span>{listFacts(change, date, hall).join(" · ")}</span>
+        </p>
+        <small title={text.journalEntry}>{count(Number.parseInt(shorten(id), 10))}</small>
+      </li>
+    );
+  };
+  return (
+    <div class="history stack">
+      <Loaded query={query}>
+        {changes => (
+          <>
+            {changes.length > shown && <Button onPress={() => setShown(shown + SHOWN)}>{text.olderChanges}</Button>}
+            {changes.length ? <ol>{changes.slice(-shown).map(describe)}</ol> : <p class="hint">{text.noChanges}</p>}
+          </>
+        )}
+      </Loaded>
+    </div>
+  );
+}
