@@ -1,0 +1,86 @@
+// The address of one order, and its correction.
+
+import { type UseQueryResult, useQuery } from "@tanstack/preact-query";
+import type { JSX } from "preact";
+import type { OrderContact } from "../../../api/earlybird/v1/contact_details_pb.js";
+import { api } from "../api/client";
+import { words as shared } from "../text/words";
+import { Action } from "../ui/action";
+import { Field, Tick } from "../ui/fields";
+import { type Form, useForm } from "../ui/form";
+import { Badge } from "../ui/page";
+import { words } from "./words";
+
+const REFRESH_MS = 5_000;
+
+export interface Details {
+  email: string;
+  name: string;
+  phone: string;
+}
+
+export const pickDetails = ({ email = "", name = "", phone = "" }: Partial<Details> = {}): Details => ({
+  email,
+  name,
+  phone,
+});
+
+export const readDetails = (form: Form<Details>): Details => ({
+  email: form.text("email"),
+  name: form.text("name"),
+  phone: form.text("phone"),
+});
+
+export const ContactFields = ({ form }: { form: Form<Details> }): JSX.Element => (
+  <div class="fields">
+    <Field
+      form={form}
+      name="email"
+      label={words.email}
+      refusals="contact.email email"
+      inputMode="email"
+      spellcheck={false}
+    />
+    <Field form={form} name="name" label={words.name} refusals="contact.name" />
+    <Field form={form} name="phone" label={words.phone} refusals="contact.phone phone" type="tel" />
+  </div>
+);
+
+export const useOrderContact = (name: string): UseQueryResult<OrderContact> =>
+  useQuery({
+    queryKey: ["order-contact", name],
+    queryFn: () => api.orderContacts.getOrderContact({ name }),
+    refetchInterval: REFRESH_MS,
+  });
+
+export function OrderAddress({ name, contact }: { name: string; contact: OrderContact }): JSX.Element {
+  const { email, phone } = pickDetails(contact.details);
+  const form = useForm(`correct ${name}`, { details: pickDetails(contact.details), reissueTickets: false });
+  const { reissueTickets } = form.values;
+  const run = (requestId: string): Promise<unknown> =>
+    api.orderContacts.correctOrderContact({
+      name,
+      contact: readDetails(form.group("details")),
+      reissueTickets,
+      requestId,
+    });
+  return (
+    <div class="acts order-address">
+      <p>
+        {[email || words.noAddress, phone].filter(Boolean).join(" · ")}{" "}
+        {contact.undeliverable && <Badge tone="danger">{words.undeliverable}</Badge>}
+      </p>
+      <Action
+        opener={words.correct}
+        label={contact.mailOff ? shared.save : words.saveAndResend}
+        form={form}
+        run={run}
+        done={contact.mailOff || !form.values.details.email ? shared.saved : words.resent}
+      >
+        <ContactFields form={form.group("details")} />
+        <Tick form={form} name="reissueTickets" label={words.reissue} />
+        <p class="hint">{words.correctionNote}</p>
+      </Action>
+    </div>
+  );
+}

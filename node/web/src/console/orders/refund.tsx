@@ -1,0 +1,99 @@
+// An administrator refunds an order or some of its seats, for the amount that the node quotes.
+
+import { useQuery } from "@tanstack/preact-query";
+import type { JSX } from "preact";
+import type { Order, QuoteRefundResponse } from "../../../api/earlybird/v1/orders_pb.js";
+import { api } from "../api/client";
+import { readProblem } from "../api/problem";
+import { money } from "../text/format";
+import { Action } from "../ui/action";
+import { Field } from "../ui/fields";
+import { type Form, useForm } from "../ui/form";
+import { words } from "./words";
+
+/** The note of each change, which the order's history shows. */
+export const NOTE = "by the console";
+const NO_ACCOUNT = { bankCode: "", accountNumber: "", holderName: "" };
+type Account = typeof NO_ACCOUNT;
+
+const readAccount = (form: Form<Account>): Account => ({
+  bankCode: form.text("bankCode"),
+  accountNumber: form.text("accountNumber").replace(/[\s-]/g, ""),
+  holderName: form.text("holderName"),
+});
+
+const AccountFields = ({ form }: { form: Form<Account> }): JSX.Element => (
+  <div class="fields">
+    <Field form={form} name="bankCode" label={words.bankCode} refusals="refund_account.bank_code" required />
+    <Field
+      form={form}
+      name="accountNumber"
+      label={words.accountNumber}
+      refusals="refund_account.account_number"
+      required
+    />
+    <Field form={form} name="holderName" label={words.accountHolder} refusals="refund_account.holder_name" required />
+  </div>
+);
+
+interface Props {
+  order: Order;
+  /** Empty for all that are left. */
+  seats: number[];
+  nameSeats: (seats: number[]) => string;
+  /** Refunds as the customer could. It is offered only if the terms then keep a fee. */
+  isByTerms?: boolean;
+}
+
+export function RefundAction({ order, seats, nameSeats, isByTerms }: Props): JSX.Element | null {
+  const request = { name: order.name, buyerId: isByTerms ? order.buyerId : "", seats };
+  const form = useForm(`refund ${order.name} ${request.buyerId}`, NO_ACCOUNT);
+  const query = useQuery({
+    queryKey: ["refund-quote", request, order.seatsLeft],
+    queryFn: () => api.orders.quoteRefund(request),
+    placeholderData: previous => previous,
+  });
+  const quote = query.data;
+  if (isByTerms && !quote?.feeMinor) return null;
+  if (!quote) return query.error && <p class="hint">{readProblem(query.error).message}</p>;
+
+  const opener = isByTerms ? words.refundLessFee : seats.length ? words.refundSeats(seats.length) : words.refundOrder;
+  const label = words.refund(money(quote.amountMinor, quote.currencyCode));
+  const ask = ({ amountMinor, feeMinor, currencyCode, seats }: QuoteRefundResponse): JSX.Element => (
+    <p>
+      {words.askRefund(money(amountMinor, currencyCode), nameSeats(seats))}{" "}
+      {feeMinor > 0 && words.keepsFee(money(feeMinor, currencyCode))}
+    </p>
+  );
+  const review = async (): Promise<QuoteRefundResponse> => (await query.refetch({ throwOnError: true })).data ?? quote;
+  const run = (requestId: string, { seats, refundAccountRequired }: QuoteRefundResponse): Promise<Order> =>
+    api.orders.refundOrder({
+      ...request,
+      seats,
+      reason: NOTE,
+      refundAccount: refundAccountRequired ? readAccount(form) : undefined,
+      requestId,
+    });
+  // A question is about the seats that were ticked when it was asked.
+  const key = seats.join();
+  return quote.refundAccountRequired ? (
+    <Action key={key} kind="danger" {...{ opener, label, form, review, run }}>
+      {ask(quote)}
+      <AccountFields form={form} />
+    </Action>
+  ) : (
+    <Action key={key} kind="danger" label={opener} confirm={ask} confirmLabel={label} {...{ review, run }} />
+  );
+}
+
+/** Continues the refund of a deposit that began without the buyer, as when the date was cancelled. */
+export function RefundAccountAction({ order: { name } }: { order: Order }): JSX.Element {
+  const form = useForm(`refund account ${name}`, NO_ACCOUNT);
+  const run = (requestId: string): Promise<Order> =>
+    api.orders.refundOrder({ name, reason: NOTE, refundAccount: readAccount(form), requestId });
+  return (
+    <Action opener={words.nameAccount} label={words.sendThere} form={form} run={run}>
+      <AccountFields form={form} />
+    </Action>
+  );
+}
