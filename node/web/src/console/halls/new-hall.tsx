@@ -1,0 +1,193 @@
+// Creates a hall from a file or from blocks of rows. The node reads both, so the preview is what it will import.
+
+import { queryOptions, useQuery } from "@tanstack/preact-query";
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import type { Seat, Venue } from "../../../api/earlybird/v1/catalog_pb.js";
+import { createUuid, sleep } from "../../element/api";
+import { caller } from "../api/caller";
+import { api } from "../api/client";
+import { addOrganiser, createFallbackId, ID_ATTEMPTS_MAX, suggestId } from "../api/ids";
+import { Refusal, readProblem, unless } from "../api/problem";
+import { queryClient, useSeller } from "../api/queries";
+import { navigate } from "../frame/route";
+import { BROWSER_ZONE } from "../text/format";
+import { words as common } from "../text/words";
+import { Action } from "../ui/action";
+import { downloadCsv } from "../ui/download";
+import { Choice, Field, FieldFrame } from "../ui/fields";
+import { useForm } from "../ui/form";
+import { Loaded } from "../ui/loaded";
+import { Page } from "../ui/page";
+import { BlockFields } from "./block-fields";
+import { type HallFile, writePlan, writeSeatList } from "./block-files";
+import { BLANK_BLOCK, type BlocksValues, Incomplete, readBlocks } from "./blocks";
+import { HallPreview, Warnings } from "./hall-preview";
+import { listZones } from "./time-zones";
+import { words } from "./words";
+import "./halls.css";
+
+const FILE_BYTES_MAX = 32 * 2 ** 20;
+/** The preview waits for a pause in typing. */
+const PAUSE_MS = 250;
+const UPLOAD = { timeoutMs: 120_000 };
+const DESCRIBED = { paths: ["display_name", "time_zone"] };
+const BLANK: BlocksValues = { blocks: [BLANK_BLOCK], standing: [] };
+
+interface Preview {
+  file: HallFile;
+  venue: Venue;
+  seats: Seat[];
+}
+
+interface Plan extends Preview {
+  venueId: string;
+  wasSeen: boolean;
+}
+
+async function readFile(file: File | undefined): Promise<HallFile> {
+  if (!file) throw new Incomplete(words.chooseFile, "file");
+  if (file.size > FILE_BYTES_MAX) throw new Refusal(words.fileTooLarge, "file");
+  return { seatingPlan: new Uint8Array(await file.arrayBuffer()) };
+}
+
+function HallForm({ usualZone }: { usualZone: string }): JSX.Element {
+  const form = useForm("new-hall", { name: "", zone: usualZone, id: "", triedId: "", source: "blocks", ...BLANK });
+  const [chosen, setChosen] = useState<{ file?: File; key: string }>({ key: "" });
+  const { source, blocks, standing } = form.values;
+  const reading = queryOptions({
+    queryKey: ["hall-preview", source === "file" ? chosen.key : { blocks, standing }],
+    queryFn: async ({ signal }): Promise<Preview> => {
+      await sleep(PAUSE_MS);
+      signal.throwIfAborted();
+      const file = source === "file" ? await readFile(chosen.file) : writePlan(readBlocks(form));
+      const { venue, seats } = await api.catalog.previewVenue(file, { ...UPLOAD, signal });
+      return { file, venue: venue as Venue, seats };
+    },
+    staleTime: "static",
+    gcTime: 0,
+    structuralSharing: false,
+  });
+  const preview = useQuery({ ...reading, placeholderData: previous => previous });
+  const describe = (id: string): Pick<Venue, "name" | "displayName" | "timeZone"> => ({
+    name: `venues/${id}`,
+    displayName: form.text("name"),
+    timeZone: form.values.zone,
+  });
+
+  async function findFreeId(): Promise<string> {
+    // A request without an answer may have taken its id, and is repeated as it was.
+    if (form.readRequestId()) return form.values.triedId;
+    const typed = form.text("id");
+    if (!/^([a-z]([a-z0-9-]*[a-z0-9])?)?$/.test(typed)) form.refuse("id", words.noId);
+    const first = addOrganiser(typed || suggestId(form.text("name"), createFallbackId("hall")), caller.organiser);
+    for (let attempt = 1; ; attempt++) {
+      const id = attempt > 1 ? `${first}-${attempt}` : first;
+      const check = api.catalog.validateVenue({ venue: describe(id), updateMask: DESCRIBED, isNew: true });
+      if (await (typed || attempt === ID_ATTEMPTS_MAX ? check : unless(check, "VENUE_EXISTS"))) return id;
+    }
+  }
+
+  async function review(): Promise<Plan> {
+    const wasSeen = preview.isSuccess && !preview.isPlaceholderData;
+    return { ...(await queryClient.fetchQuery(reading)), venueId: await findFreeId(), wasSeen };
+  }
+
+  async function create(requestId: string, { file, venueId }: Plan): Promise<string> {
+    form.set({ triedId: venueId });
+    const { name } = await api.catalog.importVenue({ ...file, venueId, requestId }, UPLOAD);
+    await api.catalog.updateVenue({ venue: describe(venueId), updateMask: DESCRIBED, requestId: createUuid() });
+    return name;
+  }
+
+  return (
+    <div class="halves">
+      <div class="stack new-hall-form">
+        <Action
+          label={words.createHall}
+          form={form}
+          review={review}
+          confirm={({ venue, wasSeen }) =>
+            !wasSeen && !!venue.importReport?.warnings.length && <Warnings venue={venue} />
+          }
+          run={create}
+          onDone={name => location.hash.includes("/new-hall") && navigate(`/new-show?hall=${name}`)}
+        >
+          <div class="fields">
+            <Field
+              form={form}
+              name="name"
+              label={words.hallName}
+              refusals="venue.display_name"
+              required
+              maxLength={200}
+            />
+            <Choice
+              form={form}
+              name="zone"
+              label={words.timeZone}
+              refusals="venue.time_zone"
+              options={listZones(usualZone)}
+            />
+            <Choice
+              form={form}
+              name="source"
+              label={words.seatsFrom}
+              options={[
+                ["blocks", words.fromBlocks],
+                ["file", words.fromFile],
+              ]}
+            />
+            <Field form={form} name="id" label={words.id} refusals="VENUE_EXISTS venue.name" maxLength={45} />
+          </div>
+          {source === "blocks" && <BlockFields form={form} />}
+          <div hidden={source !== "file"}>
+            <FieldFrame
+              path="file"
+              label={words.file}
+              hint={words.fileHint}
+              refusals={source === "file" ? "INVALID_VENUE" : undefined}
+            >
+              {attributes => (
+                <input
+                  type="file"
+                  {...attributes}
+                  onChange={event => setChosen({ file: event.currentTarget.files?.[0], key: createUuid() })}
+                />
+              )}
+            </FieldFrame>
+          </div>
+          <p class="hint">
+            {words.otherShapes}{" "}
+            <a href="https://seats.pretix.eu" target="_blank" rel="noreferrer">
+              {words.editor}
+            </a>
+          </p>
+          <p>{words.hallIsFinal}</p>
+        </Action>
+      </div>
+      <section class="stack new-hall-preview" aria-label={words.preview}>
+        {preview.data ? (
+          <HallPreview {...preview.data} />
+        ) : (
+          <p class={preview.error && !(preview.error instanceof Incomplete) ? "danger" : "empty"} role="status">
+            {preview.error ? readProblem(preview.error).message : common.loading}
+          </p>
+        )}
+        {preview.data && source === "blocks" && (
+          <Action
+            label={words.downloadSeats}
+            isRead
+            run={async () => downloadCsv("seats.csv", writeSeatList(readBlocks(form)))}
+          />
+        )}
+      </section>
+    </div>
+  );
+}
+
+export const NewHall = (): JSX.Element => (
+  <Page title={words.newHall}>
+    <Loaded query={useSeller()}>{seller => <HallForm usualZone={seller.timeZone || BROWSER_ZONE} />}</Loaded>
+  </Page>
+);

@@ -1,0 +1,24 @@
+// Keeps a form from overwriting what another person has saved since its first entry.
+
+import { useLayoutEffect } from "preact/hooks";
+import { Refusal, unless } from "../api/problem";
+import { queryClient } from "../api/queries";
+import type { RootForm } from "../ui/form";
+import { words } from "./words";
+
+/** Returns a guard for the call that sends the form's `etag`. After one refusal, the same entries can be saved. */
+export function useEtag(
+  form: RootForm<{ etag: string }>,
+  read: () => Promise<{ etag: string }>,
+): (call: Promise<object>) => Promise<void> {
+  useLayoutEffect(() => {
+    if (form.isChanged && form.edits.etag === undefined) form.set({ etag: form.values.etag });
+  });
+  return async call => {
+    if (await unless(call, "ETAG_MISMATCH")) return;
+    const { etag } = await read();
+    await queryClient.invalidateQueries();
+    form.set({ etag });
+    throw new Refusal(words.changedMeanwhile);
+  };
+}

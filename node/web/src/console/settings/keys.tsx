@@ -1,0 +1,94 @@
+// Creates and revokes API keys. A new key's secret is only in the result of its `Action`, so it ends with the page.
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import type { ApiKey, RemainingAccess } from "../../../api/earlybird/v1/api_keys_pb.js";
+import { caller } from "../api/caller";
+import { api } from "../api/client";
+import { unless } from "../api/problem";
+import { queryClient, useTimeZones } from "../api/queries";
+import { day, shorten } from "../text/format";
+import { Action } from "../ui/action";
+import { Field } from "../ui/fields";
+import { useForm } from "../ui/form";
+import { Loaded } from "../ui/loaded";
+import { Badge, Page } from "../ui/page";
+import { AccessFields, describeAccess, nameSubject, Remaining, useKeys, useStaff } from "./access";
+import { words } from "./words";
+
+function NewKey(): JSX.Element {
+  const form = useForm("new-key", { id: "", role: "bff", organiser: "" });
+  async function create(): Promise<string> {
+    const request = { apiKeyId: form.text("id"), roles: [form.values.role], organiser: form.text("organiser") };
+    const key = await unless(api.apiKeys.createApiKey(request), "API_KEY_EXISTS");
+    if (key) return key.secret;
+    // After a lost reply the key exists, and the list offers to revoke it.
+    await queryClient.invalidateQueries();
+    return form.refuse("id", words.keyExists);
+  }
+  const showSecret = (secret: string): JSX.Element => (
+    <label class="field">
+      {words.secret}
+      <input name="secret" readOnly autocomplete="off" value={secret} onFocus={event => event.currentTarget.select()} />
+    </label>
+  );
+  return (
+    <Action label={words.createKey} opener={words.newKey} form={form} run={create} done={showSecret}>
+      <div class="fields">
+        <Field
+          form={form}
+          name="id"
+          label={words.keyId}
+          refusals="api_key_id"
+          required
+          maxLength={63}
+          placeholder="shop"
+        />
+        <AccessFields form={form} roles={["bff", "cashier", "admin"]} />
+      </div>
+    </Action>
+  );
+}
+
+export function Keys(): JSX.Element {
+  const [query, { data: accounts }, [timeZone = ""]] = [useKeys(), useStaff(), useTimeZones()];
+  const [remaining, setRemaining] = useState<RemainingAccess>();
+  const describe = ({ roles, organiser, createdBy, expireTime }: ApiKey): string =>
+    [
+      describeAccess(roles, organiser),
+      createdBy && words.createdBy(nameSubject(createdBy, accounts)),
+      expireTime && words.validUntil(day(expireTime, timeZone)),
+    ]
+      .filter(Boolean)
+      .join(" · ");
+  const showKey = (key: ApiKey): JSX.Element => {
+    const id = shorten(key.name);
+    return (
+      <li key={id}>
+        <p>
+          <b>{id}</b> <span>{describe(key)}</span>
+        </p>
+        {`key/${id}` === caller.subject ? (
+          <Badge>{words.signedIn}</Badge>
+        ) : (
+          <Action
+            label={words.revoke}
+            ariaLabel={`${words.revoke}: ${id}`}
+            kind="danger"
+            confirm={words.askRevoke(id)}
+            confirmLabel={words.revokeNow}
+            run={() => api.apiKeys.revokeApiKey({ name: key.name })}
+            onDone={revoked => setRemaining(revoked.remainingAccess)}
+          />
+        )}
+      </li>
+    );
+  };
+  return (
+    <Page title={words.keys} subtitle={words.keysHint}>
+      <NewKey />
+      <Remaining access={remaining} />
+      <Loaded query={query}>{keys => <ul class="rows">{keys.map(showKey)}</ul>}</Loaded>
+    </Page>
+  );
+}
