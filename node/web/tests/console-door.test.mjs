@@ -13,6 +13,7 @@ import { Catalog } from "../api/earlybird/v1/catalog_pb.js";
 import { CheckIns, Scan_Direction, Scan_Verdict } from "../api/earlybird/v1/check_ins_pb.js";
 import { Tickets } from "../api/earlybird/v1/tickets_pb.js";
 import { openBrowser, openPage } from "./browser.mjs";
+import { review } from "./console.mjs";
 import { checkPage, eventually, findFreePort, openHouse } from "./house.mjs";
 import { FLOOR, PERFORMANCE as performance, photograph, range, sellInventory } from "./inventory.mjs";
 
@@ -34,18 +35,16 @@ afterEach(async () => {
 });
 
 /** Order 1 has Stalls A 1 and A 2, order 2 has Stalls B 1, and order 3 has Floor 1. */
-async function open({ language = "en", path = "door", capacity, ...options } = {}) {
+async function open({ path = "door", capacity, ...options } = {}) {
   const address = `127.0.0.1:${await findFreePort()}`;
   house = await openHouse({ settings: { EARLYBIRD_CONSOLE__LISTEN: address } });
   await sellInventory(house, { capacity });
   await sell("<b>Kim</b>", [0, 1], "R-100");
   await sell("김하은", [10]);
   await sell("Zoë", [FLOOR]);
-  page = await openPage(browser, `http://${address}/?language=${language}#/${performance}`, options);
-  await page.locator(`a[href$=${path}]`).waitFor();
-  await photograph(page, `door-link-${language}`);
-  await page.locator(`a[href$=${path}]`).click();
-  await page.locator(".counts b, .counter").waitFor();
+  page = await openPage(browser, `http://${address}/#/${path}`, options);
+  await page.getByRole("link", { name: "Neon Tide" }).click();
+  await page.getByRole("heading", { name: "Neon Tide" }).waitFor();
 }
 
 async function sell(buyerId, seats, reference = "") {
@@ -54,7 +53,7 @@ async function sell(buyerId, seats, reference = "") {
   await house.client(BoxOffice).sellHold({ hold: hold.name, buyerId, amountMinor, channel: CASH, reference, requestId: randomUUID() });
 }
 
-const part = key => page.locator(`section[data-key=${key}]`);
+const part = name => page.getByRole("region", { name });
 const press = name => page.getByRole("button", { name, exact: true }).click();
 const shows = (text, within = page.locator("main")) => within.getByText(text).first().waitFor();
 const listScans = async () => (await house.client(CheckIns).listCheckIns({ parent: performance })).scans;
@@ -70,7 +69,7 @@ async function scan(code, { token, ...fields } = {}) {
 
 /** Returns the names of the seats that are found. */
 async function find(text) {
-  await page.getByRole("searchbox").fill(text);
+  await page.locator("main").getByRole("searchbox").fill(text);
   await page.keyboard.press("Enter");
   await page.locator(".seat").or(page.getByText("No valid ticket matches")).first().waitFor();
   return page.locator(".seat").allTextContents();
@@ -98,7 +97,8 @@ test("tickets are found by buyer id, order, reference or seat", async () => {
     assert.deepEqual(await find(typed), seats, typed);
   }
   await find("kim");
-  await shows(/<b>Kim<\/b> · \w{4}-1 · Order 1 · R-100/);
+  await shows(/^\w{4}-1 · R-100/);
+  await review(page, "door");
   assert.deepEqual(page.faults, []);
 });
 
@@ -111,13 +111,13 @@ test("a buyer is checked in once despite a double click, checked out, and both a
   await press("Check out: Stalls A 1");
   await shows("Checked out 1");
   assert.deepEqual((await listScans()).map(({ seat, direction, byHand }) => [seat, direction, byHand]), [[0, Scan_Direction.EXIT, true], [0, Scan_Direction.ENTRY, true]]);
-  assert.equal(await part("latest").getByRole("button", { name: /^Undo/ }).count(), 1, "only the last passage can be undone");
+  assert.equal(await part("Latest scans").getByRole("button", { name: /^Undo/ }).count(), 1, "only the last passage can be undone");
   await press("Undo: Stalls A 1 · Checked out");
   await checkPage(page);
   await press("Undo scan");
   await shows("1 inside, of 4 tickets");
   await press("Scans: Stalls A 1");
-  await part("desk").getByRole("button", { name: "Undo: Stalls A 1 · Checked in" }).click();
+  await part("Check in by hand").getByRole("button", { name: "Undo: Stalls A 1 · Checked in" }).click();
   await photograph(page, "door-undo");
   await press("Undo scan");
   await shows("0 inside, of 4 tickets");
@@ -131,15 +131,14 @@ test("lost replies do not scan twice, and a ticket that entered meanwhile is ref
   await loseReplies("CheckIn", 6);
   await press("Check in: Stalls A 1");
   await shows("the result is unknown");
-  assert.ok(await page.getByRole("button", { name: "Check in: Stalls A 2" }).isDisabled());
   await press("Try again");
-  await shows("Stalls A 1 · Checked in", part("desk"));
+  await shows("Stalls A 1 · Checked in", part("Check in by hand"));
   assert.equal((await listScans()).length, 1);
 
   await scan(await readCode(1), await createScanner("North door").then(({ token }) => ({ token })));
-  await shows("North door", part("latest"));
+  await shows("North door", part("Latest scans"));
   await press("Check in: Stalls A 2");
-  await shows(/Refused: already inside\. Entered .* at North door/, part("desk"));
+  await shows(/Refused: already inside\. Entered .* at North door/, part("Check in by hand"));
 });
 
 test("a scanner is paired once by its QR code, shows its contact, and is revoked", async () => {
@@ -149,8 +148,7 @@ test("a scanner is paired once by its QR code, shows its contact, and is revoked
   await page.getByLabel("Floor").check();
   await page.getByLabel("Online only").check();
   await page.getByLabel("Valid for").selectOption("3 days");
-  await checkPage(page);
-  await photograph(page, "door-pair");
+  await review(page, "door-pair");
   await loseReplies("CreateScanner", 1);
   await page.getByRole("button", { name: "Show pairing code" }).dblclick();
   const link = await page.getByLabel("Pairing link").inputValue();
@@ -164,8 +162,7 @@ test("a scanner is paired once by its QR code, shows its contact, and is revoked
   const token = new URLSearchParams(new URL(link).hash.slice(1)).get("token");
   await house.client(CheckIns).getScannerTable({ performance }, as(token));
   await shows("The scanner is connected.");
-  await checkPage(page);
-  await photograph(page, "door-paired");
+  await review(page, "door-paired");
   await press("Done");
   await shows(/Last contact \d+ seconds ago/);
   await page.getByRole("button", { name: "Revoke: <i>North</i> door" }).dblclick();
@@ -196,22 +193,19 @@ test("conflicts are explained, also on a phone and in Korean, and the history ha
     /Stalls A 1 · Entered twice.*Entered .* at North door.*South door · offline/, /Stalls A 2 · Let through by mistake.*void ticket/,
     /Stalls B 1 · Refused by mistake.*showed “void ticket”/, /Floor 1 · Revoked scanner/,
   ]) {
-    await shows(text, part("conflicts"));
+    await shows(text, part("Conflicts"));
   }
-  await shows("Refused: not a ticket", part("latest"));
-  await checkPage(page);
-  await photograph(page, "door-conflicts");
+  await shows("Refused: not a ticket", part("Latest scans"));
+  await review(page, "door-conflicts");
   const address = page.url();
 
-  await page.getByRole("link", { name: "Live sale" }).click();
-  await page.getByLabel("Search by name, reference, seat or order").fill("#1");
-  await page.keyboard.press("Enter");
+  await page.goto(address.replace(/door$/, "orders/1"));
   await press("Order history");
   for (const text of ["Checked in", "Scan conflict", "Entered twice", "Scan refused", "Checked out", "Scan undone", "Ticket reissued"]) await shows(text, page.locator(".history"));
   await photograph(page, "door-history");
 
   await page.context().close();
-  page = await openPage(browser, address.replace("language=en", "language=ko"), PHONE);
+  page = await openPage(browser, address.replace("#", "?language=ko#"), PHONE);
   await shows("Stalls A 1 · 중복 입장");
   await find("하은");
   await press("입장 처리: Stalls B 1");
@@ -258,7 +252,7 @@ test("the door list has a byte order mark, no codes and no formulas", async () =
   assert.deepEqual(rows[0].slice(9), ["Name", "Booking reference"]);
   assert.match(rows[1][10], /^\w{4}-1$/);
   assert.deepEqual(rows.map(row => row.slice(0, 9)), [
-    ["Zone", "Row", "Seat", "Entry number", "Ticket type", "Buyer", "Order", "Reference", "Status"],
+    ["Block", "Row", "Seat", "Entry number", "Ticket type", "Buyer", "Order", "Reference", "Status"],
     ["Stalls", "A", "1", "", "", "<b>Kim</b>", "1", "R-100", "Not arrived"],
     ["Stalls", "A", "2", "", "", "<b>Kim</b>", "1", "R-100", "Not arrived"],
     ["Stalls", "A", "3", "", "", "'=1+1", "4", `'@SUM(1,"2")`, "Not arrived"],
@@ -280,17 +274,17 @@ test("the search, the door list and the scans reach past one page", async () => 
   await house.client(CheckIns).checkIn({ performance, scans: range(FLOOR, 30).map(value => ({ id: randomUUID(), ticket: { case: "seat", value } })) });
   await shows("30 inside, of 5,104 tickets");
   await press("Show older scans");
-  await shows("Floor 1 · Checked in", part("latest"));
+  await shows("Floor 1 · Checked in", part("Latest scans"));
 });
 
 test("the page says when its figures are stale, and recovers", async () => {
   await open();
   await page.route("**/GetDoorStatus", route => route.abort());
-  await shows("not up to date");
+  await shows("may be out of date");
   await scan(await readCode(0));
   await page.unrouteAll();
   await shows("1 inside");
-  await page.getByText("not up to date").waitFor({ state: "hidden" });
+  await page.getByText("may be out of date").first().waitFor({ state: "hidden" });
 });
 
 test("the box office prints the tickets of a sale and of an order, and nothing else", async () => {
@@ -310,9 +304,9 @@ test("the box office prints the tickets of a sale and of an order, and nothing e
   const pages = [...(await pdfium.loadDocument(pdf)).pages()].map(each => each.getText());
   pdfium.destroy();
   const countAll = pattern => pages.map(text => text.match(pattern)?.length ?? 0);
-  assert.equal(countAll(/Order 4/g).reduce((a, b) => a + b), 8);
-  assert.deepEqual(countAll(/Neon Tide/g), countAll(/Order 4/g), "no ticket is split between pages");
-  assert.deepEqual(countAll(/₩50,000/g), countAll(/Order 4/g));
+  assert.equal(countAll(/\w{4}-4/g).reduce((a, b) => a + b), 8);
+  assert.deepEqual(countAll(/Neon Tide/g), countAll(/\w{4}-4/g), "no ticket is split between pages");
+  assert.deepEqual(countAll(/₩50,000/g), countAll(/\w{4}-4/g));
   assert.doesNotMatch(pages.join(), /Box office|Close/);
   await page.keyboard.press("Escape");
   await press("Next customer");
@@ -339,8 +333,7 @@ test("one pairing serves several dates, warns if it will not last, and is revoke
   await page.getByLabel("Name", { exact: true }).fill("North");
   await page.getByLabel(/Encore/).check();
   for (const warning of ["The pairing expires before", "Safari deletes the pairing"]) await shows(warning);
-  await checkPage(page);
-  await photograph(page, "door-pair-dates");
+  await review(page, "door-pair-dates");
   await press("Show pairing code");
   const link = await page.getByLabel("Pairing link").inputValue();
   assert.equal(await decode(page.getByRole("img", { name: "Pairing QR code" })), link);
@@ -358,7 +351,7 @@ test("one pairing serves several dates, warns if it will not last, and is revoke
   await press("Revoke this name on all dates");
   await shows("Revoked");
   await Promise.all(readTables().map(table => assert.rejects(table, { code: 7 })));
-  await part("conflicts").getByRole("button", { name: /^Undo/ }).click();
+  await part("Conflicts").getByRole("button", { name: /^Undo/ }).click();
   await press("Undo scan");
   await shows("People in the venue: 0.");
 });

@@ -10,12 +10,14 @@ import { api, seatMapApi } from "../api/client";
 import { findOrganiser } from "../api/ids";
 import { Refusal } from "../api/problem";
 import { queryClient, readDate, type ShowingDate } from "../api/queries";
+import { type HallData, keepHall } from "../live/hall-data";
 import { day, money } from "../text/format";
 import { words } from "../text/words";
 import { Action } from "../ui/action";
 import { Button, type ButtonKind } from "../ui/button";
 import { QrCode } from "./qr-code";
 import { doorWords as text } from "./words";
+import "./door.css";
 
 interface Sheet {
   date: ShowingDate;
@@ -48,11 +50,10 @@ export async function showTickets(order: string, seat?: number): Promise<boolean
   ]);
   const tickets = listed.tickets.filter(ticket => seat === undefined || ticket.seat === seat);
   if (!tickets.length) throw new Refusal(text.noTickets);
-  const { hall } = await queryClient.fetchQuery({
-    queryKey: ["ticket-hall", date.venue.name],
-    queryFn: () => loadVenue(seatMapApi, date.venue.name, null, date.venue),
-    staleTime: "static",
-  });
+  const venue = date.venue.name;
+  const { hall } =
+    queryClient.getQueryData<HallData>(["hall-data", venue]) ??
+    keepHall(venue, (await loadVenue(seatMapApi, venue, null)).hall);
   if (location.hash !== page || document.querySelector(".ticket-sheet")) return false;
   openSheet({ date, hall, seller, tickets });
   return true;
@@ -69,7 +70,10 @@ function openSheet(sheet: Sheet): void {
     render(null, root);
     root.remove();
     frame?.removeAttribute("inert");
-    if (opener instanceof HTMLElement) opener.focus();
+    (opener instanceof HTMLElement && opener.isConnected && opener !== document.body
+      ? opener
+      : document.querySelector("main")
+    )?.focus({ preventScroll: true });
   };
   const readKey = (event: KeyboardEvent): void => {
     // The page behind has keys of its own.

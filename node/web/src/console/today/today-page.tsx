@@ -1,22 +1,95 @@
-// The first page: today's dates and takings, and what needs a person.
+// The first page: today's dates and takings, what needs a person, and the next dates.
 
+import { timestampNow } from "@bufbuild/protobuf/wkt";
+import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
-import { t } from "../text/language";
+import { useEffect } from "preact/hooks";
 import { caller } from "../api/caller";
+import { api } from "../api/client";
+import { type ShowingDate, useDates, useSeller, useTimeZones, useVenues } from "../api/queries";
+import { date as nameDay } from "../text/format";
 import { words } from "../text/words";
-import { Page } from "../ui/page";
+import { findPeriod } from "../ui/date-chooser";
+import { Loaded } from "../ui/loaded";
+import { Badge, Page, Section } from "../ui/page";
+import { Attention } from "./attention";
+import { DateRows } from "./date-rows";
+import { Takings } from "./takings";
+import { REFRESH_MS } from "./task";
+import { todayWords as text } from "./words";
+import "./today.css";
+
+/** Of the dates with a start, and of those without. */
+const NEXT_MAX = 6;
 
 export function TodayPage(): JSX.Element {
+  const query = useDates(2);
+  const [timeZone] = useTimeZones();
+  const { refetch } = query;
+  useEffect(() => {
+    const timer = setInterval(() => document.hidden || refetch(), REFRESH_MS);
+    return () => clearInterval(timer);
+  }, [refetch]);
+  const tools = caller.isAdmin && (
+    <a class="button" href="#/new-show">
+      {text.newShow}
+    </a>
+  );
   return (
-    <Page
-      title={words.today}
-      tools={
-        caller.isAdmin && (
-          <a class="button" href="#/new-show">
-            {t("New show", "새 작품")}
-          </a>
-        )
-      }
-    />
+    <Page title={words.today} subtitle={timeZone && nameDay(timestampNow(), timeZone)} tools={tools}>
+      <Loaded query={query}>{dates => <Overview dates={dates.filter(date => findPeriod(date) !== "past")} />}</Loaded>
+    </Page>
+  );
+}
+
+function Overview({ dates }: { dates: ShowingDate[] }): JSX.Element {
+  const published = dates.filter(date => !date.performance.draft);
+  const ofToday = published.filter(date => findPeriod(date) === "today");
+  const upcoming = published.filter(date => !ofToday.includes(date));
+  const next = [true, false].flatMap(hasStart =>
+    upcoming.filter(date => !!date.performance.startTime === hasStart).slice(0, NEXT_MAX),
+  );
+  return (
+    <>
+      {caller.isAdmin && !dates.length && <FirstSteps />}
+      <Section title={text.datesToday}>
+        {ofToday.length ? <DateRows dates={ofToday} isToday /> : <p class="empty">{text.noDatesToday}</p>}
+      </Section>
+      <Takings />
+      <Attention dates={dates} />
+      {next.length > 0 && (
+        <Section
+          title={text.nextDates}
+          tools={<a href={caller.isAdmin ? "#/shows" : "#/box-office"}>{words.allDates}</a>}
+        >
+          <DateRows dates={next} />
+        </Section>
+      )}
+    </>
+  );
+}
+
+/** Shown until the first date exists. */
+function FirstSteps(): JSX.Element | null {
+  const { data } = useQuery({ queryKey: ["any-date"], queryFn: () => api.catalog.listPerformances({ pageSize: 1 }) });
+  const steps = [
+    { path: "/settings", title: text.profile, hint: text.profileHint, isDone: !!useSeller().data?.displayName },
+    { path: "/new-hall", title: text.hall, hint: text.hallHint, isDone: !!useVenues().data?.length },
+    { path: "/new-show", title: text.show, hint: text.showHint, isDone: false },
+  ];
+  if (!data || data.performances.length) return null;
+  return (
+    <Section title={text.firstSteps}>
+      <ol class="rows">
+        {steps.map(({ path, title, hint, isDone }) => (
+          <li key={path}>
+            <p>
+              <a href={`#${path}`}>{title}</a> <span>{hint}</span>
+            </p>
+            {isDone && <Badge tone="good">{text.done}</Badge>}
+          </li>
+        ))}
+      </ol>
+    </Section>
   );
 }

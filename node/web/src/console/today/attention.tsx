@@ -1,0 +1,164 @@
+// What needs a person. Each kind of task is read by itself, so that one failed read hides no others.
+
+import { useQueries, useQuery } from "@tanstack/preact-query";
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { Job_State } from "../../../api/earlybird/v1/jobs_pb.js";
+import { caller, type Right } from "../api/caller";
+import { api } from "../api/client";
+import { PAGE, readDate, type ShowingDate } from "../api/queries";
+import { JobName } from "../on-sale/jobs";
+import { words } from "../text/words";
+import { Action } from "../ui/action";
+import { Button } from "../ui/button";
+import { nameStart } from "../ui/date-page";
+import { Loaded } from "../ui/loaded";
+import { Section } from "../ui/page";
+import { findFailedMail, findMailFault } from "./mail-tasks";
+import { findDifferences, findOpenOrders, findSetUpFault } from "./money-tasks";
+import { groupBy, REFRESH_MS, type Task } from "./task";
+import { todayWords as text } from "./words";
+
+/** Of each kind, so that one kind cannot bury the others. */
+const SHOWN = { first: 5, more: 50 };
+
+/** The most urgent come first. */
+const READS: [name: string, Right, () => Promise<Task[]>][] = [
+  ["set-up", "isAdmin", findSetUpFault],
+  ["mail-server", "isAdmin", findMailFault],
+  ["orders", "isCashier", findOpenOrders],
+  ["mail", "isAdmin", findFailedMail],
+  ["differences", "isOperator", findDifferences],
+  ["jobs", "isOperator", findFailedJobs],
+  ["erasures", "isOperator", findErasures],
+];
+
+async function findFailedJobs(): Promise<Task[]> {
+  const { jobs } = await api.jobs.listJobs({ pageSize: PAGE });
+  // Jobs are listed newest first, and only the last try at the same work counts.
+  const tries = groupBy(jobs, job => `${job.kind} ${job.arguments.performance ?? job.arguments.campaign ?? ""}`);
+  return tries
+    .filter(([job]) => job.state === Job_State.FAILED)
+    .map(([job]) => ({
+      key: job.name,
+      title: (
+        <>
+          {text.jobFailed} <JobName job={job} />
+        </>
+      ),
+      path: "/activity",
+    }));
+}
+
+async function findErasures(): Promise<Task[]> {
+  const { length } = (await api.contacts.listErasureRequests({ pageSize: PAGE })).erasureRequests;
+  return length ? [{ key: "erasures", title: text.erasures(length), path: "/customers" }] : [];
+}
+
+/** Paused sales, and one task for the drafts of each show. */
+function useDateTasks(dates: ShowingDate[]): Task[][] {
+  const open = dates.map(date => date.performance).filter(each => caller.isAdmin && !each.cancellation);
+  const drafts = open.filter(each => each.draft);
+  const { data } = useQuery({
+    queryKey: ["coming-shows"],
+    queryFn: () => api.shows.searchShows({ pageSize: 100 }),
+    enabled: drafts.length > 0,
+  });
+  const findShow = (name: string): string | undefined =>
+    data?.shows.find(show => show.dates.some(date => date.performance === name))?.name;
+  return [
+    open
+      .filter(each => each.pause && !each.draft)
+      .map(({ name }) => ({ key: name, title: words.paused, path: `/${name}`, date: name })),
+    groupBy(drafts, each => each.displayName).map(([{ name, displayName }, ...others]) => ({
+      key: name,
+      title: text.draft(displayName),
+      path: `/${findShow(name) ?? `${name}/manage`}`,
+      about: text.draftDates(others.length + 1),
+    })),
+  ];
+}
+
+/** `dates` are those that are not over. */
+export function Attention({ dates }: { dates: ShowingDate[] }): JSX.Element {
+  const reads = READS.filter(([, right]) => caller[right]);
+  const queries = useQueries({
+    queries: reads.map(([name, , queryFn]) => ({
+      queryKey: ["tasks", name],
+      queryFn,
+      refetchInterval: REFRESH_MS,
+      structuralSharing: false,
+    })),
+  });
+  const [paused, drafts] = useDateTasks(dates);
+  const [resent, setResent] = useState("");
+  const groups = [paused, ...queries.map(query => query.data ?? []), drafts];
+  const hasFailedMail = !!queries[reads.findIndex(([name]) => name === "mail")]?.data?.length;
+  const status = {
+    data: queries.every(query => query.data) || undefined,
+    error: queries.find(query => query.error)?.error,
+  };
+  return (
+    <Section title={text.attention}>
+      <ul class="rows tasks">
+        {groups.map((tasks, kind) => (
+          <TaskGroup key={kind} tasks={tasks} />
+        ))}
+      </ul>
+      {hasFailedMail && (
+        <Action
+          label={text.resend}
+          confirm={text.askResend}
+          run={() => api.mail.resendFailedMail({})}
+          onDone={({ messages }) => setResent(text.resent(messages))}
+        />
+      )}
+      {resent && (
+        <p class="result" role="status">
+          {resent}
+        </p>
+      )}
+      <Loaded query={status}>{() => !groups.flat().length && <p class="empty">{text.noTasks}</p>}</Loaded>
+    </Section>
+  );
+}
+
+function TaskGroup({ tasks }: { tasks: Task[] }): JSX.Element {
+  const [shown, setShown] = useState(SHOWN.first);
+  return (
+    <>
+      {tasks.slice(0, shown).map(task => (
+        <TaskRow key={task.key} task={task} />
+      ))}
+      {tasks.length > shown && (
+        <li>
+          <Button kind="quiet" onPress={() => setShown(shown + SHOWN.more)}>
+            {text.andMore(Math.min(SHOWN.more, tasks.length - shown))}
+          </Button>
+        </li>
+      )}
+    </>
+  );
+}
+
+function TaskRow({ task: { title, path, about, date = "", note, action } }: { task: Task }): JSX.Element {
+  const [name] = date.split("/orders/");
+  const { data } = useQuery({
+    queryKey: ["date", name],
+    queryFn: () => readDate(name),
+    enabled: name !== "",
+    staleTime: REFRESH_MS,
+  });
+  return (
+    <li>
+      <p>
+        {path ? <a href={`#${path}`}>{title}</a> : <b>{title}</b>}{" "}
+        <span>
+          {[about, data && `${data.performance.displayName}, ${nameStart(data)}`].filter(Boolean).join(" · ")}
+        </span>{" "}
+        <span>{note}</span>
+      </p>
+      {action}
+    </li>
+  );
+}
