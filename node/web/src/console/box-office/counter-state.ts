@@ -1,0 +1,157 @@
+// The state of the counter, which survives a reload, and the ways between its steps:
+//
+//   choose ──► pay ──► choose        choose ──► reserve or give ──► choose        exchange ──► choose
+
+import { useState } from "preact/hooks";
+import type { AllotmentStatus } from "../../../api/earlybird/v1/allotments_pb.js";
+import type { LongHold } from "../../../api/earlybird/v1/box_office_pb.js";
+import type { Order } from "../../../api/earlybird/v1/orders_pb.js";
+import type { Hold } from "../../../api/earlybird/v1/seating_pb.js";
+import { createUuid, explain } from "../../element/api";
+import { toMs } from "../../time";
+import { readProblem } from "../api/problem";
+import type { ShowingDate } from "../api/queries";
+import type { LiveSale } from "../live/live-sale";
+import { type Form, useForm } from "../ui/form";
+import { useAllotments } from "./allotments";
+import type { Answer, Contact, TillRequest } from "./requests";
+import { type Till, useTill } from "./till";
+import { words } from "./words";
+
+export interface PayStep {
+  is: "pay";
+  hold: string;
+  buyerId: string;
+  seats: number[];
+  untilMs: number;
+  isApart: boolean;
+  isReservation: boolean;
+}
+
+export interface ExchangeStep {
+  is: "exchange";
+  order: string;
+  seats: number[];
+}
+
+export const BLANK = {
+  step: { is: "choose" } as { is: "choose" | "reserve" | "give" } | PayStep | ExchangeStep,
+  chosen: [] as number[],
+  typedSeats: "",
+  count: "2",
+  /** For best available: `category:{name}`, `zone:{name}`, or empty. */
+  where: "",
+  /** Empty for the public sale. */
+  allotment: "",
+  search: "",
+  /** How the known customer is shown. */
+  known: "",
+  /** Empty for a new customer. */
+  buyerId: "",
+  name: "",
+  phone: "",
+  email: "",
+  /** The ticket types by seat. */
+  types: {} as Record<number, string | undefined>,
+  coupon: "",
+  code: "",
+  reference: "",
+  note: "",
+  until: "",
+  /** The seats that an exchange gives back. */
+  oldSeats: [] as number[],
+};
+export type Values = typeof BLANK;
+
+export interface Receipt {
+  request: TillRequest;
+  answer: Answer;
+}
+
+export interface Counter {
+  date: ShowingDate;
+  live: LiveSale;
+  allotments: AllotmentStatus[];
+  form: Form<Values>;
+  till: Till;
+  /** Of the last customer, until the next one has seats. */
+  receipt: Receipt | null;
+  notice: string;
+  tell(notice: string): void;
+  startOver(): void;
+  /** Returns to the choice of seats, with the same customer. */
+  dropHold(notice: string): void;
+  /** These two return false while another sale is open. */
+  beginPayment(reservation: LongHold): boolean;
+  beginExchange(order: Order): boolean;
+}
+
+export const isHoldGone = (error: unknown): boolean =>
+  ["HOLD_EXPIRED", "HOLD_NOT_FOUND"].includes(explain(error).reason);
+
+export const readCustomer = (form: Form<Values>): { buyerId: string; contact: Contact } => ({
+  buyerId: form.values.buyerId || `counter-${createUuid().replaceAll("-", "").slice(0, 12)}`,
+  contact: { name: form.text("name"), phone: form.text("phone"), email: form.text("email") },
+});
+
+function toPayStep(
+  { name, buyerId, seats, expireTime, together, entryNumbers }: Hold,
+  isReservation: boolean,
+): PayStep {
+  const isApart = together === false && !entryNumbers.length;
+  return { is: "pay", hold: name, buyerId, seats, untilMs: toMs(expireTime), isApart, isReservation };
+}
+
+export function useCounter(date: ShowingDate, live: LiveSale): Counter {
+  const { name } = date.performance;
+  const form = useForm(`counter ${name}`, BLANK);
+  const [receipt, setReceipt] = useState<Receipt | null>(null);
+  const [notice, tell] = useState("");
+
+  function startOver(values: Partial<Values> = {}): void {
+    form.reset();
+    form.set(values);
+    setReceipt(null);
+    tell("");
+  }
+
+  function dropHold(notice: string): void {
+    const { step } = form.values;
+    if (step.is === "pay" && step.isReservation) startOver();
+    form.set({ step: BLANK.step, types: {}, coupon: "", code: "" });
+    tell(notice);
+  }
+
+  const till = useTill(name, {
+    answered(request: TillRequest, answer: Answer): void {
+      if (request.does === "release") dropHold("");
+      else if (request.does === "hold" && answer.$typeName === "earlybird.v1.Hold")
+        startOver({ ...form.edits, coupon: "", step: toPayStep(answer, false) });
+      else {
+        startOver();
+        setReceipt({ request, answer });
+      }
+    },
+    refused(error: unknown, isLate: boolean): void {
+      if (form.values.step.is === "pay" && isHoldGone(error)) dropHold(words.holdOver);
+      else if (isLate) tell(readProblem(error).message);
+    },
+  });
+
+  function begin(values: Partial<Values>): boolean {
+    const isFree = !till.isLocked && form.values.step.is !== "pay";
+    if (isFree) startOver(values);
+    else tell(words.finishFirst);
+    return isFree;
+  }
+
+  return {
+    ...{ date, live, form, till, receipt, notice, tell, dropHold },
+    allotments: useAllotments(live),
+    startOver: () => startOver(),
+    beginPayment: ({ hold, buyerName, buyerPhone }) =>
+      !!hold && begin({ step: toPayStep(hold, true), name: buyerName, phone: buyerPhone }),
+    beginExchange: ({ name, seatsLeft, buyerName }) =>
+      begin({ step: { is: "exchange", order: name, seats: seatsLeft }, oldSeats: seatsLeft, name: buyerName }),
+  };
+}

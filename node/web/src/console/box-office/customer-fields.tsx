@@ -1,0 +1,136 @@
+// Who the customer is: a known one, whose account the order joins, and the name and addresses for the order.
+
+import { useQuery } from "@tanstack/preact-query";
+import type { JSX } from "preact";
+import { useRef } from "preact/hooks";
+import { readPages } from "../../element/api";
+import { caller } from "../api/caller";
+import { api } from "../api/client";
+import { unless } from "../api/problem";
+import { Button } from "../ui/button";
+import { Field } from "../ui/fields";
+import type { Form } from "../ui/form";
+import { Loaded } from "../ui/loaded";
+import { BLANK, type Values } from "./counter-state";
+import { focusMain, onEnter } from "./focus";
+import type { Contact } from "./requests";
+import { words } from "./words";
+
+const MATCHES_MAX = 6;
+const TYPED_CHARS_MIN = 2;
+
+type Customer = Contact & { buyerId: string };
+
+const describe = ({ name, email, phone }: Contact): string => [name, email, phone].filter(Boolean).join(" · ");
+
+async function findCustomers(text: string, signal: AbortSignal): Promise<Customer[]> {
+  const contacts = await readPages(
+    pageToken => api.contacts.searchContacts({ text, pageToken }, { signal }),
+    page => page.contacts,
+    MATCHES_MAX,
+  );
+  const keyOf = ({ buyerId, email }: Customer): string => `${buyerId} ${email}`;
+  const people = [...new Set(contacts.map(keyOf))].slice(0, MATCHES_MAX);
+  const customers = await Promise.all(
+    people.map(async key => {
+      const rows = contacts.filter(row => keyOf(row) === key);
+      const own = rows.find(row => !row.orderContact);
+      const { buyerId, name, phone, email } = own?.name ? own : (rows.find(row => row.name) ?? rows[0]);
+      // An order may be a gift. Its recipient must not join the account of the payer.
+      const account = own ?? (await unless(api.contacts.getContact({ buyerId }, { signal }), "CONTACT_NOT_FOUND"));
+      return { name, phone, email, buyerId: account?.email === email ? buyerId : "" };
+    }),
+  );
+  if (customers.length || !caller.isAdmin) return customers;
+  // A member without a contact is known only by the membership number.
+  const member = await unless(
+    api.members.getMember({ memberId: text }, { signal }),
+    "MEMBER_NOT_FOUND",
+    "INVALID_FIELD",
+  );
+  return member ? [{ buyerId: member.memberId, name: "", phone: "", email: "" }] : [];
+}
+
+export function KnownCustomer({ form }: { form: Form<Values> }): JSX.Element {
+  const root = useRef<HTMLDivElement>(null);
+  const text = form.text("search");
+  const isSearching = text.length >= TYPED_CHARS_MIN;
+  const query = useQuery({
+    queryKey: ["till-customers", text],
+    queryFn: ({ signal }) => findCustomers(text, signal),
+    enabled: isSearching,
+  });
+  const nameOf = (customer: Customer): string => describe(customer) || words.member(customer.buyerId);
+  const choose = (customer: Customer | null): void => {
+    const { buyerId, name, phone, email } = customer ?? BLANK;
+    form.set({ buyerId, name, phone, email, search: "", known: customer ? nameOf(customer) : "" });
+    focusMain();
+  };
+  if (form.values.known)
+    return (
+      <p class="acts">
+        <b dir="auto">{form.values.known}</b>
+        <Button kind="quiet" onPress={() => choose(null)}>
+          {words.otherCustomer}
+        </Button>
+      </p>
+    );
+  const toMatches = onEnter(() => root.current?.querySelector("button")?.focus());
+  return (
+    <div class="stack" ref={root}>
+      <Field
+        form={form}
+        name="search"
+        type="search"
+        maxLength={200}
+        label={words.knownCustomer}
+        placeholder={words.knownHint}
+        onKeyDown={text ? toMatches : undefined}
+      />
+      {isSearching && (
+        <Loaded query={query}>
+          {customers => (
+            <div class="counter-matches">
+              {customers.map(customer => (
+                <Button key={`${customer.buyerId} ${customer.email}`} dir="auto" onPress={() => choose(customer)}>
+                  {nameOf(customer)}
+                </Button>
+              ))}
+              {!customers.length && (
+                <p class="hint" role="status">
+                  {words.noCustomers}
+                </p>
+              )}
+            </div>
+          )}
+        </Loaded>
+      )}
+    </div>
+  );
+}
+
+export function ContactFields({ form, needsName }: { form: Form<Values>; needsName?: boolean }): JSX.Element {
+  return (
+    <>
+      <Field
+        form={form}
+        name="name"
+        label={words.name}
+        dir="auto"
+        maxLength={200}
+        required={needsName}
+        refusals="contact.name"
+      />
+      <Field form={form} name="phone" label={words.phone} type="tel" maxLength={40} refusals="contact.phone" />
+      <Field
+        form={form}
+        name="email"
+        label={words.email}
+        inputMode="email"
+        maxLength={254}
+        spellcheck={false}
+        refusals="contact.email"
+      />
+    </>
+  );
+}
