@@ -1,0 +1,129 @@
+// The status of a waiting room: the queue, its pace, the forecast and the dates.
+
+import type { JSX } from "preact";
+import { useMemo } from "preact/hooks";
+import {
+  WaitingRoomStatus_State as State,
+  type WaitingRoomDate,
+  type WaitingRoomStatus,
+} from "../../../../api/earlybird/v1/waiting_rooms_pb.js";
+import { formatSpan } from "../../../element/words";
+import { type Strip, Strips } from "../../live/strips";
+import { count, day } from "../../text/format";
+import { language } from "../../text/language";
+import { Table } from "../../ui/table";
+import { countFree, countWaiting, Forecaster } from "./forecast";
+import { nameState, words } from "./words";
+
+function Forecast({ status }: { status: WaitingRoomStatus }): JSX.Element {
+  const forecaster = useMemo(() => new Forecaster(), []);
+  const { queueSeconds, seatsSeconds, unlikely } = useMemo(() => forecaster.add(status), [forecaster, status]);
+  const about = (seconds: number | null): string | false =>
+    seconds !== null && words.about(formatSpan(seconds, language));
+  const figure = (name: string, value: string | false, note?: string | false): JSX.Element => (
+    <div>
+      <dt>{name}</dt>
+      <dd>
+        {value || <small>{words.noForecast}</small>}
+        {note && <small>{note}</small>}
+      </dd>
+    </div>
+  );
+  return (
+    <dl class="figures room-forecast">
+      {figure(words.queueThrough, about(queueSeconds))}
+      {figure(words.seatsGone, about(seatsSeconds))}
+      {figure(
+        words.unlikely,
+        status.unlikelyFrom > 0 && words.fromNumber(count(status.unlikelyFrom)),
+        unlikely > 0 && words.affected(count(unlikely)),
+      )}
+    </dl>
+  );
+}
+
+/** The total, and below it each category. */
+const Seats = ({ date: { categories }, state }: { date: WaitingRoomDate; state: "free" | "held" }): JSX.Element => (
+  <>
+    {count(categories.reduce((sum, category) => sum + category[state], 0))}
+    {categories.length > 1 &&
+      categories.map(each => (
+        <small key={each.category}>
+          {each.category} {count(each[state])}
+        </small>
+      ))}
+  </>
+);
+
+const Dates = ({ dates, timeZone }: { dates: WaitingRoomDate[]; timeZone: string }): JSX.Element => (
+  <div class="stack">
+    <Table
+      label={words.dates}
+      rows={dates}
+      keyOf={date => date.performance}
+      columns={[
+        {
+          head: words.date,
+          cell: date => (
+            <>
+              <a href={`#/${date.performance}`}>{date.displayName}</a>{" "}
+              <small>{day(date.startTime, date.timeZone || timeZone)}</small>
+            </>
+          ),
+        },
+        { head: words.state, cell: date => nameState(date.state) },
+        { head: words.ready, cell: date => count(date.ready), isNumber: true },
+        { head: words.choosing, cell: date => count(date.choosing), isNumber: true },
+        { head: words.free, cell: date => <Seats date={date} state="free" />, isNumber: true },
+        { head: words.held, cell: date => <Seats date={date} state="held" />, isNumber: true },
+      ]}
+    />
+    <p class="hint">{words.datesNote}</p>
+  </div>
+);
+
+function listStrips(status: WaitingRoomStatus): Strip[] {
+  const strip = (name: string, value: number, unit?: string): Strip => ({
+    name,
+    values: [value],
+    text: count(value),
+    unit,
+    isFilled: true,
+  });
+  return [
+    strip(words.queue, countWaiting(status)),
+    strip(words.calls, status.callsPerMinute, words.perMinute),
+    strip(words.admissions, status.admissionsPerMinute, words.perMinute),
+    strip(words.freeSeats, countFree(status)),
+  ];
+}
+
+export function RoomFigures({
+  status,
+  readAt,
+  timeZone,
+}: {
+  status: WaitingRoomStatus;
+  readAt: number;
+  timeZone: string;
+}): JSX.Element {
+  const { state, entered, called, admitted, dates } = status;
+  const color = state === State.ADMITTING ? "good" : state === State.PAUSED ? "amber" : "taken";
+  return (
+    <>
+      <div class="room-counts">
+        <p class="dot" style={{ "--color": `var(--${color})` }}>
+          {nameState(state)}
+        </p>
+        <p>
+          <b>{count(countWaiting(status))}</b>
+          {words.inQueue}
+        </p>
+        <p class="hint">{words.totals(count(entered), count(called), count(admitted))}</p>
+      </div>
+      <Forecast status={status} />
+      <Strips strips={listStrips(status)} at={readAt} />
+      {dates.length ? <Dates dates={dates} timeZone={timeZone} /> : <p class="empty">{words.noDates}</p>}
+    </>
+  );
+}

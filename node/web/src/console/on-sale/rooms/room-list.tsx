@@ -1,0 +1,72 @@
+// All waiting rooms with their state and queue length, and the form for a new one.
+
+import { useQuery } from "@tanstack/preact-query";
+import type { JSX } from "preact";
+import { WaitingRoomStatus_State as State, type WaitingRoom } from "../../../../api/earlybird/v1/waiting_rooms_pb.js";
+import { readPages } from "../../../element/api";
+import { api } from "../../api/client";
+import { PAGE } from "../../api/queries";
+import { count } from "../../text/format";
+import { Loaded } from "../../ui/loaded";
+import { Badge, Page } from "../../ui/page";
+import { countWaiting } from "./forecast";
+import { NewRoom } from "./room-form";
+import { nameRoom, nameState, words } from "./words";
+
+const REFRESH_MS = 3_000;
+/** Reading the status of a room loads it, so only the first rooms are read. */
+const COUNTED_MAX = 50;
+
+/** A room whose owner does not answer is listed without figures. */
+function RoomRow({ room, isCounted }: { room: WaitingRoom; isCounted: boolean }): JSX.Element {
+  const { data, error } = useQuery({
+    queryKey: ["room-status", room.name],
+    queryFn: () => api.waitingRooms.getWaitingRoomStatus({ name: room.name }),
+    refetchInterval: REFRESH_MS,
+    enabled: isCounted,
+  });
+  const status = error ? undefined : data;
+  const tone = status?.state === State.ADMITTING ? "good" : status?.state === State.PAUSED ? "amber" : undefined;
+  return (
+    <li>
+      <a href={`#/${room.name}`}>
+        <b>{nameRoom(room)}</b>{" "}
+        {status && (
+          <span>
+            {words.countDates(status.dates.length)} · {words.countWaiting(count(countWaiting(status)))}
+          </span>
+        )}
+      </a>
+      {status && <Badge tone={tone}>{nameState(status.state)}</Badge>}
+    </li>
+  );
+}
+
+export function RoomList(): JSX.Element {
+  const query = useQuery({
+    queryKey: ["room-list"],
+    queryFn: () =>
+      readPages(
+        pageToken => api.waitingRooms.listWaitingRooms({ pageSize: PAGE, pageToken }),
+        page => page.waitingRooms,
+      ),
+    refetchInterval: REFRESH_MS,
+  });
+  return (
+    <Page title={words.waitingRooms} tools={<NewRoom />}>
+      <Loaded query={query}>
+        {rooms =>
+          rooms.length ? (
+            <ul class="rows">
+              {rooms.map((room, index) => (
+                <RoomRow key={room.name} room={room} isCounted={index < COUNTED_MAX} />
+              ))}
+            </ul>
+          ) : (
+            <p class="empty">{words.noRooms}</p>
+          )
+        }
+      </Loaded>
+    </Page>
+  );
+}
