@@ -2,16 +2,17 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 
+import { download, fill, loseReplies, review } from "./console.mjs";
 import { checkPage, eventually, openShopHouse, PROGRAMS } from "./house.mjs";
 import { openInbox } from "./inbox.mjs";
 import { page, PHONE, visit } from "./seat-map.mjs";
 
-const [performance, name] = ["performances/late-set", "ballots/fans"];
+const [performance, name] = ["performances/late-set", "ballots/fans-b-first-b"];
 let folder;
 let house;
 let inbox;
@@ -59,14 +60,42 @@ async function comeBack(cookies, url) {
   await page.goto(url);
 }
 
+test("a manager creates one ballot although replies are lost, corrects it and cancels it", async () => {
+  await visit(`${house.console}/#/ballots`);
+  await click("New ballot");
+  await page.getByLabel(/Late set/).check();
+  await fill(page, { Name: "팬클럽", Closes: "2020-01-01T10:00" });
+  await click("Create ballot");
+  await page.getByLabel("Closes").and(page.locator("[aria-invalid=true]")).waitFor();
+  await fill(page, { Closes: "2099-01-01T10:00" });
+  const restore = await loseReplies(page, "CreateBallot");
+  await click("Create ballot");
+  await page.getByRole("button", { name: "Try again" }).waitFor();
+  await restore();
+  await click("Try again");
+  await click("Edit settings");
+  await fill(page, { Name: "Fan club", "Hours to pay": "24" });
+  await click("Save changes");
+  await page.getByText("Winners have 24 hours to pay.").waitFor();
+  await click("Cancel ballot");
+  await click("Cancel for good");
+  await page.locator(".figures").getByText("Cancelled").waitFor();
+  await follow("All ballots");
+  await page.getByRole("row", { name: /Fan club.*Late set.*Cancelled/ }).waitFor();
+  await review(page, "ballots");
+  assert.equal((await house.api.ballots.listBallots({})).ballots.length, 1);
+});
+
 test("a ballot goes from the console through the shop to a paid booking and a checked draw", async () => {
   await visit(`${house.console}/#/ballots`);
   await click("New ballot");
-  for (const [label, value] of Object.entries({ Name: "Fans <b>first</b>", "Id in addresses": "fans", Closes: "2099-01-01T10:00" })) await page.getByLabel(label, { exact: true }).fill(value);
-  await page.getByLabel(/Late set/).check();
-  await reads("New ballot");
+  for (const [label, value] of Object.entries({ Name: "Fans <b>first</b>", Closes: "2099-01-01T10:00" })) await page.getByLabel(label, { exact: true }).fill(value);
   await click("Create ballot");
-  await page.getByText("Applications: 0").waitFor();
+  await page.getByText("Choose at least one date.").waitFor();
+  await page.getByLabel(/Late set/).check();
+  await review(page, "ballot-new");
+  await click("Create ballot");
+  await page.locator(".figures div", { hasText: "Applications" }).getByText("0", { exact: true }).waitFor();
 
   await apply("cat@example.com", "1");
   await click("Withdraw my application");
@@ -91,6 +120,7 @@ test("a ballot goes from the console through the shop to a paid booking and a ch
   await reads("You have won");
   await page.locator(".ballot summary").click();
   const [file] = await Promise.all([page.waitForEvent("download"), follow("Download the record")]);
+  const record = await readFile(await file.path(), "utf8");
   const verdict = execFileSync(join(PROGRAMS, "earlybirdctl"), ["verify-ballot", await file.path(), "--receipt", `${won.receipt}`], { encoding: "utf8" });
   assert.match(verdict, /Applications: 2\n.*It won late-set/s);
   await follow("Pay for my seats");
@@ -102,9 +132,11 @@ test("a ballot goes from the console through the shop to a paid booking and a ch
   await follow("Show my booking");
 
   await visit(`${house.console}/#/ballots`);
+  await follow("Fans <b>first</b>");
   await page.getByText("1 of 1 groups sit together.").waitFor();
-  await reads("Fans <b>first</b>");
-  assert.deepEqual((await page.getByRole("region", { name: "Figures" }).getByRole("cell").allTextContents()).slice(2), ["3", "4", "4", "2", "2", "1"]);
+  await review(page, "ballot-drawn");
+  assert.deepEqual((await page.getByRole("table", { name: "Figures" }).getByRole("cell").allTextContents()).slice(2), ["3", "4", "4", "2", "2", "1"]);
+  assert.equal(await readFile(await (await download(page, "Download the record")).path(), "utf8"), record);
 
   await house.api.admin.cancelPerformance({ name: "performances/late-set", reason: "Flood" });
   await comeBack(browsers[loser], `${house.url}/${name}?language=en`);

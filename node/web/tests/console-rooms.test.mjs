@@ -6,8 +6,10 @@ import { createServer } from "node:http";
 import { after, afterEach, before, test } from "node:test";
 import { durationFromMs, timestampFromMs, timestampMs } from "@bufbuild/protobuf/wkt";
 import { bls12_381 } from "@noble/curves/bls12-381.js";
+import { Contacts } from "../api/earlybird/v1/contacts_pb.js";
 import { Entrant_State, WaitingRooms } from "../api/earlybird/v1/waiting_rooms_pb.js";
 import { openBrowser, openPage } from "./browser.mjs";
+import { review } from "./console.mjs";
 import { checkPage, eventually, findFreePort, openHouse } from "./house.mjs";
 import { photograph } from "./inventory.mjs";
 
@@ -27,6 +29,7 @@ before(async () => {
   address = `127.0.0.1:${await findFreePort()}`;
   house = await openHouse({ settings: { EARLYBIRD_CONSOLE__LISTEN: address, EARLYBIRD_WAITING_ROOMS__BEACON_URL: beacon.url, EARLYBIRD_WAITING_ROOMS__BEACON_PUBLIC_KEY: beacon.publicKey } });
   rooms = house.client(WaitingRooms);
+  await house.catalog.updateSeller({ seller: { timeZone: "Europe/Berlin" }, updateMask: { paths: ["time_zone"] }, requestId: randomUUID() });
 });
 afterEach(async () => {
   await page?.context().close();
@@ -65,58 +68,49 @@ async function sellThrough(waitingRoom, performanceId) {
 }
 
 async function open(path, { language = "en", ...options } = {}) {
-  page = await openPage(browser, `http://${address}/?language=${language}#/${path}`, { timezoneId: "Europe/Berlin", ...options });
+  page = await openPage(browser, `http://${address}/?language=${language}#/${path}`, { timezoneId: "America/Chicago", ...options });
 }
 
 const enter = (name, count, prefix = "fan") => rooms.enterWaitingRoom({ name, buyerIds: Array.from({ length: count }, (_, index) => `${prefix}-${index}`) });
 const hold = (performance, buyerId, seats) => house.seating.holdSeats({ performance, buyerId, seats, requestId: randomUUID() });
 const press = name => page.getByRole("button", { name, exact: true }).click();
 const shows = text => page.locator("main").getByText(text).first().waitFor();
-const readDateCells = async () => (await page.locator(".dates tbody tr").first().locator("td").allTextContents()).slice(1);
+const readDateCells = async () => (await page.locator("tbody tr").first().locator("td").allInnerTexts()).slice(1).map(text => text.split("\n")[0]);
 
 test("an operator creates a room, gives it to a phase, takes it away, and deletes it", async () => {
   await open("");
+  await page.getByRole("link", { name: "On-sale" }).click();
+  await shows("First Light");
+  await review(page, "on-sale");
   await page.getByRole("link", { name: "Waiting rooms" }).click();
   await shows("No waiting rooms yet.");
   await press("Create a waiting room");
-  await page.getByLabel("ID (a-z").fill("tour");
-  await page.getByLabel("Name (visible").fill("<b>Tour</b>");
+  await page.getByLabel("Name", { exact: true }).fill("<b>Tour</b>");
   await page.getByLabel("Member grades").fill("gold, silver,");
-  await page.getByLabel("Draw (empty").fill("2036-03-30T02:30");
+  await page.getByLabel("Draw").fill("2036-03-30T02:30");
   await press("Create room");
-  assert.match(await page.getByLabel("Draw (empty").evaluate(input => input.validationMessage), /does not exist in Europe\/Berlin/);
-  await page.getByLabel("Draw (empty").fill("2036-03-30T20:00");
-  await checkPage(page);
-  await photograph(page, "room-create");
+  await shows("does not exist in Europe/Berlin");
+  await page.getByLabel("Draw").fill("2036-03-30T20:00");
+  await review(page, "room-create");
   await press("Create room");
   await page.getByRole("heading", { name: "<b>Tour</b>" }).waitFor();
-  await shows("No performance uses this room yet.");
-  const name = "waitingRooms/tour";
+  await shows("No date uses this room yet.");
+  const name = "waitingRooms/b-tour-b";
   const { grades, drawTime, openTime } = await rooms.getWaitingRoom({ name });
   assert.deepEqual([grades, timestampMs(drawTime), openTime], [["gold", "silver"], Date.parse("2036-03-30T20:00+02:00"), undefined]);
 
-  const edit = async change => {
-    await page.goto(`http://${address}/?language=en#/${house.performance}`);
-    await press("Edit performance");
-    await change();
-    await press("Save changes");
-    await page.getByRole("button", { name: "Edit performance" }).waitFor();
-    return (await house.catalog.getPerformance({ name: house.performance })).phases[0].waitingRoom;
+  const useRoom = async waitingRoom => {
+    const { phases } = await house.catalog.getPerformance({ name: house.performance });
+    await house.admin.updatePerformance({ performance: { name: house.performance, phases: phases.map(phase => ({ ...phase, waitingRoom })) }, updateMask: { paths: ["phases"] }, requestId: randomUUID() });
   };
-  const choose = label => () => page.getByLabel("General sale: waiting room").selectOption({ label });
-  assert.equal(await edit(choose("tour")), name);
-  assert.equal(await edit(() => page.getByLabel("Name", { exact: true }).fill("Renamed")), name, "another change keeps the room");
-  await photograph(page, "room-link");
-  await page.getByRole("link", { name: "Waiting room" }).click();
-  await page.getByRole("link", { name: "Renamed" }).waitFor();
+  await useRoom(name);
+  await page.getByRole("link", { name: "First Light" }).waitFor();
   await press("Delete room");
   await press("Delete room and queue");
-  await page.locator("[data-key=delete] .danger", { hasText: /\S/ }).waitFor();
+  await page.getByRole("region", { name: "Settings" }).getByRole("alert").waitFor();
   assert.equal((await rooms.getWaitingRoom({ name })).name, name, "a room in use stays");
 
-  assert.equal(await edit(choose("None")), "");
-  await page.getByRole("link", { name: "Waiting room" }).waitFor({ state: "hidden" });
-  await page.goto(`http://${address}/?language=en#/${name}`);
+  await useRoom("");
   await press("Delete room");
   await press("Delete room and queue");
   await shows("No waiting rooms yet.");
@@ -131,7 +125,10 @@ test("an operator watches a queue, pauses and caps it, and admits a buyer", asyn
   await sellThrough(name, "saturday");
   await enter(name, 1_000);
   await open("waitingRooms");
-  await page.getByRole("link", { name: /rush.*2 performances.*1,000 waiting.*Paused/ }).click();
+  const row = page.getByRole("listitem").filter({ hasText: /rush.*2 dates.*1,000 waiting.*Paused/ });
+  await row.waitFor();
+  await review(page, "rooms");
+  await row.getByRole("link").click();
   await shows("Admissions are paused.");
   await shows("Entered: 1,000");
 
@@ -145,13 +142,17 @@ test("an operator watches a queue, pauses and caps it, and admits a buyer", asyn
 
   await assert.rejects(hold(performance, "vip", [0, 1]));
   await page.locator("select[name=performance]").selectOption(performance);
-  await page.getByLabel("Buyer ID").fill("vip");
+  await house.client(Contacts).updateContact({ contact: { buyerId: "vip", name: "Vera Ip", email: "vera@example.com" } });
+  await page.getByLabel("E-mail address or buyer ID").fill("vera@example.org");
   await press("Admit");
-  await shows("vip is admitted to friday for 10 minutes.");
+  await shows("No customer has the address vera@example.org.");
+  await press("Go back");
+  await page.getByLabel("E-mail address or buyer ID").fill("vera@example.com");
+  await press("Admit");
+  await shows(/Vera Ip is admitted to friday, .* for 10 minutes/);
   await hold(performance, "vip", [0, 1]);
   await eventually("two held seats", async () => (await readDateCells()).join() === "Paused,0,0,58,2");
-  await checkPage(page);
-  await photograph(page, "room-paused");
+  await review(page, "room-paused");
 
   // Buyers who never show up keep the queue long, and the cap keeps seats free.
   for (let batch = 0; batch < 10; batch++) await enter(name, 1_000, `absent-${batch}`);
@@ -160,7 +161,7 @@ test("an operator watches a queue, pauses and caps it, and admits a buyer", asyn
   assert.equal(await page.getByLabel("Most admissions per minute").inputValue(), "120");
   await page.getByRole("button", { name: "Resume admissions" }).dblclick();
   await page.getByRole("button", { name: "Pause admissions" }).waitFor();
-  const forecast = label => page.locator(".forecast div", { hasText: label }).locator("dd").textContent();
+  const forecast = label => page.locator(".room-forecast div", { hasText: label }).locator("dd").textContent();
   let buyers = 0;
   await eventually("forecast", async () => {
     const buyerId = `fan-${buyers}`;
@@ -172,7 +173,7 @@ test("an operator watches a queue, pauses and caps it, and admits a buyer", asyn
   await shows("Admissions are paused.");
   await eventually("the status on the page", async () => {
     const { entered, called, admitted, unlikelyFrom } = await rooms.getWaitingRoomStatus({ name });
-    const counts = (await page.locator(".counts").textContent()).replaceAll(",", "");
+    const counts = (await page.locator(".room-counts").textContent()).replaceAll(",", "");
     const unlikely = (await forecast("A seat is unlikely from")).replaceAll(",", "");
     return counts === `Paused${entered - called} in the queueEntered: ${entered} · Last number called: ${called} · Admitted: ${admitted}`
       && unlikely.startsWith(unlikelyFrom ? `number ${unlikelyFrom}` : "No forecast");
@@ -186,7 +187,7 @@ test("editing the settings sends only the changed fields", async () => {
   const name = await createRoom("edited", { drawTime, admissionTtl: durationFromMs(90_000) });
   await open(name);
   await press("Edit settings");
-  await page.getByLabel("Name (visible").fill("Encore");
+  await page.getByLabel("Name", { exact: true }).fill("Encore");
   await rooms.updateWaitingRoom({ name, waitingRoom: { grades: ["gold"] }, updateMask: { paths: ["grades"] } });
   await shows("For members only: gold.");
   await press("Save changes");
@@ -215,8 +216,7 @@ test("while the beacon is down, an operator draws locally after a warning", asyn
   await shows("Buyers in the draw: 25. Waiting for round");
   await press("Draw locally");
   await shows("A local draw cannot be verified");
-  await checkPage(page);
-  await photograph(page, "room-draw");
+  await review(page, "room-draw");
   await press("Go back");
   assert.equal((await readDraw()).randomness.length, 0);
   await press("Draw locally");
@@ -236,7 +236,7 @@ test("a phone shows a draw by the beacon in Korean", async () => {
   const { draw } = await rooms.getWaitingRoomStatus({ name: "waitingRooms/verified" });
   await shows(`추첨 대상 25명. 비콘의 ${draw.beacon.round} 라운드`);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), PHONE.viewport.width);
-  assert.ok(await page.locator(".dates .scroll").evaluate(table => table.scrollWidth <= table.clientWidth), "the seats are in view");
+  assert.ok(await page.locator(":has(> table)").evaluate(table => table.scrollWidth <= table.clientWidth), "the seats are in view");
   await checkPage(page);
   await photograph(page, "room-phone");
   assert.deepEqual(page.faults, []);

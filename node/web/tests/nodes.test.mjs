@@ -1,11 +1,15 @@
-// The console's page of the nodes, with two of them, while tickets are sold.
+// The operator's pages of the console: the admin log, and the nodes, with two of them while tickets are sold.
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { Earlybird } from "@earlybird/sdk";
 import { openBrowser, openPage } from "./browser.mjs";
 import { openCluster, skip } from "./cluster.mjs";
-import { checkPage, eventually } from "./house.mjs";
+import { fill, follow, openAs, openEmptyNode, press, review } from "./console.mjs";
+import { eventually, PLANS } from "./house.mjs";
+import { concert, sell } from "./sales.mjs";
 
 let browser;
 let cluster;
@@ -30,6 +34,39 @@ async function buyAndReturn(round) {
   await orders.refundOrder({ name });
 }
 
+test("an operator sees who sells what and who did what, and an organiser sees neither", async t => {
+  const house = await openEmptyNode();
+  t.after(() => house.close());
+  const name = await sell(house.api, join(PLANS, "club.json"), "late-set", "Late set at the club", concert);
+  const email = "kim@example.com";
+  await house.api.staff.inviteStaff({ email, displayName: "Kim Park", role: "admin" });
+  await house.api.staff.beginStaffSignIn({ email });
+  const code = /\b\d{6,}\b/.exec((await house.inbox.take(email, /code/i)).text)[0];
+  const { token } = await house.api.staff.completeStaffSignIn({ email, code });
+  await new Earlybird(`http://${house.node.grpc}`, { token }).admin.cancelPerformance({ name, reason: "Flood" });
+
+  const page = await openAs(house, "#/nodes");
+  await page.getByRole("heading", { name: "1 node" }).waitFor();
+  await page.getByRole("row", { name: /^Late set at the club.* node-1/ }).waitFor();
+  await follow(page, "Activity");
+  await page.getByRole("row", { name: /Kim Park Cancel performance Late set at the club.*Succeeded/ }).waitFor();
+  await page.getByRole("row", { name: /Key first Create performance/ }).waitFor();
+  await page.getByRole("listitem").filter({ hasText: /Refund orders for Late set at the club.*Completed/ }).waitFor();
+  await review(page, "activity");
+
+  const { secret } = await house.api.apiKeys.createApiKey({ apiKeyId: "admin", roles: ["admin"], organiser: "blue" });
+  const blue = await openAs(house, "#/waitingRooms", secret);
+  assert.deepEqual(await blue.locator(".section-tabs a").allTextContents(), ["Live view", "Waiting rooms", "Ballots"]);
+  await press(blue, "Create a waiting room");
+  await fill(blue, { Name: "Tour" });
+  await press(blue, "Create room");
+  await blue.waitForURL(/waitingRooms\/blue--tour$/);
+  await follow(blue, "On-sale");
+  await follow(blue, "Ballots");
+  await blue.getByText("No ballots yet.").waitFor();
+  assert.deepEqual([...page.faults, ...blue.faults], []);
+});
+
 test("an operator moves a performance, empties a node and shares the work out anew, while tickets are sold", { skip }, async () => {
   let isOver = false;
   let bought = 0;
@@ -38,14 +75,14 @@ test("an operator moves a performance, empties a node and shares the work out an
   })();
   const page = await openPage(browser, `${cluster.console}/#/nodes`);
   await page.getByRole("heading", { name: "2 nodes" }).waitFor();
-  await checkPage(page);
-  const soldBy = node => page.getByRole("row", { name: new RegExp(`^late-set ${node}`) });
-  const node = page.getByRole("region", { name: "Nodes", exact: true }).getByRole("row", { name: /^node-2/ });
+  await review(page, "nodes");
+  const soldBy = node => page.getByRole("row", { name: new RegExp(`^Late set at the club .*\\d ${node} \\d`) });
+  const node = page.getByRole("table", { name: "Nodes", exact: true }).getByRole("row", { name: /^node-2/ });
   await soldBy("node-1").getByRole("button", { name: "Move" }).click();
   await soldBy("node-2").waitFor();
 
   await node.getByRole("button", { name: "Drain", exact: true }).click();
-  await checkPage(page);
+  await review(page, "nodes-drain");
   await page.getByRole("button", { name: "Drain node-2" }).click();
   await page.getByText(/^Buckets moved/).waitFor();
   await soldBy("node-1").waitFor();
@@ -56,6 +93,10 @@ test("an operator moves a performance, empties a node and shares the work out an
   await page.getByText(/^Buckets .* to move/).waitFor();
   await page.getByRole("button", { name: "Start rebalance" }).click();
   await page.getByRole("progressbar").waitFor();
+  // The moves go on behind another page.
+  await follow(page, "Activity");
+  await page.getByRole("heading", { name: "Admin log" }).waitFor();
+  await follow(page, "Nodes");
   await page.getByText(/^Buckets moved: \d+\.$/).waitFor();
   await node.getByRole("cell", { name: /^(4|5)\d%$/ }).waitFor();
   await eventually("sixth sale", () => bought > 5);

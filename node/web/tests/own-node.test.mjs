@@ -52,7 +52,8 @@ test("the console asks who is there, and tells who did what", async () => {
   const page = await openPage(browser, `http://${node.console}`);
   await page.getByLabel("Access token").fill(sign("lee", "admin"));
   await page.getByRole("button", { name: "Sign in" }).click();
+  await page.getByRole("link", { name: "On-sale" }).click();
   await page.getByText("Late set at the club").first().waitFor();
   await page.getByRole("link", { name: "Activity" }).click();
-  await page.getByRole("row", { name: /kim.*CreatePerformance/ }).waitFor();
+  await page.getByRole("row", { name: /kim.*Create performance/ }).waitFor();
 });

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { WaitingRoomStatus_State as State } from "../api/earlybird/v1/waiting_rooms_pb.js";
 import { load } from "./sources.mjs";
 
-const { Forecaster } = await load("console/room-forecast.ts");
+const { Forecaster } = await load("console/on-sale/rooms/forecast.ts");
 
 const statusAt = (seconds, free, changes = {}) => ({
   state: State.ADMITTING, updateTime: { seconds: BigInt(seconds), nanos: 0 }, entered: 1_000, called: 400, callsPerMinute: 120, unlikelyFrom: 0,
