@@ -1,10 +1,10 @@
 // The words of promo codes and access codes.
 
+import { count } from "../text/format";
 import { t } from "../text/language";
 
 export const words = {
   promoCode: t("Promo code", "할인 코드"),
-  discount: t("Discount", "할인"),
   discountKind: t("Kind of discount", "할인 방식"),
   percentOff: t("Percent off", "할인율(%)"),
   amountOff: (currency: string): string => t(`Amount off the order (${currency})`, `주문당 할인 금액(${currency})`),
@@ -15,4 +15,49 @@ export const words = {
   noDiscount: t("Enter a discount above zero.", "0보다 큰 할인을 입력하세요."),
   accessCode: t("Access code", "인증 코드"),
   ticketsMax: t("Most tickets (optional)", "최대 매수(선택)"),
+
+  codes: t("Codes", "코드"),
+  addPromo: t("Add a promo code", "할인 코드 추가"),
+  addAccess: t("Add an access code", "인증 코드 추가"),
+  addCode: t("Add code", "코드 추가"),
+  added: t("The code is added.", "코드를 추가했습니다."),
+  tooManyDates: (max: number, last: string): string =>
+    t(
+      `A code can cover at most ${max} dates. This one will work for the dates up to ${last}.`,
+      `코드는 최대 ${max}회차까지 적용됩니다. 이 코드는 ${last} 회차까지 사용할 수 있습니다.`,
+    ),
+  opens: t("What it opens", "이용 대상"),
+  presale: t("Presale", "선예매"),
+  nothingToOpen: t(
+    "An access code needs a presale or an allotment that it opens.",
+    "인증 코드를 추가하려면 선예매나 할당분이 필요합니다.",
+  ),
+  off: (discount: string): string => t(`${discount} off`, `${discount} 할인`),
+  allShows: t("For all shows", "모든 작품에 적용"),
+  someDates: (some: number, all: number): string =>
+    t(`For ${some} of ${all} dates`, `${all}회차 중 ${some}회차에 적용`),
+  orders: (orders: number, max: number): string =>
+    t(`Orders: ${count(orders)} of ${count(max)}`, `주문 ${count(orders)}/${count(max)}건`),
+  entered: (buyers: bigint): string => t(`Buyers who entered it: ${count(buyers)}`, `입력한 구매자 ${count(buyers)}명`),
+  use: (buyers: number): string => t(`Buyers: ${count(buyers)}`, `구매자 ${count(buyers)}명`),
+  tickets: (tickets: number, max: number): string =>
+    t(`Tickets: ${count(tickets)} of ${count(max)}`, `티켓 ${count(tickets)}/${count(max)}매`),
+  moreCodes: t("A large set of access codes is shown only in part.", "인증 코드가 많아 일부만 표시됩니다."),
+  end: t("End", "종료"),
+  endNow: t("End the code", "코드 종료"),
+  ended: t("Ended", "종료됨"),
+  askEnd: (code: string): string =>
+    t(
+      `End ${code}? Buyers who have already entered it keep their discount.`,
+      `${code} 코드를 종료하시겠습니까? 이미 입력한 구매자의 할인은 유지됩니다.`,
+    ),
+  endsEverywhere: t("It also ends for other shows.", "다른 작품에서도 종료됩니다."),
+  revoke: t("Revoke", "해지"),
+  revokeNow: t("Revoke the code", "코드 해지"),
+  revoked: t("Revoked", "해지됨"),
+  askRevoke: (code: string): string =>
+    t(
+      `Revoke ${code} for good? Tickets that were bought with it stay valid.`,
+      `${code} 코드를 영구 해지하시겠습니까? 이미 구매한 티켓은 유효합니다.`,
+    ),
 };

@@ -1,0 +1,103 @@
+// Adds a code to a show that exists.
+
+import type { JSX } from "preact";
+import type { ShowingDate } from "../api/queries";
+import { Action } from "../ui/action";
+import { findPeriod } from "../ui/date-chooser";
+import { nameStart } from "../ui/date-page";
+import { Choice, Field } from "../ui/fields";
+import { useForm } from "../ui/form";
+import { CodeField, PromoFields } from "./code-fields";
+import { BLANK_PROMO, createAccess, createPromo, planAccess, readPromo } from "./code-requests";
+import { listGrades, listOwnSets, nameAfterShow } from "./show-codes";
+import { words } from "./words";
+
+/** A code can name so many dates. */
+const DATES_MAX = 100;
+
+export interface ShowProps {
+  /** `shows/{show}`. */
+  show: string;
+  dates: ShowingDate[];
+}
+
+/** A code follows a show to new dates only if it names the past ones too. `question` is empty if no upcoming date is left out. */
+function chooseDates(dates: ShowingDate[]): { names: string[]; question: string } {
+  const played = dates.filter(date => !date.performance.cancellation);
+  const wanted = played.length > DATES_MAX ? played.filter(date => findPeriod(date) !== "past") : played;
+  return {
+    names: wanted.slice(0, DATES_MAX).map(date => date.performance.name),
+    question: wanted.length > DATES_MAX ? words.tooManyDates(DATES_MAX, nameStart(wanted[DATES_MAX - 1])) : "",
+  };
+}
+
+export function AddPromo({ show, dates }: ShowProps): JSX.Element | null {
+  const form = useForm(`promo ${show}`, BLANK_PROMO);
+  const { names, question } = chooseDates(dates);
+  const { currencyCode } = dates[0].performance;
+  // Without dates, the code would apply to every show.
+  if (!names.length) return null;
+  return (
+    <Action
+      opener={words.addPromo}
+      label={words.addCode}
+      form={form}
+      confirm={question}
+      run={requestId =>
+        createPromo(
+          readPromo(form, nameAfterShow(show, `promo-${requestId.slice(0, 8)}`), names, currencyCode),
+          requestId,
+        )
+      }
+      done={words.added}
+    >
+      <div class="fields">
+        <PromoFields form={form} currency={currencyCode} />
+      </div>
+    </Action>
+  );
+}
+
+export function AddAccess({ show, dates }: ShowProps): JSX.Element | null {
+  const grades = [...listGrades(dates.map(date => date.performance))];
+  const form = useForm(`access ${show}`, { code: "", grade: grades[0]?.[0] ?? "", tickets: "" });
+  const { grade } = form.values;
+  const ownSets = listOwnSets(show);
+  const { names, question } = chooseDates(dates);
+  if (!names.length) return null;
+  const add = (): Promise<void> =>
+    createAccess(
+      planAccess(form.text("code"), "code", {
+        setId: nameAfterShow(show, "codes"),
+        grade,
+        performances: ownSets.has(grade) ? [] : names,
+        ticketsMax: form.integer("tickets") ?? 0,
+      }),
+    );
+  const fields = (
+    <div class="fields">
+      <CodeField form={form} name="code" label={words.accessCode} required />
+      <Choice
+        form={form}
+        name="grade"
+        label={words.opens}
+        options={grades.map(([each, uses]) => [each, ownSets.has(each) ? uses : `${uses} (${each})`])}
+      />
+      <Field form={form} name="tickets" label={words.ticketsMax} inputMode="numeric" />
+    </div>
+  );
+  return grades.length ? (
+    <Action
+      opener={words.addAccess}
+      label={words.addCode}
+      form={form}
+      confirm={ownSets.has(grade) ? "" : question}
+      run={add}
+      done={words.added}
+    >
+      {fields}
+    </Action>
+  ) : (
+    <p class="hint">{words.nothingToOpen}</p>
+  );
+}

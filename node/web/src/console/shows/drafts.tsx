@@ -1,0 +1,95 @@
+// Dates that buyers cannot see yet: their preview, publication and deletion.
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
+import { api } from "../api/client";
+import { Refusal, unless } from "../api/problem";
+import type { ShowingDate } from "../api/queries";
+import { freePromoCode } from "../codes/code-requests";
+import { listCampaigns } from "../codes/show-codes";
+import { navigate } from "../frame/route";
+import { Action } from "../ui/action";
+import { Button } from "../ui/button";
+import { Section } from "../ui/page";
+import { Preview } from "./preview";
+import { nameSpan } from "./run";
+import { deriveId } from "./step-ids";
+import { words } from "./words";
+
+interface Props {
+  /** Null for a date without a show. */
+  show: Show | null;
+  drafts: ShowingDate[];
+}
+
+/** With the etags, no terms go on sale that the person was not asked about. */
+async function publish(requestId: string, drafts: ShowingDate[]): Promise<void> {
+  for (const {
+    performance: { name, etag },
+  } of drafts) {
+    await api.admin.updatePerformance({
+      performance: { name, etag, draft: false },
+      updateMask: { paths: ["draft"] },
+      requestId: deriveId(requestId, name),
+    });
+  }
+}
+
+export function DeleteDrafts({ show, drafts }: Props): JSX.Element {
+  const names = drafts.map(date => date.performance.name);
+  const isWhole = !!show?.dates.every(date => names.includes(date.performance));
+
+  async function remove(): Promise<void> {
+    const present = await Promise.all(
+      names.map(name => unless(api.catalog.getPerformance({ name }), "PERFORMANCE_NOT_FOUND")),
+    );
+    if (present.some(performance => performance && !performance.draft)) throw new Refusal(words.publishedMeanwhile);
+    // The show goes first: the list finds drafts without a show, but no show whose dates are deleted.
+    if (show && isWhole) {
+      await unless(api.shows.deleteShow({ name: show.name, etag: show.etag }), "SHOW_NOT_FOUND");
+      for (const { name, promoCode, performances } of await listCampaigns()) {
+        if (promoCode && performances.length && performances.every(each => names.includes(each)))
+          await freePromoCode(name);
+      }
+    }
+    for (const name of names) await unless(api.admin.deletePerformance({ name }), "PERFORMANCE_NOT_FOUND");
+    navigate(show && !isWhole ? `/${show.name}` : "/shows", { replace: true });
+  }
+
+  const question = drafts.length
+    ? [words.askDelete(nameSpan(drafts)), isWhole ? words.showGoesToo : ""].join(" ")
+    : words.askDelete(show?.title ?? "");
+  return (
+    <Action
+      label={drafts.length ? words.deleteDrafts(drafts.length) : words.deleteShow}
+      kind="danger"
+      confirm={question}
+      confirmLabel={words.deleteNow}
+      run={remove}
+    />
+  );
+}
+
+export function Drafts({ show, drafts }: Props): JSX.Element {
+  const [isPreview, setPreview] = useState(false);
+  return (
+    <Section title={words.drafts}>
+      <p>{words.draftsHint(drafts.length)}</p>
+      <div class="acts">
+        <Button aria-expanded={isPreview} onPress={() => setPreview(!isPreview)}>
+          {words.preview}
+        </Button>
+        <Action
+          label={words.publish}
+          kind="main"
+          confirm={words.askPublish(nameSpan(drafts))}
+          confirmLabel={words.publishNow}
+          run={requestId => publish(requestId, drafts)}
+        />
+        <DeleteDrafts show={show} drafts={drafts} />
+      </div>
+      {isPreview && <Preview show={show} dates={drafts} />}
+    </Section>
+  );
+}

@@ -1,0 +1,107 @@
+// Changes what buyers read about a show. Only touched fields are sent, so the changes of another person stay.
+
+import { create } from "@bufbuild/protobuf";
+import { DurationSchema } from "@bufbuild/protobuf/wkt";
+import type { JSX } from "preact";
+import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
+import { toMs } from "../../time";
+import { api } from "../api/client";
+import { words as shared } from "../text/words";
+import { Action } from "../ui/action";
+import { Field, TextArea } from "../ui/fields";
+import { Form, useForm } from "../ui/form";
+import { PictureField } from "../ui/picture";
+import { isPlayed, readRun } from "./run";
+import { words } from "./words";
+
+const PATHS = {
+  title: "title",
+  artist: "artist",
+  genre: "genre",
+  runningTime: "running_time",
+  ageMin: "age_min",
+  description: "description",
+  poster: "poster",
+  posterUrl: "poster_url",
+};
+type Name = keyof typeof PATHS;
+type Values = Record<Name, string>;
+
+const toValues = ({ title, artist, genre, description, poster, posterUrl, runningTime, ageMin }: Show): Values => ({
+  title,
+  artist,
+  genre,
+  description,
+  poster,
+  posterUrl,
+  runningTime: runningTime ? String(Math.round(toMs(runningTime) / 60_000)) : "",
+  ageMin: ageMin ? String(ageMin) : "",
+});
+
+function readChanges(form: Form<Values>, names: Name[]): Partial<Show> {
+  const read = (name: Name): unknown => {
+    if (name === "ageMin") return form.integer(name) ?? 0;
+    if (name !== "runningTime") return form.text(name);
+    const minutes = form.integer(name);
+    return minutes === null ? undefined : create(DurationSchema, { seconds: BigInt(minutes * 60) });
+  };
+  return Object.fromEntries(names.map(name => [name, read(name)]));
+}
+
+export function EditShow({ show }: { show: Show }): JSX.Element {
+  const initial = toValues(show);
+  /** `before` has each touched field as the person saw it. */
+  const draft = useForm<Values & { before: Partial<Values> }>(`edit ${show.name}`, { ...initial, before: {} });
+  const { before } = draft.values;
+  const form = new Form<Values>(draft.values, changes => {
+    const seen = Object.fromEntries(Object.keys(changes).map(name => [name, initial[name as Name]]));
+    draft.set({ ...changes, before: { ...seen, ...before } });
+  });
+
+  async function save(): Promise<void> {
+    const { show: present, dates } = await readRun(show.name);
+    const stored = toValues(present);
+    const names = (Object.keys(before) as Name[]).filter(
+      name => ![before[name], stored[name]].includes(form.text(name)),
+    );
+    const overtaken = names.find(name => stored[name] !== before[name]);
+    if (overtaken) {
+      draft.set({ before: { ...before, [overtaken]: stored[overtaken] } });
+      form.refuse(overtaken, words.changedMeanwhile(overtaken === "poster" ? "" : stored[overtaken]));
+    }
+    if (!names.length) return;
+    const wanted = { ...present, ...readChanges(form, names) };
+    await api.shows.validateShow({ show: wanted });
+    // The show comes last, so after an interruption its old title still finds the other dates.
+    for (const {
+      performance: { name, etag, displayName },
+    } of names.includes("title") ? dates.filter(isPlayed) : []) {
+      if (displayName !== present.title) continue;
+      await api.admin.updatePerformance({
+        performance: { name, etag, displayName: wanted.title },
+        updateMask: { paths: ["display_name"] },
+      });
+    }
+    await api.shows.updateShow({ show: wanted, updateMask: { paths: names.map(name => PATHS[name]) } });
+  }
+
+  const bind = (name: Name): { form: Form<Values>; name: Name; refusals: string } => ({
+    form,
+    name,
+    refusals: `show.${PATHS[name]}`,
+  });
+  return (
+    <Action opener={words.editShow} label={shared.save} form={draft} run={save} done={shared.saved}>
+      <div class="fields">
+        <Field {...bind("title")} label={words.title} hint={words.titleHint} required maxLength={200} />
+        <Field {...bind("artist")} label={words.artist} maxLength={200} />
+        <Field {...bind("genre")} label={words.genre} maxLength={200} />
+        <Field {...bind("runningTime")} label={words.minutes} inputMode="numeric" />
+        <Field {...bind("ageMin")} label={words.age} inputMode="numeric" />
+        <TextArea {...bind("description")} label={words.description} maxLength={5000} />
+        <PictureField {...bind("poster")} label={words.poster} />
+        {show.posterUrl && <Field {...bind("posterUrl")} label={words.posterUrl} type="url" />}
+      </div>
+    </Action>
+  );
+}

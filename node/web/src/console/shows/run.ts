@@ -1,0 +1,69 @@
+// A show with its dates as they are now, and how dates are put into words.
+
+import { timestampFromMs } from "@bufbuild/protobuf/wkt";
+import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
+import { readPages } from "../../element/api";
+import { toMs } from "../../time";
+import { api } from "../api/client";
+import { unless } from "../api/problem";
+import { PAGE, readDate, type ShowingDate } from "../api/queries";
+import { date as nameDay, day } from "../text/format";
+import { nameStart } from "../ui/date-page";
+import { words } from "./words";
+
+export interface Run {
+  show: Show;
+  /** In their order, those without a start last. */
+  dates: ShowingDate[];
+}
+
+export const startOf = ({ performance }: ShowingDate): number => toMs(performance.startTime) || Number.MAX_SAFE_INTEGER;
+
+/** The dates of a `Show` lag behind and have no terms, so one list of performances completes them. */
+export async function readRun(name: string): Promise<Run> {
+  const show = await api.shows.getShow({ name });
+  const fromTime = timestampFromMs(Math.min(Date.now(), ...show.dates.map(date => toMs(date.startTime))));
+  const listed = await readPages(
+    pageToken => api.catalog.listPerformances({ pageSize: PAGE, pageToken, fromTime }),
+    page => page.performances,
+  );
+  const byName = new Map(listed.map(performance => [performance.name, performance]));
+  const halls = new Map<string, ShowingDate>();
+  const dates: ShowingDate[] = [];
+  for (const { performance: dateName, venue } of show.dates) {
+    const [performance, hall] = [byName.get(dateName), halls.get(venue)];
+    const date =
+      performance && hall ? { ...hall, performance } : await unless(readDate(dateName), "PERFORMANCE_NOT_FOUND");
+    if (!date) continue;
+    halls.set(venue, date);
+    dates.push(date);
+  }
+  return { show, dates: dates.sort((a, b) => startOf(a) - startOf(b)) };
+}
+
+/** The first and the last day of sorted dates, with their number. One date has its time instead. */
+export function nameSpan(dates: ShowingDate[]): string {
+  if (dates.length === 1) return nameStart(dates[0]);
+  const days = dates
+    .filter(date => date.performance.startTime)
+    .filter((_, index, all) => index === 0 || index === all.length - 1)
+    .map(date => nameDay(date.performance.startTime, date.timeZone));
+  return days.length
+    ? `${words.dateCount(dates.length)}, ${[...new Set(days)].join(" – ")}`
+    : words.dateCount(dates.length);
+}
+
+export const nameHalls = (dates: ShowingDate[]): string =>
+  [...new Set(dates.map(date => date.venue.displayName))].join(", ");
+
+export const isPlayed = ({ performance }: ShowingDate): boolean => !performance.cancellation;
+
+/** Why a date is not being sold by its times; empty while it is. */
+export function nameClosedSale({ performance: { phases }, timeZone }: ShowingDate): string {
+  const phase = phases
+    .filter(each => toMs(each.closeTime) > Date.now())
+    .sort((a, b) => toMs(a.openTime) - toMs(b.openTime))
+    .at(0);
+  if (!phase) return words.saleClosed;
+  return toMs(phase.openTime) > Date.now() ? words.opens(day(phase.openTime, timeZone)) : "";
+}

@@ -1,0 +1,164 @@
+// All shows, the next one first. A search reaches back to any year.
+
+import { useQuery } from "@tanstack/preact-query";
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { toSearchKey } from "../../names";
+import { api } from "../api/client";
+import type { ShowingDate } from "../api/queries";
+import { shorten } from "../text/format";
+import { words as shared } from "../text/words";
+import { Button } from "../ui/button";
+import { findPeriod } from "../ui/date-chooser";
+import { Loaded } from "../ui/loaded";
+import { Badge, Page, Section } from "../ui/page";
+import { type Entry, REFRESH_MS, useEntries } from "./list-entries";
+import { isPlayed, nameClosedSale, nameHalls, nameSpan, startOf } from "./run";
+import { words } from "./words";
+
+const PAST_SHOWN = 50;
+/** A date without a show has no summary. Counting its seats loads it, so only the next ones are counted. */
+const COUNTED_MAX = 20;
+
+function Badges({ dates }: { dates: ShowingDate[] }): JSX.Element {
+  const badge = (label: string, some: ShowingDate[], tone?: "danger" | "amber"): JSX.Element | false =>
+    some.length > 0 && (
+      <Badge tone={tone}>{some.length < dates.length ? words.ofDates(label, some.length) : label}</Badge>
+    );
+  const played = dates.filter(isPlayed);
+  return (
+    <>
+      {badge(
+        shared.draft,
+        played.filter(date => date.performance.draft),
+      )}
+      {badge(
+        shared.paused,
+        played.filter(date => date.performance.pause),
+        "amber",
+      )}
+      {badge(
+        shared.cancelled,
+        dates.filter(date => !isPlayed(date)),
+        "danger",
+      )}
+    </>
+  );
+}
+
+function ShowRow({
+  entry: { name, title, show, dates },
+  isCounted,
+}: {
+  entry: Entry;
+  isCounted: boolean;
+}): JSX.Element {
+  const published = dates.filter(date => isPlayed(date) && !date.performance.draft);
+  const closed = published.every(nameClosedSale) ? published.map(nameClosedSale) : [];
+  const { data: counts } = useQuery({
+    queryKey: ["seat-counts", name],
+    queryFn: async () => (await api.seating.getSeatMap({ performance: name })).counts ?? null,
+    enabled: isCounted && !show && published.length > 0 && !closed.length,
+    refetchInterval: REFRESH_MS,
+  });
+  const names = new Set(published.map(date => date.performance.name));
+  const capacity = published.reduce((sum, date) => sum + date.performance.capacity, 0);
+  const free = show
+    ? show.dates.reduce((sum, date) => sum + (names.has(date.performance) ? date.freeSeats : 0), 0)
+    : counts?.free;
+  const seats = free === undefined || !capacity ? "" : free ? words.taken(capacity - free, capacity) : words.soldOut;
+  return (
+    <li>
+      <a href={show ? `#/${name}` : `#/${name}/manage`}>
+        <b>{title}</b> <Badges dates={dates} />{" "}
+        <span>{[nameSpan(dates), nameHalls(dates)].filter(Boolean).join(" · ")}</span>
+      </a>
+      <p class="hint">{closed.find(text => text !== words.saleClosed) ?? (seats || closed[0])}</p>
+    </li>
+  );
+}
+
+const ShowRows = ({ entries }: { entries: Entry[] }): JSX.Element => (
+  <ul class="rows show-rows">
+    {entries.map((entry, index) => (
+      <ShowRow key={entry.name} entry={entry} isCounted={index < COUNTED_MAX} />
+    ))}
+  </ul>
+);
+
+/** An upcoming entry keeps only the dates that are still to come. */
+function sortOut(entries: Entry[], text: string): { upcoming: Entry[]; past: Entry[] } {
+  const terms = toSearchKey(text).split(" ");
+  const matching = entries.filter(({ name, title, show, dates }) => {
+    const key = toSearchKey(`${title} ${show?.artist ?? ""} ${shorten(name)} ${nameHalls(dates)}`);
+    return terms.every(term => key.includes(term));
+  });
+  const isAhead = (date: ShowingDate): boolean => findPeriod(date) !== "past";
+  const isUpcoming = ({ dates }: Entry): boolean => !dates.length || dates.some(isAhead);
+  const timeOf = (date?: ShowingDate): number => (date ? startOf(date) : 0);
+  return {
+    upcoming: matching
+      .filter(isUpcoming)
+      .map(entry => ({ ...entry, dates: entry.dates.filter(isAhead) }))
+      .sort((a, b) => timeOf(a.dates[0]) - timeOf(b.dates[0])),
+    past: matching.filter(entry => !isUpcoming(entry)).sort((a, b) => timeOf(b.dates.at(-1)) - timeOf(a.dates.at(-1))),
+  };
+}
+
+export function ShowList(): JSX.Element {
+  const [text, setText] = useState("");
+  const [pastShown, setPastShown] = useState(0);
+  const isSearch = text.trim() !== "";
+  const hasPast = isSearch || pastShown > 0;
+  const query = useEntries(hasPast);
+  const shown = Math.max(pastShown, isSearch ? PAST_SHOWN : 0);
+  return (
+    <Page
+      title={shared.shows}
+      tools={
+        <a class="button main" href="#/new-show">
+          {words.newShow}
+        </a>
+      }
+    >
+      <input
+        type="search"
+        class="filter"
+        aria-label={words.filter}
+        placeholder={words.filter}
+        value={text}
+        onInput={event => setText(event.currentTarget.value)}
+      />
+      <Loaded query={query}>
+        {entries => {
+          const { upcoming, past } = sortOut(entries, text);
+          const notice = isSearch ? !past.length && words.noMatches : words.noShows;
+          return (
+            <>
+              {upcoming.length > 0 && (
+                <Section title={shared.upcoming}>
+                  <ShowRows entries={upcoming} />
+                </Section>
+              )}
+              {!upcoming.length && notice && !query.isAwaited && (
+                <p class="empty" role="status">
+                  {notice}
+                </p>
+              )}
+              {(past.length > 0 || !isSearch) && (
+                <Section title={words.pastShows}>
+                  {hasPast && <ShowRows entries={past.slice(0, shown)} />}
+                  {query.isAwaited && <p class="hint loading">{shared.loading}</p>}
+                  {hasPast && !past.length && !query.isAwaited && <p class="empty">{shared.noDates}</p>}
+                  {(!hasPast || past.length > shown) && (
+                    <Button onPress={() => setPastShown(shown + PAST_SHOWN)}>{shared.more}</Button>
+                  )}
+                </Section>
+              )}
+            </>
+          );
+        }}
+      </Loaded>
+    </Page>
+  );
+}

@@ -1,0 +1,69 @@
+// One show: its dates, its codes and its sales.
+
+import { useQuery } from "@tanstack/preact-query";
+import type { JSX } from "preact";
+import { api } from "../api/client";
+import { CodeList } from "../codes/code-list";
+import type { PageProps } from "../frame/route";
+import { words as shared } from "../text/words";
+import { Loaded } from "../ui/loaded";
+import { Page, Section } from "../ui/page";
+import { AddDates } from "./add-dates";
+import { Announcement } from "./announcement";
+import { DateTable } from "./date-table";
+import { DeleteDrafts, Drafts } from "./drafts";
+import { EditShow } from "./edit-show";
+import { isPlayed, nameHalls, nameSpan, type Run, readRun, startOf } from "./run";
+import { SalesByDay } from "./sales-by-day";
+import { words } from "./words";
+
+function ShowParts({ run }: { run: Run }): JSX.Element {
+  const { show, dates } = run;
+  const drafts = dates.filter(date => date.performance.draft && isPlayed(date));
+  const awaited = dates.filter(date => !date.performance.draft && isPlayed(date) && startOf(date) > Date.now());
+  const isPublished = dates.some(date => !date.performance.draft);
+  // It adds up all orders, so it is read seldom. Unlike a seat map, it loads no date.
+  const sheet = useQuery({
+    queryKey: ["show-sheet", show.name],
+    queryFn: () => api.payments.getSettlementSheet({ name: show.name }),
+    enabled: isPublished,
+    refetchInterval: 60_000,
+  });
+  return (
+    <>
+      <div class="acts">
+        <EditShow show={show} />
+        {dates.some(isPlayed) && (
+          <a class="button" href={`#/${show.name}/edit`}>
+            {words.editAll}
+          </a>
+        )}
+        <AddDates opener={words.addDates} subject={show.name} originals={dates} />
+        {awaited.length > 0 && <Announcement subject={show.name} title={show.title} dates={awaited} />}
+        {!dates.length && <DeleteDrafts show={show} drafts={[]} />}
+      </div>
+      {drafts.length > 0 && <Drafts show={show} drafts={drafts} />}
+      <Section title={words.dates}>
+        <DateTable run={run} settlements={sheet.data?.dates ?? []} />
+      </Section>
+      {dates.length > 0 && <CodeList show={show.name} dates={dates} />}
+      {isPublished && (
+        <Section title={words.sales} tools={<a href={`#/${show.name}/settlement`}>{shared.settlement}</a>}>
+          <Loaded query={sheet}>{({ totals }) => <SalesByDay run={run} totals={totals} />}</Loaded>
+        </Section>
+      )}
+    </>
+  );
+}
+
+export function ShowPage({ params }: PageProps): JSX.Element {
+  const name = `shows/${params.id}`;
+  const query = useQuery({ queryKey: ["show-run", name], queryFn: () => readRun(name), refetchInterval: 10_000 });
+  const run = query.data;
+  const subtitle = run && [run.show.artist, nameSpan(run.dates), nameHalls(run.dates)].filter(Boolean).join(" · ");
+  return (
+    <Page title={run?.show.title ?? words.show} subtitle={subtitle}>
+      <Loaded query={query}>{loaded => <ShowParts run={loaded} />}</Loaded>
+    </Page>
+  );
+}
