@@ -7,7 +7,7 @@ import { unless } from "../api/problem";
 import { text } from "./words";
 
 /** The shop and the counter make such ids. Those of another frontend may be what its staff know people by. */
-const MADE_ID = /^[a-z]+[-:][0-9a-f-]{8,}$/;
+const MADE_ID = /^(buyer|counter|guest)-[0-9a-z-]{8,}$/;
 
 async function readName(parent: string, buyerId: string): Promise<string> {
   const [order] = (await api.orders.listOrders({ parent, buyerId, pageSize: 1, withNames: true })).orders;

@@ -15,6 +15,8 @@ import { BuyerLink } from "./buyer-name";
 import { type HallData, useHall } from "./hall-data";
 import { CHANGES, text } from "./words";
 
+const LAG_MS = 2_000;
+const REFRESH_MS = 15_000;
 const SHOWN = 30;
 /** So many seats are named, and more are counted. */
 const NAMED_MAX = 10;
@@ -43,8 +45,14 @@ export interface Subject {
   buyerId?: string;
 }
 
-export const useHistory = (performance: string, { order, seat, buyerId }: Subject): UseQueryResult<Change[]> =>
+/** The journal is a moment behind the seats, so the history is read again soon after `changedAt`. */
+export const useHistory = (
+  performance: string,
+  { order, seat, buyerId }: Subject,
+  changedAt = 0,
+): UseQueryResult<Change[]> =>
   useQuery({
+    refetchInterval: ({ state }) => (state.dataUpdatedAt < changedAt + LAG_MS ? LAG_MS / 2 : REFRESH_MS),
     queryKey: ["history", performance, { order, seat, buyerId }],
     // For each page the node reads the journal from its beginning, so pages are large.
     queryFn: () =>

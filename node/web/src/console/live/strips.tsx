@@ -19,6 +19,8 @@ export interface Strip {
   isFilled?: boolean;
   /** Steps by ratio, for times between a tenth of a millisecond and ten seconds. */
   isRatio?: boolean;
+  /** Its values are still recorded. */
+  isHidden?: boolean;
 }
 
 interface Props {
@@ -70,22 +72,24 @@ export function Strips({ strips, at, marks = [] }: Props): JSX.Element {
   const shown = marks.map(mark => ({ ...mark, x: toX(mark.at) })).filter(({ x }) => x > 0 && x < SIZE);
   return (
     <div class="strips">
-      {strips.map(strip => (
-        <div class="strip" key={strip.name}>
-          <dl>
-            <dt>{strip.name}</dt>
-            <dd>
-              {strip.text} <small>{strip.unit}</small>
-            </dd>
-          </dl>
-          <svg viewBox={`0 0 ${SIZE} ${SIZE}`} preserveAspectRatio="none" aria-hidden="true">
-            {shown.map(({ x }) => (
-              <line key={x} x1={x} x2={x} y2={SIZE} />
-            ))}
-            {drawLines(strip, points, toX)}
-          </svg>
-        </div>
-      ))}
+      {strips
+        .filter(strip => !strip.isHidden)
+        .map(strip => (
+          <div class="strip" key={strip.name}>
+            <dl>
+              <dt>{strip.name}</dt>
+              <dd>
+                {strip.text} <small>{strip.unit}</small>
+              </dd>
+            </dl>
+            <svg viewBox={`0 0 ${SIZE} ${SIZE}`} preserveAspectRatio="none" aria-hidden="true">
+              {shown.map(({ x }) => (
+                <line key={x} x1={x} x2={x} y2={SIZE} />
+              ))}
+              {drawLines(strip, points, toX)}
+            </svg>
+          </div>
+        ))}
       <div class="axis" aria-hidden="true">
         <span>{words.secondsAgo(Math.round(spanMs / 1000))}</span>
         {shown.map(

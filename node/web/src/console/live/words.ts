@@ -2,6 +2,10 @@
 
 import { t } from "../text/language";
 
+/** Names `some` of `all` selected seats. */
+const nameSome = (some: number, all: number): string =>
+  all === 1 ? "seat" : some === 1 ? "1 seat" : `${some.toLocaleString("en")} seats`;
+
 export const text = {
   place: (block: string, row: string, numbers: string, seats: number): string =>
     t(`${block}, row ${row}, ${seats === 1 ? "seat" : "seats"} ${numbers}`, `${block} ${row}열 ${numbers}번`),
@@ -18,6 +22,7 @@ export const text = {
   unnamed: t("A buyer without a name", "이름 없는 구매자"),
   countSeats: (count: string): string => t(`${count} seats`, `${count}석`),
   order: (number: string): string => t(`Order ${number}`, `주문 ${number}`),
+  openOrder: (number: string): string => t(`Open order ${number}`, `주문 ${number} 열기`),
   until: (time: string): string => t(`until ${time}`, `${time}까지`),
   by: (name: string): string => t(`by ${name}`, `처리자: ${name}`),
   scannedBy: (scanner: number, isOffline: boolean): string =>
@@ -27,6 +32,85 @@ export const text = {
   otherChange: t("Changed", "변경"),
   olderChanges: t("Show older entries", "이전 이력 더 보기"),
   noChanges: t("No entries yet.", "이력이 없습니다."),
+
+  views: { state: t("Status", "상태"), demand: t("Demand", "수요"), price: t("Price", "가격") },
+  askedFor: t("Requests per seat", "좌석별 요청 수"),
+  waitingRoom: t("Waiting room", "대기실"),
+  pause: t("Pause sales", "판매 일시 중지"),
+  pauseNow: t("Pause now", "지금 중지"),
+  resume: t("Resume sales", "판매 재개"),
+  why: t("Reason (visible to buyers)", "사유(구매자에게 표시)"),
+  holdsWait: t("Freeze hold timers until sales resume", "판매 재개까지 선점 시간 정지"),
+  pausedFor: (time: string): string => t(`Paused for ${time}`, `${time}째 일시 중지 중`),
+  pauseNote: (holdsWait: boolean): string =>
+    t(
+      `Buyers cannot hold new seats. ${holdsWait ? "Hold timers are frozen" : "Existing holds expire as usual"}, and payments continue.`,
+      `새 좌석을 선점할 수 없습니다. ${holdsWait ? "선점 시간은 정지되며" : "기존 선점은 예정대로 만료되며"}, 결제는 계속 진행됩니다.`,
+    ),
+
+  sold: t("Sold", "판매 완료"),
+  aSecond: t("per second", "/초"),
+  refused: t("Rejected requests", "거절된 요청"),
+  waitlist: t("Waitlist", "예매 대기"),
+  people: (count: number): string => t(count === 1 ? "person" : "people", "명"),
+  latency: t("Median latency", "응답 시간(중앙값)"),
+  moneyKept: t("Sales after refunds", "순매출(환불 차감)"),
+  presale: t("Presale", "선예매"),
+  generalSale: t("General sale", "일반 예매"),
+  categories: t("Sales by category", "좌석 등급별 판매"),
+  category: t("Category", "좌석 등급"),
+  available: t("Available", "잔여"),
+  netSales: t("Net sales", "순매출"),
+  takings: t("Takings of this date", "이 회차의 매출"),
+  source: t("Seats from", "좌석 구분"),
+  publicSale: t("Public sale", "일반 판매"),
+  channel: t("Channel", "판매 경로"),
+  tickets: t("Tickets", "매수"),
+  returned: t("Returned", "반환"),
+  total: t("Total", "합계"),
+  technical: (isShown: boolean, hasNodes: boolean): string =>
+    t(
+      `${isShown ? "Hide" : "Show"} ${hasNodes ? "latency, rejections and nodes" : "latency and rejections"}`,
+      `응답 시간, 거절${hasNodes ? ", 노드" : ""} ${isShown ? "숨기기" : "보기"}`,
+    ),
+  refusedBecause: t("Rejection reason", "거절 사유"),
+  nobodyRefused: t("No rejections", "거절 없음"),
+  nodes: t("Nodes", "노드"),
+  node: t("Node", "노드"),
+  owner: t("(owner)", "(담당 노드)"),
+  silent: t("Not responding", "응답 없음"),
+  commands: t("Commands/s", "초당 명령 수"),
+  inMemory: t("Loaded dates", "로드된 회차"),
+  leaseLeft: t("Lease remaining", "리스 잔여 시간"),
+  seconds: (count: string): string => t(`${count} s`, `${count}초`),
+
+  find: t("Seat, row, order or buyer of this date", "이 회차의 좌석, 열, 주문, 구매자"),
+  orders: t("Orders", "주문 내역"),
+  results: (typed: string): string => t(`Results for “${typed}”`, `‘${typed}’ 검색 결과`),
+  moreMatches: t(
+    "More orders may match. Narrow the search to see them.",
+    "일치하는 주문이 더 있을 수 있습니다. 검색어를 더 자세히 입력하세요.",
+  ),
+  notFound: (seat: string): string =>
+    t(
+      `No matching seat, order or buyer. To find a seat, enter its block, row and number, such as “${seat}”. Omit the number to select the whole row.`,
+      `일치하는 좌석, 주문, 구매자가 없습니다. 좌석은 ‘${seat}’처럼 구역, 열, 번호를 입력하세요. 번호를 생략하면 열 전체가 선택됩니다.`,
+    ),
+  holds: t("Holding", "선점 중"),
+  isOffered: t("Waitlist offer", "대기 좌석 배정"),
+  isPaying: t("In payment", "결제 중"),
+  waits: (position: string): string => t(`On the waitlist, position ${position}`, `예매 대기 ${position}번`),
+  moreWaiting: (count: string): string => t(`and ${count} more`, `외 ${count}명`),
+  buyerHistory: t("Buyer history", "구매자 이력"),
+  seatHistory: t("Seat history", "좌석 이력"),
+  status: t("Status", "상태"),
+  listPrice: t("List price", "정가"),
+  buyer: t("Buyer", "구매자"),
+  inState: (count: string, state: string): string => t(`${count} ${state.toLowerCase()}`, `${state} ${count}석`),
+  block: (some: number, all: number): string =>
+    t(`Block ${nameSome(some, all)}`, all === 1 ? "판매 보류" : `${some}석 판매 보류`),
+  unblock: (some: number, all: number): string =>
+    t(`Unblock ${nameSome(some, all)}`, all === 1 ? "보류 해제" : `${some}석 보류 해제`),
 };
 
 /** By the name of a `Change.Type`. */

@@ -1,0 +1,84 @@
+// The field that finds within one date, and what is open beside the hall: seats, matches, an order or all orders.
+
+import type { JSX } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import type { ShowingDate } from "../api/queries";
+import { navigate } from "../frame/route";
+import { OrderList } from "../orders/order-list";
+import { OrderPanel } from "../orders/order-panel";
+import { TEXT_CHARS_MAX } from "../orders/search-text";
+import { shorten } from "../text/format";
+import { words } from "../text/words";
+import { Button } from "../ui/button";
+import { addressOf } from "./address";
+import type { LiveSale } from "./live-sale";
+import { Matches } from "./matches";
+import { OneSeat, SeveralSeats } from "./seats";
+import { text } from "./words";
+
+export function Finder({ date, typed }: { date: ShowingDate; typed: string }): JSX.Element {
+  const input = useRef<HTMLInputElement>(null);
+  useLayoutEffect(() => {
+    if (input.current) input.current.value = typed;
+  }, [typed]);
+  const find = (event: Event): void => {
+    event.preventDefault();
+    const wanted = input.current?.value.trim();
+    navigate(addressOf(date, wanted ? { text: wanted } : undefined));
+  };
+  return (
+    <form class="live-finder" onSubmit={find}>
+      <input
+        ref={input}
+        type="search"
+        aria-label={text.find}
+        placeholder={text.find}
+        maxLength={TEXT_CHARS_MAX}
+        autocomplete="off"
+        spellcheck={false}
+      />
+    </form>
+  );
+}
+
+interface Props {
+  date: ShowingDate;
+  live: LiveSale;
+  seats: number[];
+  query: URLSearchParams;
+}
+
+function describe({ date, live, seats, query }: Props): [title: string, content: JSX.Element] {
+  const [order, typed] = [query.get("order"), query.get("text")];
+  if (order)
+    return [text.order(order), <OrderPanel name={`${date.performance.name}/orders/${order}`} {...{ date, seats }} />];
+  if (seats.length === 1) return [live.hallData.nameSeats(seats), <OneSeat {...{ date, live }} seat={seats[0]} />];
+  if (seats.length) return [live.hallData.nameSeats(seats), <SeveralSeats {...{ date, live, seats }} />];
+  if (typed) return [text.results(typed), <Matches {...{ date, typed }} hall={live.hallData} />];
+  return [
+    text.orders,
+    <OrderList date={date} onOpen={({ name }) => navigate(addressOf(date, { order: shorten(name) }))} />,
+  ];
+}
+
+export function Desk(props: Props): JSX.Element {
+  const root = useRef<HTMLElement>(null);
+  // The pressed link is gone, and on a phone this part is below the map.
+  useLayoutEffect(() => root.current?.focus(), []);
+  const close = (): void => {
+    root.current?.parentElement?.querySelector<HTMLElement>("a.button")?.focus();
+    navigate(addressOf(props.date));
+  };
+  const [title, content] = describe(props);
+  return (
+    <section class="part live-desk" aria-label={title} tabIndex={-1} ref={root}>
+      <div class="part-head">
+        <h2>{title}</h2>
+        <Button kind="close" aria-label={words.close} onPress={close}>
+          ×
+        </Button>
+      </div>
+      {content}
+    </section>
+  );
+}

@@ -1,0 +1,89 @@
+// The money that a date has brought in, after discounts and refunds: by category, and by where it was sold.
+
+import { useQuery } from "@tanstack/preact-query";
+import type { JSX } from "preact";
+import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
+import { SalesChannel } from "../../../api/earlybird/v1/orders_pb.js";
+import type { ReportLine } from "../../../api/earlybird/v1/payments_pb.js";
+import { SeatState } from "../../seat-state";
+import { api } from "../api/client";
+import { count, money, nameChannel } from "../text/format";
+import { SeatBar } from "../ui/seat-states";
+import { Table } from "../ui/table";
+import type { LiveSale } from "./live-sale";
+import { countByCategory } from "./places";
+import { text } from "./words";
+
+/** Each read goes through all orders of the date. */
+const REFRESH_MS = 10_000;
+
+export const useTakings = (performance: string): ReportLine[] | undefined =>
+  useQuery({
+    queryKey: ["live-takings", performance],
+    queryFn: async () => (await api.payments.getReport({ performance })).lines,
+    refetchInterval: REFRESH_MS,
+  }).data;
+
+export const sumOf = (lines: ReportLine[], field: "seatsSold" | "seatsReturned" | "keptMinor"): bigint =>
+  lines.reduce((sum, line) => sum + line[field], 0n);
+
+export function Categories({ live, lines }: { live: LiveSale; lines: ReportLine[] | undefined }): JSX.Element {
+  const { prices, performance } = live.sale;
+  const rows = countByCategory(live).map((counts, index) => {
+    const { category } = prices[index];
+    return { category, counts, lines: lines?.filter(line => line.category === category) };
+  });
+  return (
+    <Table
+      label={text.categories}
+      rows={rows}
+      columns={[
+        { head: text.category, cell: row => <b>{row.category}</b> },
+        { head: "", cell: row => <SeatBar counts={row.counts} /> },
+        { head: text.sold, isNumber: true, cell: row => count(row.counts[SeatState.SOLD]) },
+        { head: text.available, isNumber: true, cell: row => count(row.counts[SeatState.FREE]) },
+        {
+          head: text.netSales,
+          isNumber: true,
+          cell: row => (row.lines ? money(sumOf(row.lines, "keptMinor"), performance.currencyCode) : "–"),
+        },
+      ]}
+    />
+  );
+}
+
+/** A row for each channel of the public sale and of each allotment, so that complimentary tickets never count as sales. */
+export function Channels({
+  performance,
+  lines,
+}: {
+  performance: Performance;
+  lines: ReportLine[];
+}): JSX.Element | null {
+  if (lines.every(({ channel, allotment }) => channel === SalesChannel.ONLINE && !allotment)) return null;
+  const keyOf = ({ allotment, channel }: ReportLine): string => `${allotment} ${channel}`;
+  const rows = [...new Set(lines.map(keyOf))].sort().map(key => {
+    const group = lines.filter(line => keyOf(line) === key);
+    const [{ allotment, channel }] = group;
+    const source = performance.allotments.find(({ id }) => id === allotment)?.displayName || allotment;
+    return { source: source || text.publicSale, channel: nameChannel(channel), lines: group };
+  });
+  return (
+    <Table
+      label={text.takings}
+      rows={rows}
+      totals={[{ source: text.total, channel: "", lines }]}
+      columns={[
+        { head: text.source, cell: row => <b>{row.source}</b> },
+        { head: text.channel, cell: row => row.channel },
+        { head: text.tickets, isNumber: true, cell: row => count(sumOf(row.lines, "seatsSold")) },
+        { head: text.returned, isNumber: true, cell: row => count(sumOf(row.lines, "seatsReturned")) },
+        {
+          head: text.netSales,
+          isNumber: true,
+          cell: row => money(sumOf(row.lines, "keptMinor"), performance.currencyCode),
+        },
+      ]}
+    />
+  );
+}
