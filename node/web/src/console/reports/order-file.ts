@@ -1,0 +1,36 @@
+// The orders of a settlement as CSV.
+
+import { Order_State } from "../../../api/earlybird/v1/orders_pb.js";
+import { readPages } from "../../element/api";
+import { formatAmount } from "../../money.mjs";
+import { toLocal, toMs } from "../../time";
+import { api } from "../api/client";
+import { PAGE } from "../api/queries";
+import { needsRefundAccount } from "../orders/order-state";
+import { ORDER_STATES, words as orderWords } from "../orders/words";
+import { nameChannel, shorten } from "../text/format";
+import { downloadCsv } from "../ui/download";
+import type { SettledDate } from "./settlement-tables";
+import { words } from "./words";
+
+export async function downloadOrders(file: string, dates: SettledDate[]): Promise<void> {
+  const rows: unknown[][] = [words.orderColumns];
+  for (const { name: parent, startTime, timeZone } of dates) {
+    const local = (ms: number): string => (ms ? toLocal(ms, timeZone).replace("T", " ") : "");
+    const orders = await readPages(
+      pageToken => api.orders.listOrders({ parent, pageSize: PAGE, pageToken, oldestFirst: true, withNames: true }),
+      page => page.orders,
+    );
+    for (const order of orders) {
+      const state = needsRefundAccount(order) ? orderWords.needsAccount : ORDER_STATES[Order_State[order.state]];
+      rows.push([
+        ...[shorten(parent), local(toMs(startTime)), shorten(order.name), order.bookingReference],
+        ...[order.buyerName || order.buyerId, local(toMs(order.createTime)), nameChannel(order.channel)],
+        ...[state?.toLowerCase(), order.seats.length, order.seatsLeft.length],
+        ...[order.amountMinor, order.refundedMinor].map(minor => formatAmount(minor, order.currencyCode)),
+        ...[order.currencyCode, order.reference],
+      ]);
+    }
+  }
+  downloadCsv(file, rows);
+}

@@ -1,0 +1,26 @@
+// Periods of calendar days. A day is written as 2027-05-01, and has no time zone.
+
+import { timestampFromMs } from "@bufbuild/protobuf/wkt";
+import { DAY_MS } from "../api/queries";
+import { date } from "../text/format";
+
+export interface Days {
+  firstDay: string;
+  lastDay: string;
+}
+
+const writeDay = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
+
+export const showDay = (day: string): string => date(timestampFromMs(Date.parse(day)), "UTC");
+
+export function findDay(today: string, daysBack: number): Days {
+  const day = writeDay(Date.parse(today) - daysBack * DAY_MS);
+  return { firstDay: day, lastDay: day };
+}
+
+/** The month, quarter or year of `today`, which has so many `months`, or the one `back` before it. */
+export function findMonths(today: string, months: 1 | 3 | 12, back: number): Days {
+  const [year, month] = today.split("-").map(Number);
+  const first = (Math.floor((month - 1) / months) - back) * months;
+  return { firstDay: writeDay(Date.UTC(year, first, 1)), lastDay: writeDay(Date.UTC(year, first + months, 0)) };
+}

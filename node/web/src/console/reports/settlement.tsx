@@ -1,0 +1,146 @@
+// The settlement of one date or of a whole show, and the page that leads to them.
+
+import { timestampFromMs } from "@bufbuild/protobuf/wkt";
+import { useQuery } from "@tanstack/preact-query";
+import type { ComponentChildren, JSX } from "preact";
+import { SearchShowsRequest_Order, type Show } from "../../../api/earlybird/v1/shows_pb.js";
+import { readPages } from "../../element/api";
+import { toMs } from "../../time";
+import { api } from "../api/client";
+import { type ShowingDate, useSeller, useShowOf, useVenues } from "../api/queries";
+import type { PageProps } from "../frame/route";
+import { BROWSER_ZONE, date, shorten } from "../text/format";
+import { words as common } from "../text/words";
+import { Action } from "../ui/action";
+import { DateChooser } from "../ui/date-chooser";
+import { DatePage } from "../ui/date-page";
+import { Choice, type Option } from "../ui/fields";
+import { useForm } from "../ui/form";
+import { Loaded } from "../ui/loaded";
+import { Page } from "../ui/page";
+import { downloadOrders } from "./order-file";
+import { readSettlement, type SettledDate } from "./settlement-tables";
+import { Sheet } from "./sheet";
+import { words } from "./words";
+
+interface Props {
+  name: string;
+  dates: SettledDate[];
+  link: ComponentChildren;
+}
+
+const SettlementSheet = ({ name, dates, link }: Props): JSX.Element => (
+  <Sheet
+    name={`settlement-${shorten(name)}`}
+    variant={dates.map(each => [each.name, toMs(each.startTime), each.timeZone, each.isCancelled]).join()}
+    read={() => readSettlement(name, dates)}
+    hint={words.settlementHint}
+    tools={
+      <>
+        <Action label={words.ordersCsv} isRead run={() => downloadOrders(`orders-${shorten(name)}.csv`, dates)} />
+        {link}
+      </>
+    }
+  />
+);
+
+function OneDate({ performance, timeZone }: ShowingDate): JSX.Element {
+  const { data: show } = useShowOf(performance);
+  const { name, startTime, cancellation } = performance;
+  return (
+    <SettlementSheet
+      name={name}
+      dates={[{ name, startTime, timeZone, isCancelled: !!cancellation }]}
+      link={show && <a href={`#/${show.name}/settlement`}>{words.wholeShow}</a>}
+    />
+  );
+}
+
+export const DateSettlement = ({ params }: PageProps): JSX.Element => (
+  <DatePage id={params.id} tab="/settlement">
+    {date => <OneDate {...date} />}
+  </DatePage>
+);
+
+/** The time zone of a hall by its name. Undefined until the halls are read. */
+function useZoneOf(): { zoneOf?: (venue: string) => string; error: unknown } {
+  const [venues, seller] = [useVenues(), useSeller()];
+  const zoneOf = (name: string): string =>
+    venues.data?.find(each => each.name === name)?.timeZone || seller.data?.timeZone || BROWSER_ZONE;
+  return { zoneOf: venues.data && seller.data && zoneOf, error: venues.error ?? seller.error };
+}
+
+export function ShowSettlement({ params }: PageProps): JSX.Element {
+  const name = `shows/${params.id}`;
+  const { data: show, error } = useQuery({
+    queryKey: ["settled-show", name],
+    queryFn: () => api.shows.getShow({ name }),
+  });
+  const { zoneOf, error: zoneError } = useZoneOf();
+  const dates =
+    zoneOf &&
+    show?.dates
+      .map(({ performance, startTime, venue, cancelled }) => ({
+        name: performance,
+        startTime,
+        timeZone: zoneOf(venue),
+        isCancelled: cancelled,
+      }))
+      .sort((a, b) => toMs(a.startTime) - toMs(b.startTime));
+  return (
+    <Page
+      title={show ? words.settlementOf(show.title) : common.settlement}
+      tools={show && <a href={`#/${name}`}>{common.allDates}</a>}
+    >
+      <Loaded query={{ data: dates, error: error ?? zoneError }}>
+        {dates => <SettlementSheet name={name} dates={dates} link={null} />}
+      </Loaded>
+    </Page>
+  );
+}
+
+function ShowChoice({ shows }: { shows: Show[] }): JSX.Element | null {
+  const form = useForm("settled-show", { show: shows[0]?.name ?? "" }, "page");
+  const { zoneOf } = useZoneOf();
+  // The first day tells a show from its revival.
+  const options = shows.map(
+    ({ name, title, dates: [first] }): Option => [
+      name,
+      [title, first && date(first.startTime, zoneOf?.(first.venue) ?? "")].filter(Boolean).join(" · "),
+    ],
+  );
+  return shows.length ? (
+    <>
+      <div class="acts report-show">
+        <Choice form={form} name="show" label={words.chooseShow} options={options} />
+        <a class="button" href={`#/${form.values.show}/settlement`}>
+          {words.openSettlement}
+        </a>
+      </div>
+      <p class="hint">{words.orDate}</p>
+    </>
+  ) : null;
+}
+
+export function SettlementChooser(): JSX.Element {
+  const shows = useQuery({
+    queryKey: ["settled-shows"],
+    queryFn: () =>
+      readPages(
+        pageToken =>
+          api.shows.searchShows({
+            fromTime: timestampFromMs(1_000),
+            order: SearchShowsRequest_Order.NEWEST,
+            pageSize: 100,
+            pageToken,
+          }),
+        page => page.shows,
+      ),
+  });
+  return (
+    <Page title={common.settlement}>
+      <Loaded query={shows}>{all => <ShowChoice shows={all} />}</Loaded>
+      <DateChooser suffix="/settlement" />
+    </Page>
+  );
+}

@@ -1,0 +1,94 @@
+// Shows a report, prints it, and saves it as CSV.
+
+import { useQuery } from "@tanstack/preact-query";
+import type { ComponentChildren, JSX } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { shorten } from "../text/format";
+import { Action } from "../ui/action";
+import { downloadCsv } from "../ui/download";
+import { Loaded } from "../ui/loaded";
+import { Section } from "../ui/page";
+import { Table } from "../ui/table";
+import { type SheetRow, type SheetTable, showCell, writeTables } from "./cells";
+import { words } from "./words";
+import "./reports.css";
+
+export interface Report {
+  tables: SheetTable[];
+  damagedOrders: string[];
+}
+
+function ReportTable({ title, names, figures, rows, totals }: SheetTable): JSX.Element {
+  const columns = [...names, ...figures].map((head, index) => ({
+    head,
+    isNumber: index >= names.length,
+    cell: ({ cells, currency }: SheetRow): string => showCell(cells[index], currency),
+  }));
+  return (
+    <Section title={title}>
+      {rows.length ? (
+        <Table label={title} columns={columns} rows={rows} totals={totals} />
+      ) : (
+        <p class="hint">{words.nothingSold}</p>
+      )}
+    </Section>
+  );
+}
+
+interface Props {
+  /** The name of the CSV file without its ending. */
+  name: string;
+  /** What else tells this report from others in the cache. */
+  variant?: string;
+  read: () => Promise<Report>;
+  hint: string;
+  tools?: ComponentChildren;
+}
+
+export function Sheet({ name, variant, read, hint, tools }: Props): JSX.Element {
+  const query = useQuery({
+    queryKey: ["report", name, variant],
+    queryFn: read,
+    gcTime: 0,
+    refetchOnWindowFocus: false,
+  });
+  const [prints, setPrints] = useState(0);
+  // An effect runs when the page has the new figures.
+  useEffect(() => {
+    if (prints) print();
+  }, [prints]);
+  // Paper and files have the sales up to this moment.
+  const reread = async (): Promise<SheetTable[]> => (await query.refetch({ throwOnError: true })).data?.tables ?? [];
+  return (
+    <Loaded query={query}>
+      {({ tables, damagedOrders }) => (
+        <div class="report-sheet">
+          <div class="acts screen">
+            <Action label={words.print} isRead run={reread} onDone={() => setPrints(prints + 1)} />
+            <Action
+              label={words.csv}
+              isRead
+              run={async () => downloadCsv(`${name}.csv`, writeTables(await reread()))}
+            />
+            <Action label={words.refresh} isRead run={reread} />
+            {tools}
+          </div>
+          {damagedOrders.length > 0 && (
+            <p class="acts danger" role="alert">
+              {words.damaged}
+              {damagedOrders.map(order => (
+                <a key={order} href={`#/${order}`}>
+                  {words.order(shorten(order))}
+                </a>
+              ))}
+            </p>
+          )}
+          {tables.map(table => (
+            <ReportTable key={table.title} {...table} />
+          ))}
+          <p class="hint">{hint}</p>
+        </div>
+      )}
+    </Loaded>
+  );
+}
