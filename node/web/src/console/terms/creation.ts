@@ -1,0 +1,52 @@
+// Creates a checked show. Its dates are drafts until the last step, and each step can be repeated, also in another tab.
+
+import { api } from "../api/client";
+import { unless } from "../api/problem";
+import { createAccess, createPromo, freePromoCode } from "../codes/code-requests";
+import { shorten } from "../text/format";
+import { callForEach } from "./batches";
+import type { ShowPlan } from "./show-plan";
+
+/** Stores the show without dates. This takes its id, so every date that later has this id in its own belongs to it. */
+export async function reserveShow({ show, origin }: ShowPlan, requestId: string): Promise<void> {
+  await api.shows.createShow({ showId: origin.id, show: { ...show, dates: [] }, requestId });
+}
+
+/** `onProgress` gets a share from 0 to 1. */
+export async function completeShow(
+  plan: ShowPlan,
+  isForSale: boolean,
+  onProgress: (share: number) => void,
+): Promise<void> {
+  const { show, dates, promos, accesses } = plan;
+  let done = 0;
+  const advance = (): void => onProgress(++done / (dates.length * (isForSale ? 2 : 1)));
+  await callForEach(dates, date => {
+    const request = { performanceId: shorten(date.name), performance: { ...date, draft: true } };
+    return unless(api.catalog.createPerformance(request), "PERFORMANCE_EXISTS").then(advance);
+  });
+  const stored = await api.shows.getShow({ name: show.name });
+  if (!stored.dates.length) await api.shows.updateShow({ show, updateMask: { paths: ["dates"] } });
+  for (const promo of promos) await createPromo(promo);
+  // These come last, because a code cannot leave its set again.
+  for (const access of accesses) await createAccess(access);
+  if (!isForSale) return;
+  await callForEach(dates, ({ name }) =>
+    api.admin
+      .updatePerformance({ performance: { name, draft: false }, updateMask: { paths: ["draft"] } })
+      .then(advance),
+  );
+}
+
+/** Deletes what an interrupted creation has left. If a date is published, it deletes nothing and returns false. */
+export async function undoShow({ show, dates, promos }: ShowPlan): Promise<boolean> {
+  const found = await callForEach(dates, ({ name }) =>
+    unless(api.catalog.getPerformance({ name }), "PERFORMANCE_NOT_FOUND"),
+  );
+  const stored = found.filter(date => date !== null);
+  if (stored.some(date => !date.draft)) return false;
+  for (const { campaign } of promos) await unless(freePromoCode(campaign.name), "CAMPAIGN_NOT_FOUND");
+  await callForEach(stored, ({ name }) => api.admin.deletePerformance({ name }));
+  await unless(api.shows.deleteShow({ name: show.name }), "SHOW_NOT_FOUND");
+  return true;
+}

@@ -1,0 +1,142 @@
+// Edits the terms of one date, or of all dates of a run in one hall.
+
+import { useQuery } from "@tanstack/preact-query";
+import type { JSX } from "preact";
+import { useMemo, useState } from "preact/hooks";
+import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
+import { readPages } from "../../element/api";
+import { api } from "../api/client";
+import { Refusal, readProblem, unless } from "../api/problem";
+import { PAGE } from "../api/queries";
+import { day } from "../text/format";
+import { words as shared } from "../text/words";
+import { Action } from "../ui/action";
+import { findRefused } from "../ui/field-errors";
+import { Field, Tick, TimeField } from "../ui/fields";
+import { callForEach } from "./batches";
+import { type DatePlan, findUsualTerms, planDate } from "./edit-plan";
+import { EditReview } from "./edit-review";
+import { PhaseFields } from "./phase-fields";
+import { PriceFields } from "./price-fields";
+import { RuleFields } from "./rule-fields";
+import { Unsaved } from "./unsaved";
+import { useEdits } from "./use-edits";
+import { type Place, showTerms } from "./values";
+import { words } from "./words";
+
+interface Props {
+  /** The name of the show or of the date. */
+  subject: string;
+  dates: Performance[];
+  place: Place;
+  /** Reads the dates afresh. */
+  read: () => Promise<Performance[]>;
+}
+
+/** Says which date of a run the node has refused. */
+function nameRefusedDate(error: unknown, date: Performance, timeZone: string): unknown {
+  const problem = readProblem(error);
+  if (problem.isUnknown) return error;
+  return new Refusal(
+    `${day(date.startTime, timeZone)}: ${problem.message}`,
+    findRefused(document.body, error, problem),
+  );
+}
+
+export function EditForm({ subject, dates, place, read }: Props): JSX.Element {
+  const { venue, hall, timeZone, currency } = place;
+  const isRun = subject.startsWith("shows/");
+  const usual = useMemo(() => findUsualTerms(dates.map(date => showTerms(date, place))), [dates, timeZone]);
+  const { stored, form, seen, edits } = useEdits(`edit ${subject} ${venue.name} ${currency}`, usual);
+  const [hasOthers, setHasOthers] = useState(false);
+  const [progress, setProgress] = useState<number | null>(null);
+  const { data: rooms = [] } = useQuery({
+    queryKey: ["rooms-of-terms"],
+    queryFn: () =>
+      readPages(
+        pageToken => api.waitingRooms.listWaitingRooms({ pageSize: PAGE, pageToken }),
+        page => page.waitingRooms,
+      ),
+  });
+
+  async function review(): Promise<DatePlan[]> {
+    if (!edits.length) throw new Refusal(words.untouched);
+    const plans = (await read()).map(date => planDate(date, place, form.values, edits, stored.values.overwrites));
+    const { categories, capacity } = venue;
+    await callForEach(
+      plans.filter(plan => plan.paths.length),
+      ({ performance, paths }) =>
+        api.catalog
+          .validatePerformance({
+            performance,
+            updateMask: { paths },
+            venue: { categories, capacity, timeZone: venue.timeZone },
+          })
+          .catch(error => Promise.reject(isRun ? nameRefusedDate(error, performance, timeZone) : error)),
+    );
+    setHasOthers(plans.some(plan => plan.kept.length));
+    return plans;
+  }
+
+  async function save(_requestId: string, plans: DatePlan[]): Promise<number> {
+    const changing = plans.filter(plan => plan.paths.length);
+    // Success would empty the form, although nothing of it is saved.
+    if (!changing.length && plans.some(plan => plan.kept.length)) throw new Refusal(words.nothingChanges);
+    let done = 0;
+    await callForEach(changing, async ({ performance, paths, requestId }) => {
+      const updating = api.admin.updatePerformance({ performance, updateMask: { paths }, requestId });
+      if (!(await unless(updating, "ETAG_MISMATCH"))) throw new Refusal(words.changedMeanwhile);
+      setProgress(++done / changing.length);
+    }).finally(() => setProgress(null));
+    setHasOthers(false);
+    return changing.length;
+  }
+
+  const done = (count: number): JSX.Element => (
+    <>
+      {isRun ? words.saved(count) : shared.saved}{" "}
+      <a href={isRun ? `#/${subject}` : `#/${subject}/manage`}>{isRun ? words.backToShow : words.backToDate}</a>
+    </>
+  );
+
+  return (
+    <div class="stack terms-form">
+      <p class="hint">{words.editHint(timeZone, currency)}</p>
+      <Unsaved form={stored} />
+      <Action
+        label={words.review}
+        form={stored}
+        review={review}
+        confirm={plans => <EditReview {...{ plans, place, rooms }} versions={[form.values, seen]} />}
+        confirmLabel={shared.save}
+        run={save}
+        done={done}
+      >
+        {!isRun && (
+          <div class="fields">
+            <Field
+              form={form}
+              name="name"
+              label={words.name}
+              required
+              maxLength={200}
+              refusals="performance.display_name"
+            />
+            <TimeField
+              form={form}
+              name="start"
+              label={words.start}
+              hint={words.startHint}
+              refusals="performance.start_time performance.relative_times"
+            />
+          </div>
+        )}
+        <PriceFields form={form} categories={venue.categories} />
+        <PhaseFields form={form} rooms={rooms} />
+        <RuleFields form={form} hall={hall} />
+        {(hasOthers || stored.values.overwrites) && <Tick form={stored} name="overwrites" label={words.overwrite} />}
+      </Action>
+      {progress !== null && <progress aria-label={words.progress} value={progress} />}
+    </div>
+  );
+}

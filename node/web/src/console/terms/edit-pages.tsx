@@ -1,0 +1,125 @@
+// The pages that edit all upcoming dates of a show, and one date.
+
+import { useQuery } from "@tanstack/preact-query";
+import type { JSX } from "preact";
+import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
+import type { Show, ShowDate } from "../../../api/earlybird/v1/shows_pb.js";
+import { toMs } from "../../time";
+import { api } from "../api/client";
+import { unless } from "../api/problem";
+import { readDate, type ShowingDate, useDate } from "../api/queries";
+import type { PageProps } from "../frame/route";
+import { useHall } from "../live/hall-data";
+import { shorten } from "../text/format";
+import { nameStart } from "../ui/date-page";
+import { Loaded } from "../ui/loaded";
+import { Page, Tabs } from "../ui/page";
+import { callForEach } from "./batches";
+import { EditForm } from "./edit-form";
+import { words } from "./words";
+
+interface Run {
+  show: Show;
+  /** A date for each hall and currency, by its name in the address. Prices and seats fit only one of them. */
+  parts: Map<string, ShowDate>;
+  part: string;
+  dates: Performance[];
+  first: ShowingDate | undefined;
+}
+
+const namePart = (date: ShowDate): string => `${shorten(date.venue)}.${date.currencyCode}`;
+
+async function readRun(name: string, asked: string | null): Promise<Run> {
+  const show = await api.shows.getShow({ name });
+  const upcoming = show.dates
+    .filter(date => !date.cancelled && (!date.startTime || toMs(date.startTime) > Date.now()))
+    .sort((a, b) => toMs(a.startTime) - toMs(b.startTime));
+  const parts = new Map(upcoming.map(date => [namePart(date), date]));
+  const part = asked && parts.has(asked) ? asked : [...parts.keys()][0];
+  const found = await callForEach(
+    upcoming.filter(date => namePart(date) === part),
+    date => unless(api.catalog.getPerformance({ name: date.performance }), "PERFORMANCE_NOT_FOUND"),
+  );
+  // The show's copy of its dates is some seconds old.
+  const dates = found.filter(date => date !== null).filter(date => !date.cancellation);
+  return { show, parts, part, dates, first: dates[0] && (await readDate(dates[0].name)) };
+}
+
+type EditorProps = Omit<Parameters<typeof EditForm>[0], "place"> & { first: ShowingDate };
+
+function Editor({ first: { performance, venue, timeZone }, ...props }: EditorProps): JSX.Element {
+  return (
+    <Loaded query={useHall(venue.name)}>
+      {hall => <EditForm {...props} place={{ venue, hall, timeZone, currency: performance.currencyCode }} />}
+    </Loaded>
+  );
+}
+
+export function EditShowPage({ params, query }: PageProps): JSX.Element {
+  const [name, asked] = [`shows/${params.id}`, query.get("hall")];
+  // Without a cache, the form never begins with the values of an earlier visit.
+  const run = useQuery({ queryKey: ["run-terms", name, asked], queryFn: () => readRun(name, asked), gcTime: 0 });
+  const subtitle = run.data && (
+    <>
+      <a href={`#/${name}`}>{run.data.show.title}</a> · {words.countDates(run.data.dates.length)}
+    </>
+  );
+  return (
+    <Page title={words.editAll} subtitle={subtitle}>
+      <Loaded query={run}>
+        {({ parts, part, dates, first }) => (
+          <>
+            {parts.size > 1 && (
+              <div class="stack">
+                <p>{words.hallsHint}</p>
+                <Tabs
+                  label={words.hall}
+                  tabs={[...parts].map(([key, date]) => ({
+                    path: `/${name}/edit?hall=${key}`,
+                    label: `${date.venueDisplayName} (${date.currencyCode})`,
+                    isCurrent: key === part,
+                  }))}
+                />
+              </div>
+            )}
+            {first ? (
+              <Editor
+                key={part}
+                subject={name}
+                {...{ dates, first }}
+                read={async () => (await readRun(name, part)).dates}
+              />
+            ) : (
+              <p class="empty">{words.noUpcoming}</p>
+            )}
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+export function EditDatePage({ params }: PageProps): JSX.Element {
+  const name = `performances/${params.id}`;
+  const query = useDate(name);
+  const subtitle = query.data && (
+    <>
+      <a href={`#/${name}/manage`}>{query.data.performance.displayName}</a> · {nameStart(query.data)} ·{" "}
+      {query.data.venue.displayName}
+    </>
+  );
+  const read = async (): Promise<Performance[]> => [await api.catalog.getPerformance({ name })];
+  return (
+    <Page title={words.editOne} subtitle={subtitle}>
+      <Loaded query={query}>
+        {date =>
+          date.performance.cancellation ? (
+            <p class="empty">{words.isCancelled}</p>
+          ) : (
+            <Editor subject={name} dates={[date.performance]} first={date} read={read} />
+          )
+        }
+      </Loaded>
+    </Page>
+  );
+}

@@ -1,0 +1,79 @@
+// Shows what an edit will change, and names the dates that it leaves alone.
+
+import type { JSX } from "preact";
+import type { WaitingRoom } from "../../../api/earlybird/v1/waiting_rooms_pb.js";
+import { day } from "../text/format";
+import { words as shared } from "../text/words";
+import type { DatePlan, Finding } from "./edit-plan";
+import { nameTerm, nameValue } from "./edit-texts";
+import type { Place, Terms } from "./values";
+import { words } from "./words";
+
+const NAMED_MAX = 12;
+
+interface Props {
+  plans: DatePlan[];
+  /** The form's values after and before the edits. */
+  versions: Terms[];
+  place: Place;
+  rooms: WaitingRoom[];
+}
+
+function FindingList({ kind, plans, versions, place, rooms }: Props & { kind: "changed" | "kept" }): JSX.Element {
+  const groups = new Map<string, Finding[]>();
+  for (const finding of plans.flatMap(plan => plan[kind])) {
+    const key = JSON.stringify([finding.path, finding.from]);
+    groups.set(key, [...(groups.get(key) ?? []), finding]);
+  }
+  const nameDates = (group: Finding[]): string => {
+    // Most dates need no names, but the exceptions do.
+    if (group.length > 1 && (group.length === plans.length || (kind === "changed" && group.length > plans.length / 2)))
+      return words.countDates(group.length);
+    const named = group.slice(0, NAMED_MAX).map(({ date }) => day(date.startTime, place.timeZone) || shared.noStart);
+    return named.join(" · ") + (group.length > NAMED_MAX ? ` ${words.andMore(group.length - NAMED_MAX)}` : "");
+  };
+  return (
+    <ul class="rows terms-changes" aria-label={kind === "changed" ? words.changes : words.kept}>
+      {[...groups].map(([key, group]) => {
+        const [{ path, from, to }] = group;
+        return (
+          <li key={key}>
+            <div>{nameTerm(path, versions)}</div>
+            <div>
+              {nameValue(path, from, place.currency, rooms)}
+              {kind === "changed" && (
+                <>
+                  {" "}
+                  → <b>{nameValue(path, to, place.currency, rooms)}</b>
+                </>
+              )}
+            </div>
+            {plans.length > 1 && <div class="hint">{nameDates(group)}</div>}
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
+
+export function EditReview(props: Props): JSX.Element {
+  const { plans } = props;
+  return (
+    <>
+      <h2>{words.changes}</h2>
+      {plans.some(plan => plan.paths.length) ? (
+        <FindingList {...props} kind="changed" />
+      ) : (
+        <p>{words.nothingChanges}</p>
+      )}
+      {plans.some(plan => plan.paths.includes("start_time")) && <p class="hint">{words.followStart}</p>}
+      {plans.some(plan => plan.kept.length) && (
+        <>
+          <h2>{words.kept}</h2>
+          <p class="hint">{words.keptHint}</p>
+          <FindingList {...props} kind="kept" />
+        </>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,73 @@
+// The fields of prices, fee, tax and ticket types.
+
+import type { ComponentChildren, JSX } from "preact";
+import { createUuid } from "../../element/api";
+import { Field, Rows, Tick } from "../ui/fields";
+import type { Form } from "../ui/form";
+import { Group } from "./groups";
+import type { Prices, Terms } from "./values";
+import { words } from "./words";
+
+interface Props {
+  form: Form<Terms>;
+  categories: string[];
+  /** The field of the currency, where it can be chosen. */
+  children?: ComponentChildren;
+}
+
+export function PriceFields({ form, categories, children }: Props): JSX.Element {
+  const listPrices = (prices: Form<Prices>, list: string, required: boolean): JSX.Element[] =>
+    categories.map((category, index) => (
+      <Field
+        key={category}
+        form={prices}
+        name={category}
+        label={words.priceOf(category)}
+        inputMode="decimal"
+        required={required}
+        refusals={required ? `${list}[${index}]` : list}
+      />
+    ));
+  const blank = { key: createUuid(), name: "", prices: {}, grades: "", isCounterOnly: false, waivesFee: false };
+  return (
+    <>
+      <Group title={words.prices}>
+        <div class="fields">{listPrices(form.group("prices"), "performance.prices", true)}</div>
+        <div class="fields">
+          {children}
+          <Field
+            form={form}
+            name="fee"
+            label={words.fee}
+            inputMode="decimal"
+            refusals="performance.booking_fee_minor"
+          />
+          <Field form={form} name="tax" label={words.taxPercent} inputMode="decimal" refusals="performance.tax_rates" />
+          <Field
+            form={form}
+            name="taxName"
+            label={words.taxName}
+            maxLength={200}
+            refusals="performance.tax_rates[0].name"
+          />
+        </div>
+      </Group>
+      <Group title={words.types} hint={words.typesHint}>
+        <Rows form={form} name="types" addLabel={words.addType} blank={blank}>
+          {(row, index) => {
+            const path = `performance.ticket_types[${index}]`;
+            return (
+              <>
+                <Field form={row} name="name" label={words.type} required maxLength={200} refusals={path} />
+                {listPrices(row.group("prices"), `${path}.prices`, false)}
+                <Field form={row} name="grades" label={words.grades} refusals={`${path}.grades`} />
+                <Tick form={row} name="isCounterOnly" label={words.counterOnly} />
+                <Tick form={row} name="waivesFee" label={words.waivesFee} />
+              </>
+            );
+          }}
+        </Rows>
+      </Group>
+    </>
+  );
+}

@@ -1,0 +1,150 @@
+// The fields of the rarer terms: allotments, refunds, transfer, resale and limits.
+
+import type { JSX } from "preact";
+import { createUuid } from "../../element/api";
+import { CodeField } from "../codes/code-fields";
+import type { HallData } from "../live/hall-data";
+import { words as shared } from "../text/words";
+import { Choice, Field, Rows, Tick } from "../ui/fields";
+import type { Form, NameOf } from "../ui/form";
+import { Fold } from "./groups";
+import { MomentField } from "./moment-field";
+import { BLANK_STEP, type Refunds } from "./refunds";
+import type { AllotmentRow, Terms } from "./values";
+import { words } from "./words";
+
+const POLICY = "performance.refund_policy";
+
+interface Props {
+  form: Form<Terms>;
+  hall: HallData | undefined;
+  /** The codes of an existing show are on the show's page. */
+  hasCodes?: boolean;
+}
+
+function AllotmentFields({ form, hall, hasCodes }: Props): JSX.Element {
+  const release = { unit: "none", value: "" } as const;
+  const blank: AllotmentRow = { key: createUuid(), name: "", seats: "", release, grades: "", code: "" };
+  const hint = hall && words.allotmentsHint(hall.names.name(0));
+  return (
+    <Fold title={words.allotments} hint={hint} isUsed={form.values.allotments.length > 0}>
+      <Rows form={form} name="allotments" addLabel={words.addAllotment} blank={blank}>
+        {(row, index) => {
+          const path = `performance.allotments[${index}]`;
+          return (
+            <>
+              <Field form={row} name="name" label={words.allotment} required maxLength={200} refusals={path} />
+              <Field
+                form={row}
+                name="seats"
+                label={shared.seats}
+                required
+                spellcheck={false}
+                refusals={`${path}.seats`}
+              />
+              <MomentField
+                form={row.group("release")}
+                label={words.release}
+                refusals={`${path}.release_time`}
+                isOptional
+              />
+              <Field form={row} name="grades" label={words.allotmentGrades} refusals={`${path}.grades`} />
+              {hasCodes && <CodeField form={row} name="code" label={words.accessCode} />}
+            </>
+          );
+        }}
+      </Rows>
+    </Fold>
+  );
+}
+
+function OwnRefundFields({ form }: { form: Form<Refunds> }): JSX.Element {
+  return (
+    <>
+      <div class="fields">
+        <MomentField
+          form={form.group("ends")}
+          label={words.refundsEnd}
+          refusals={`${POLICY}.close_time ${POLICY}.close_before_start`}
+        />
+        {form.values.ends.unit === "days" && <Field form={form} name="endsAt" label={words.endsAt} type="time" />}
+      </div>
+      <p class="hint">{words.stepsHint}</p>
+      <Rows form={form} name="steps" addLabel={words.addStep} blank={BLANK_STEP}>
+        {(row, index) => (
+          <>
+            {(["daysBefore", "daysAfter", "hoursAfter", "percent", "perSeat"] as const).map(name => (
+              <Field
+                key={name}
+                form={row}
+                name={name}
+                label={words.step[name]}
+                inputMode="decimal"
+                refusals={`${POLICY}.steps[${index}]`}
+              />
+            ))}
+            <Tick form={row} name="returnsFee" label={words.step.returnsFee} />
+          </>
+        )}
+      </Rows>
+      <div class="fields">
+        <Field form={form} name="percent" label={words.otherPercent} inputMode="decimal" />
+        <Field
+          form={form}
+          name="perSeat"
+          label={words.otherPerSeat}
+          inputMode="decimal"
+          refusals={`${POLICY}.fee_per_seat_minor`}
+        />
+      </div>
+    </>
+  );
+}
+
+export function RuleFields(props: Props): JSX.Element {
+  const { form } = props;
+  const { refunds, hasTransfer, hasResale } = form.values;
+  const number = (name: NameOf<Terms, string> & keyof typeof words, field: string, hint?: string): JSX.Element => (
+    <Field
+      form={form}
+      name={name}
+      label={words[name]}
+      hint={hint}
+      inputMode="decimal"
+      refusals={`performance.${field}`}
+    />
+  );
+  return (
+    <>
+      <AllotmentFields {...props} />
+      <Fold title={words.afterPurchase} isUsed={refunds.kind !== "untilStart" || hasTransfer || hasResale}>
+        <div class="fields">
+          <Choice
+            form={form.group("refunds")}
+            name="kind"
+            label={words.refunds}
+            options={Object.entries(words.refundKinds)}
+            refusals={POLICY}
+          />
+          {number("exchanges", "exchanges_max")}
+        </div>
+        {refunds.kind === "own" && <OwnRefundFields form={form.group("refunds")} />}
+        <Tick form={form} name="hasTransfer" label={words.hasTransfer} />
+        {hasTransfer && <div class="fields">{number("transferHours", "transfer_policy")}</div>}
+        <Tick form={form} name="hasResale" label={words.hasResale} />
+        {hasResale && <div class="fields">{number("resaleHours", "resale_policy")}</div>}
+      </Fold>
+      <Fold title={words.limits} hint={words.limitsHint}>
+        <div class="fields">
+          {number("seatsPerOrder", "limits.seats_per_hold_max")}
+          {number("seatsPerBuyer", "limits.seats_per_buyer_max")}
+          {number("holdMinutes", "limits.hold_ttl")}
+          {number("holdTotalMinutes", "limits.hold_total_max")}
+          {number("waitlistEntries", "limits.waitlist_entries_per_buyer_max")}
+          {number("offerHours", "offer_ttl_max", words.offerHint)}
+        </div>
+        <Tick form={form} name="needsSignIn" label={words.needsSignIn} refusals="performance.sign_in_required" />
+      </Fold>
+    </>
+  );
+}

@@ -1,0 +1,77 @@
+// Finds a free id for a new show, and has the node check all its parts. It changes nothing.
+
+import { timestampFromMs } from "@bufbuild/protobuf/wkt";
+import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
+import { readPages } from "../../element/api";
+import { toMs } from "../../time";
+import { api } from "../api/client";
+import {
+  addOrganiser,
+  createFallbackId,
+  findOrganiser,
+  ID_ATTEMPTS_MAX,
+  suggestId,
+  WHOLE_ID_CHARS_MAX,
+} from "../api/ids";
+import { Refusal, unless } from "../api/problem";
+import { PAGE } from "../api/queries";
+import { validateCodes } from "../codes/code-requests";
+import type { Form } from "../ui/form";
+import { callForEach } from "./batches";
+import { MINUTE_MS } from "./moments";
+import { type NewShow, planShow, type ShowPlan } from "./show-plan";
+import { nameLocal } from "./starts";
+import type { Place } from "./values";
+import { words } from "./words";
+
+/** A typed id is the only one. One that is derived from the title gets a number if it is taken, as for a revival. */
+function listIds(form: Form<NewShow>, organiser: string): string[] {
+  const typed = form.text("id");
+  const id = addOrganiser(typed || suggestId(form.text("name"), createFallbackId("show")), organiser);
+  if (typed) {
+    const isValid = /^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(id) && id.length <= WHOLE_ID_CHARS_MAX;
+    return isValid ? [id] : form.refuse("id", words.noId(WHOLE_ID_CHARS_MAX - id.length + typed.length));
+  }
+  return Array.from({ length: ID_ATTEMPTS_MAX }, (_, index) => {
+    const number = index ? `-${index + 1}` : "";
+    return id.slice(0, WHOLE_ID_CHARS_MAX - number.length).replace(/-$/, "") + number;
+  });
+}
+
+async function validate(plan: ShowPlan, { venue }: Place): Promise<ShowPlan> {
+  const { show, dates, promos, accesses } = plan;
+  const { categories, capacity, timeZone } = venue;
+  await api.shows.validateShow({ show, isNew: true, plannedPerformances: dates.map(date => date.name) });
+  await callForEach(dates, performance =>
+    api.catalog.validatePerformance({ performance, venue: { categories, capacity, timeZone } }),
+  );
+  await validateCodes(promos, accesses);
+  return plan;
+}
+
+export async function checkShow(form: Form<NewShow>, place: Place): Promise<ShowPlan> {
+  const nowMs = Math.floor(Date.now() / MINUTE_MS) * MINUTE_MS;
+  for (const id of listIds(form, findOrganiser(place.venue.name))) {
+    const checking = validate(planShow(form, place, { id, nowMs }), place);
+    const plan = await unless(checking, "SHOW_EXISTS", "PERFORMANCE_EXISTS", "CAMPAIGN_EXISTS");
+    if (plan) return plan;
+  }
+  return form.refuse("id", words.idTaken);
+}
+
+/** Refuses a show that would sell the same seats a second time. True if only drafts have its title, hall and a start. */
+export async function checkTwins({ dates, starts }: ShowPlan): Promise<boolean> {
+  const [{ venue, displayName }] = dates;
+  const stored = await readPages(
+    pageToken => api.catalog.listPerformances({ pageSize: PAGE, pageToken, fromTime: timestampFromMs(starts[0].ms) }),
+    page => page.performances,
+  );
+  const findStart = (date: Performance): ShowPlan["starts"][number] | undefined =>
+    starts.find(start => start.ms === toMs(date.startTime));
+  const twins = stored.filter(
+    date => date.venue === venue && date.displayName === displayName && !date.cancellation && findStart(date),
+  );
+  const [onSale] = twins.filter(date => !date.draft).map(findStart);
+  if (onSale) throw new Refusal(words.dateExists(nameLocal(onSale.local)), onSale.path);
+  return twins.length > 0;
+}

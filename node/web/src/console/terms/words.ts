@@ -1,0 +1,245 @@
+// The words of the pages that create a show and edit its terms.
+
+import { t } from "../text/language";
+
+const dates = (count: number): string => t(count === 1 ? "1 date" : `${count} dates`, `${count}회차`);
+
+export const words = {
+  newShow: t("New show", "공연 등록"),
+  show: t("Show", "작품"),
+  title: t("Title", "제목"),
+  hall: t("Hall", "공연장"),
+  newHall: t("New hall", "공연장 등록"),
+  description: t("Description (optional)", "소개(선택)"),
+  poster: t("Poster (optional)", "포스터(선택)"),
+  aboutShow: t("More about the show", "작품 추가 정보"),
+  artist: t("Artist (optional)", "출연(선택)"),
+  genre: t("Genre (optional)", "장르(선택)"),
+  minutes: t("Running time in minutes (optional)", "공연 시간(분, 선택)"),
+  id: t("ID in addresses (optional)", "주소에 쓸 ID(선택)"),
+  noId: (most: number): string =>
+    t(
+      `Use up to ${most} small letters, digits and hyphens, such as carmen-2027.`,
+      `영문 소문자, 숫자, 하이픈으로 ${most}자까지 입력하세요. 예: carmen-2027`,
+    ),
+  idTaken: t("This ID is taken. Choose another.", "이미 사용된 ID입니다. 다른 ID를 입력하세요."),
+
+  dates: t("Dates", "회차"),
+  countDates: dates,
+  timesIn: (timeZone: string): string => t(`Times are in ${timeZone}.`, `시각은 ${timeZone} 기준입니다.`),
+  start: t("Start time", "공연 일시"),
+  lastDay: t("Repeat until (optional)", "반복 종료일(선택)"),
+  weekdays: t("On these days", "반복 요일"),
+  addDate: t("Add a date", "회차 추가"),
+  noDates: t("Add at least one date.", "회차를 하나 이상 추가하세요."),
+  noRepeats: t(
+    "None of the chosen weekdays lies between the start and this day.",
+    "시작일부터 이 날까지 선택한 요일이 없습니다.",
+  ),
+  tooManyDates: (most: number): string =>
+    t(`A show can have at most ${dates(most)}.`, `한 작품은 최대 ${dates(most)}까지 가능합니다.`),
+  dateTwice: (start: string): string => t(`${start} is listed twice.`, `${start} 회차가 두 번 입력되었습니다.`),
+  dateExists: (start: string): string =>
+    t(
+      `A date with this title exists already in this hall: ${start}.`,
+      `이 공연장에 같은 제목의 회차가 이미 있습니다: ${start}`,
+    ),
+  notAfterOpening: t("Choose a time in the future, after the sale opens.", "티켓 오픈 이후의 미래 시각을 선택하세요."),
+
+  prices: t("Prices", "가격"),
+  currency: t("Currency", "통화"),
+  priceOf: (category: string): string => t(`${category} price`, `${category} 가격`),
+  fee: t("Booking fee per ticket", "장당 예매 수수료"),
+  tax: t("Tax", "세금"),
+  taxName: t("Name of the tax", "세금 이름"),
+  taxPercent: t("Tax included, in percent", "가격에 포함된 세율(%)"),
+  types: t("Ticket types", "권종"),
+  type: t("Ticket type", "권종"),
+  typesHint: t(
+    "For example a child's ticket. It is sold only in the categories that have a price.",
+    "어린이 티켓 등을 추가합니다. 가격을 입력한 좌석 등급에서만 판매됩니다.",
+  ),
+  addType: t("Add a ticket type", "권종 추가"),
+  grades: t("Only for member grades", "회원 등급 제한"),
+  counterOnly: t("Box office only", "현장 판매 전용"),
+  waivesFee: t("No booking fee", "예매 수수료 면제"),
+  typeWithoutPrice: t("Enter a price for at least one category.", "좌석 등급 하나 이상에 가격을 입력하세요."),
+
+  sale: t("Sale", "판매"),
+  saleHint: t(
+    "Without an opening time, the sale opens at once. Each date is sold until it starts.",
+    "오픈 시각을 비워 두면 바로 판매됩니다. 각 회차는 공연 시작까지 판매됩니다.",
+  ),
+  saleOpens: t("Sale opens (optional)", "티켓 오픈(선택)"),
+  presaleOpens: t("Presale opens (optional)", "선예매 오픈(선택)"),
+  presaleGrades: t("Member grades for the presale", "선예매 회원 등급"),
+  presaleCode: t("Access code for the presale", "선예매 인증 코드"),
+  presaleNotBefore: t(
+    "A presale needs an opening time before that of the sale.",
+    "선예매 오픈은 티켓 오픈보다 빨라야 합니다.",
+  ),
+  presaleForNobody: t(
+    "A presale needs a member grade, such as vip, or an access code.",
+    "선예매에는 회원 등급(예: vip)이나 인증 코드가 필요합니다.",
+  ),
+  phasesHint: t(
+    "A phase with member grades is a presale. Phases must not overlap.",
+    "회원 등급을 입력한 단계는 선예매입니다. 단계는 서로 겹칠 수 없습니다.",
+  ),
+  phaseOf: (grades: string): string => (grades.trim() ? t("Presale", "선예매") : t("General sale", "일반 예매")),
+  opens: (phase: string): string => t(`${phase} opens`, `${phase} 오픈`),
+  closes: (phase: string): string => t(`${phase} closes`, `${phase} 마감`),
+  room: t("Waiting room", "대기실"),
+  hasWaitlist: t("Buyers can join waitlists", "예매 대기 허용"),
+  addPhase: t("Add a sale phase", "판매 단계 추가"),
+  units: {
+    none: t("By hand", "수동"),
+    at: t("At a set time", "지정한 시각"),
+    start: t("At the start", "공연 시작 시"),
+    minutes: t("Minutes before the start", "공연 몇 분 전"),
+    hours: t("Hours before the start", "공연 몇 시간 전"),
+    days: t("Days before the start", "공연 며칠 전"),
+    after: t("Minutes after the start", "공연 시작 몇 분 후"),
+  },
+  distance: (count: string, unit: string): string =>
+    unit === "after"
+      ? t(`${count} min after the start`, `공연 시작 ${count}분 후`)
+      : t(
+          `${count} ${count === "1" ? unit.slice(0, -1) : unit} before the start`,
+          `공연 ${count}${{ minutes: "분", hours: "시간" }[unit] ?? "일"} 전`,
+        ),
+  timeOf: (label: string): string => t(`${label} at`, `${label} 시각`),
+  distanceOf: (label: string, unit: string): string => t(`${label}, in ${unit.toLowerCase()}`, `${label}(${unit})`),
+
+  allotments: t("Allotments", "할당 좌석"),
+  allotment: t("Allotment", "할당분"),
+  allotmentsHint: (seat: string): string =>
+    t(
+      `Seats that only the box office, or a buyer with a grade or code, can book. Name seats as “${seat}”, with a range of numbers or a whole row, and put “;” between rows.`,
+      `현장 매표소나 회원 등급 또는 인증 코드가 있는 구매자만 예매할 수 있는 좌석입니다. ‘${seat}’처럼 입력하며, 번호 범위나 열 전체도 됩니다. 여러 열은 ‘;’로 구분하세요.`,
+    ),
+  addAllotment: t("Add an allotment", "할당분 추가"),
+  release: t("Release", "일반 전환"),
+  allotmentGrades: t("Member grades (optional)", "회원 등급(선택)"),
+  accessCode: t("Access code (optional)", "인증 코드(선택)"),
+  noSuchSeats: (name: string): string =>
+    t(`The hall has no seats named “${name}”.`, `‘${name}’ 좌석이 공연장에 없습니다.`),
+  seatTwice: (seat: string): string => t(`${seat} is in two allotments.`, `${seat} 좌석이 두 할당분에 있습니다.`),
+  promoCodes: t("Promo codes", "할인 코드"),
+  addPromo: t("Add a promo code", "할인 코드 추가"),
+
+  afterPurchase: t("Refunds, transfer and resale", "환불, 선물, 재판매"),
+  refunds: t("Refunds by buyers", "구매자 환불"),
+  refundKinds: {
+    untilStart: t("In full until the start", "공연 시작까지 전액 환불"),
+    none: t("None", "환불 불가"),
+    own: t("Our own rules", "자체 기준"),
+    standard: t("Korean consumer dispute standard", "소비자분쟁해결기준"),
+    usual: t("Usual Korean table (in won)", "일반 예매처 기준(원화)"),
+  },
+  onlyInWon: t("This table needs the currency KRW.", "이 기준은 통화가 KRW일 때만 쓸 수 있습니다."),
+  refundsEnd: t("Refunds end", "환불 마감"),
+  endsAt: t("Time of day (optional)", "마감 시각(선택)"),
+  otherPercent: t("Percent kept if no step fits", "그 외 취소 수수료(%)"),
+  otherPerSeat: t("Or kept for each seat", "또는 장당 취소 수수료"),
+  oneRefundFee: t("Enter a percentage or an amount, not both.", "비율과 금액 중 하나만 입력하세요."),
+  stepsHint: t(
+    "The first step that fits a refund sets its fee. If a step has a percentage and an amount, the lower one is kept.",
+    "조건에 맞는 첫 단계의 수수료가 적용됩니다. 비율과 금액을 모두 입력하면 낮은 쪽이 적용됩니다.",
+  ),
+  step: {
+    daysBefore: t("Until days before the date", "관람일 며칠 전까지"),
+    daysAfter: t("Until days after payment", "결제 후 며칠까지"),
+    hoursAfter: t("Until hours after payment", "결제 후 몇 시간까지"),
+    percent: t("Percent kept", "취소 수수료(%)"),
+    perSeat: t("Kept for each seat", "장당 취소 수수료"),
+    returnsFee: t("Booking fee is refunded", "예매 수수료 환불"),
+  },
+  addStep: t("Add a refund step", "환불 단계 추가"),
+  hasTransfer: t("Buyers can transfer tickets", "티켓 선물 허용"),
+  transferHours: t("Transfers end, in hours before the start", "선물 마감(공연 몇 시간 전)"),
+  hasResale: t("Buyers can resell through the waitlist", "예매 대기를 통한 재판매 허용"),
+  resaleHours: t("Resale ends, in hours before the start", "재판매 마감(공연 몇 시간 전)"),
+  exchanges: t("Seat exchanges for each order", "주문당 좌석 변경 횟수"),
+
+  limits: t("Limits, waitlist and sign-in", "구매 한도, 예매 대기, 로그인"),
+  limitsHint: t("An empty limit has its usual value.", "비워 둔 한도에는 기본값이 적용됩니다."),
+  seatsPerOrder: t("Most seats in one order", "주문당 최대 좌석 수"),
+  seatsPerBuyer: t("Most seats for one buyer", "1인당 최대 좌석 수"),
+  waitlistEntries: t("Most waitlist entries for one buyer", "1인당 최대 예매 대기 수"),
+  holdMinutes: t("Minutes to pay", "결제 제한 시간(분)"),
+  holdTotalMinutes: t("Minutes to pay, with extensions", "연장 포함 결제 제한 시간(분)"),
+  offerHours: t("Hours for an early waitlist offer", "공연이 멀 때의 대기자 결제 기한(시간)"),
+  offerHint: t("Offers get shorter as the start comes near.", "공연이 가까워지면 기한이 짧아집니다."),
+  needsSignIn: t("Buyers must sign in", "로그인한 구매자만 예매"),
+  noSpan: t("Enter a number, such as 2 or 1.5.", "숫자를 입력하세요. 예: 2, 1.5"),
+
+  create: t("Create and put on sale", "만들고 판매 시작"),
+  saveDraft: t("Save as draft", "초안으로 저장"),
+  download: t("Download as a sale file", "판매 파일로 내려받기"),
+  putOnSale: t("Put on sale", "판매 시작"),
+  askSale: (title: string, count: number, hall: string): string =>
+    t(
+      `Put “${title}” on sale, with ${dates(count)} in ${hall}?`,
+      `${hall}의 ‘${title}’ ${dates(count)}를 판매하시겠습니까?`,
+    ),
+  atOnce: t("At once", "즉시"),
+  draftExists: t(
+    "A draft with this title, hall and time exists already.",
+    "제목, 공연장, 일시가 같은 초안이 이미 있습니다.",
+  ),
+  unfinished: t(
+    "This show is only partly created. Finish it with the buttons at the end of the form: no date is created twice. To change an entry, undo the creation first.",
+    "이 공연은 일부만 만들어졌습니다. 양식 끝의 버튼으로 마저 만드세요. 회차가 중복되지 않습니다. 내용을 바꾸려면 먼저 등록을 되돌리세요.",
+  ),
+  undo: t("Undo the creation", "등록 되돌리기"),
+  askUndo: t(
+    "Delete the drafts of this show? Your entries stay. If a date is on sale already, nothing is deleted, and the show's page opens.",
+    "이 공연의 초안을 삭제하시겠습니까? 입력한 내용은 유지됩니다. 이미 판매 중인 회차가 있으면 삭제하지 않고 작품 페이지를 엽니다.",
+  ),
+  deleteDrafts: t("Delete the drafts", "초안 삭제"),
+  progress: t("Progress", "진행 상황"),
+  unsaved: t("This form has entries that are not saved.", "저장하지 않은 입력 내용이 있습니다."),
+  discard: t("Discard them", "입력 내용 버리기"),
+
+  editAll: t("Edit all dates", "모든 회차 수정"),
+  editOne: t("Edit this date", "이 회차 수정"),
+  name: t("Name", "공연명"),
+  startHint: t(
+    "To move a date that has buyers, use Postpone instead.",
+    "구매자가 있는 공연의 일시는 ‘공연 연기’로 변경하세요.",
+  ),
+  editHint: (timeZone: string, currency: string): string =>
+    t(
+      `Changes apply at once. Held seats keep their prices, and orders their refund terms. Times are in ${timeZone}, and amounts in ${currency}.`,
+      `변경 사항은 즉시 적용됩니다. 이미 선점된 좌석의 가격과 기존 주문의 환불 조건은 유지됩니다. 시각은 ${timeZone}, 금액은 ${currency} 기준입니다.`,
+    ),
+  noUpcoming: t("This show has no upcoming dates.", "예정된 회차가 없습니다."),
+  isCancelled: t("A cancelled date cannot be changed.", "취소된 회차는 변경할 수 없습니다."),
+  hallsHint: t(
+    "The dates of each hall and currency are edited separately.",
+    "회차는 공연장과 통화별로 따로 수정합니다.",
+  ),
+  review: t("Review changes", "변경 내용 확인"),
+  untouched: t("You have changed nothing.", "변경한 내용이 없습니다."),
+  changes: t("Changes", "변경 내용"),
+  nothingChanges: t("No date will change.", "변경되는 회차가 없습니다."),
+  followStart: t("Times that follow the start move with it.", "공연 일시에 연동된 시각도 함께 옮겨집니다."),
+  kept: t("Not changed", "변경하지 않는 항목"),
+  keptHint: t(
+    "These dates have another value than the form showed: they have terms of their own, or another person has changed them. To change them too, go back and tick “Also overwrite other values”.",
+    "이 회차들은 양식에 표시됐던 값과 다릅니다. 별도 조건이 있거나 다른 사용자가 변경했습니다. 함께 바꾸려면 돌아가서 ‘다른 값도 덮어쓰기’를 선택하세요.",
+  ),
+  overwrite: t("Also overwrite other values", "다른 값도 덮어쓰기"),
+  andMore: (count: number): string => t(`and ${count} more`, `외 ${count}회차`),
+  changedMeanwhile: t(
+    "Another person has changed a date since your review, so not all dates are saved. Your entries are kept: review the changes again.",
+    "확인하는 사이 다른 사용자가 회차를 변경해 일부 회차가 저장되지 않았습니다. 입력한 내용은 유지됩니다. 변경 내용을 다시 확인하세요.",
+  ),
+  saved: (count: number): string => t(`Saved for ${dates(count)}.`, `${dates(count)}에 저장했습니다.`),
+  backToShow: t("Back to the show", "작품으로 돌아가기"),
+  backToDate: t("Back to the date", "회차로 돌아가기"),
+  none: t("None", "없음"),
+  yes: t("Yes", "예"),
+  no: t("No", "아니요"),
+};
