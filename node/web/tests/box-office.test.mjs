@@ -1,11 +1,10 @@
-// The console's box office in a real browser: sales, complimentary tickets, exchanges, refunds, allotments and takings.
+// The console's box office in a real browser: sales, reservations, complimentary tickets, exchanges, allotments and takings.
 
 import assert from "node:assert/strict";
-import { randomUUID } from "node:crypto";
 import { after, afterEach, before, test } from "node:test";
-import { openBrowser, openPage } from "./browser.mjs";
-import { checkPage, eventually, findFreePort, openHouse } from "./house.mjs";
-import { FLOOR, PERFORMANCE, photograph, range, sellInventory } from "./inventory.mjs";
+import { enterKey, fill, follow, loseReplies, openAs, openEmptyNode, press, review } from "./console.mjs";
+import { eventually } from "./house.mjs";
+import { FLOOR, PERFORMANCE, range, sellInventory } from "./inventory.mjs";
 
 const [CASH, CARD, COMPLIMENTARY] = [1, 2, 3];
 const REFUNDED = 6;
@@ -16,52 +15,52 @@ const TERMS = {
   allotments: [{ id: "house", displayName: "House seats", seats: range(10, 4) }],
 };
 
-let browser;
 let house;
+let cashierKey;
 let page;
+/** Each test has a date of its own. */
+let performance;
+let dates = 0;
+
+const createKey = async (apiKeyId, role) => (await house.api.apiKeys.createApiKey({ apiKeyId, roles: [role] })).secret;
 
 before(async () => {
-  browser = await openBrowser();
+  house = await openEmptyNode();
+  await sellInventory(house.api, TERMS);
+  cashierKey = await createKey("till", "cashier");
 });
-after(() => browser?.close());
-afterEach(async () => {
-  await page?.context().close();
-  await house?.close();
-});
+after(() => house?.close());
+afterEach(() => page?.context().close());
 
-async function open({ language = "en", ...options } = {}) {
-  const address = `127.0.0.1:${await findFreePort()}`;
-  house = await openHouse({ settings: { EARLYBIRD_CONSOLE__LISTEN: address } });
-  await sellInventory(house, TERMS);
-  page = await openPage(browser, `http://${address}/?language=${language}#/${PERFORMANCE}`, options);
-  await page.locator(".strips").waitFor();
-  await photograph(page, `console-${language}`);
-  await page.locator("a[href$=box-office]").click();
+async function createDate(terms = {}) {
+  const { venue, currencyCode, prices, phases } = await house.api.catalog.getPerformance({ name: PERFORMANCE });
+  const date = { displayName: "Neon Tide", venue, currencyCode, prices, phases, ...TERMS, ...terms };
+  performance = (await house.api.catalog.createPerformance({ performanceId: `date-${++dates}`, performance: date })).name;
+}
+
+async function open({ key, language = "en", ...options } = {}) {
+  await createDate();
+  page = await openAs(house, `?language=${language}#/${performance}/box-office`, key, options);
   await page.locator("[name=allotment]").waitFor();
 }
 
-const press = name => page.getByRole("button", { name, exact: true }).click();
 const shows = text => page.locator("main").getByText(text).first().waitFor();
-const total = text => page.locator(".total").getByText(text).waitFor();
-const row = (part, text) => page.locator(`[data-key=${part}] tr`, { hasText: text }).waitFor();
-const listOrders = async () => (await house.orders.listOrders({ parent: PERFORMANCE, oldestFirst: true })).orders;
+const total = text => page.locator(".counter-total").getByText(text).waitFor();
+const row = text => page.locator("tr, li").filter({ hasText: text }).waitFor();
+const listOrders = async () => (await house.api.orders.listOrders({ parent: performance, oldestFirst: true, withNames: true })).orders;
+const holdOnline = seats => house.api.seating.holdSeats({ performance, buyerId: "ann", seats });
+const hasFocus = control => control.and(page.locator(":focus")).waitFor();
+const button = name => page.getByRole("button", { name, exact: true });
 
 async function add(seats) {
   await page.getByLabel("Add seats by name").fill(seats);
   await page.keyboard.press("Enter");
 }
 
-async function sell(seats, way = "Paid in cash") {
-  await add(seats);
-  await page.getByRole("button", { name: /^Hold \d/ }).click();
-  await total("₩");
-  await press(way);
-  await shows(/is complete/);
-}
-
-async function openOrder(number) {
-  await page.getByRole("searchbox").fill(`#${number}`);
-  await page.keyboard.press("Enter");
+async function pay(sum, way, order) {
+  await total(sum);
+  await press(page, way);
+  await shows(`Order ${order} is complete`);
 }
 
 /** Clicks a point of the plan, while the whole hall is shown. The floor and the seats span 270 by 300. */
@@ -76,21 +75,61 @@ test("seats from the hall are sold for cash with a ticket type, once despite dou
   await open();
   await clickPlan(0, 220);
   await clickPlan(30, 220);
-  assert.match(await page.getByLabel("Customer ID").inputValue(), /^counter-\w{8}$/);
-  await page.getByLabel("Customer ID").fill("<b>Kim</b>");
-  await checkPage(page);
-  await photograph(page, "counter-choose");
-  await page.getByRole("button", { name: "Hold 2 seats" }).dblclick();
+  await review(page, "counter-choose");
+  await button("Hold 2 seats").dblclick();
   await total("₩102,000");
   await page.getByLabel("Ticket type of Stalls A 2").selectOption("Student");
   await total("₩66,000");
-  await checkPage(page);
-  await photograph(page, "counter-pay");
-  await page.getByRole("button", { name: "Paid in cash" }).dblclick();
+  await row("Booking fees₩1,000");
+  await page.getByLabel("Name", { exact: true }).fill("<b>Kim</b>");
+  await page.getByLabel("E-mail for the tickets").fill("kim");
+  await press(page, "Paid by card terminal");
+  await hasFocus(page.locator("[name=email][aria-invalid=true]"));
+  await page.getByLabel("E-mail for the tickets").fill("");
+  await review(page, "counter-pay");
+  await button("Paid in cash").dblclick();
   await shows("Order 1 is complete");
-  assert.deepEqual((await listOrders()).map(({ buyerId, seats, amountMinor, channel }) => [buyerId, seats, amountMinor, channel]), [["<b>Kim</b>", [0, 1], 66_000n, CASH]]);
-  await press("Next customer");
-  assert.match(await page.getByLabel("Customer ID").inputValue(), /^counter-/);
+  await shows("<b>Kim</b>");
+  assert.deepEqual((await listOrders()).map(({ buyerName, seats, amountMinor, channel }) => [buyerName, seats, amountMinor, channel]), [["<b>Kim</b>", [0, 1], 66_000n, CASH]]);
+  assert.deepEqual(page.faults, []);
+});
+
+test("a cashier sells twice with the keyboard alone, from the list of dates", async () => {
+  await createDate({ displayName: "Keys" });
+  page = await openAs(house, "#/box-office", cashierKey);
+  const { keyboard } = page;
+  await shows("Keys");
+  await review(page, "box-office-dates");
+  await keyboard.press("Tab");
+  await keyboard.type("keys");
+  await eventually("one date", async () => (await page.locator(".rows a").count()) === 1);
+  await keyboard.press("Tab");
+  await keyboard.press("Enter");
+
+  await hasFocus(page.getByLabel("Quantity"));
+  for (const key of ["3", "Tab", "R", "Enter", "Enter"]) await keyboard.press(key);
+  await hasFocus(page.getByLabel("Ticket type for all"));
+  await keyboard.press("ArrowDown");
+  await total("₩45,000");
+  await keyboard.press("Enter");
+  await hasFocus(button("Paid in cash"));
+  assert.deepEqual(await listOrders(), []);
+  await keyboard.press("Enter");
+
+  await hasFocus(page.getByLabel("Quantity"));
+  await shows("Order 1 is complete");
+  for (const key of ["Tab", "Tab", "Tab", ..."C 1", "Enter", "Enter"]) await keyboard.press(key);
+  await hasFocus(page.getByLabel("Name", { exact: true }));
+  await keyboard.type("Dee");
+  // A key that is held down stops at the button.
+  await keyboard.down("Enter");
+  await keyboard.down("Enter");
+  await keyboard.up("Enter");
+  await hasFocus(button("Paid in cash"));
+  await keyboard.press("Enter");
+  await shows("Order 2 is complete");
+  await hasFocus(page.getByLabel("Quantity"));
+  assert.deepEqual((await listOrders()).map(({ buyerName, amountMinor, channel }) => [buyerName, amountMinor, channel]), [["", 45_000n, CASH], ["Dee", 31_000n, CASH]]);
   assert.deepEqual(page.faults, []);
 });
 
@@ -98,136 +137,215 @@ test("a group above the public limit buys standing places by card, on a phone an
   await open({ language: "ko", colorScheme: "dark", ...PHONE });
   await clickPlan(135, 80);
   await page.getByLabel("매수").fill("12");
-  await photograph(page, "counter-phone");
-  await press("자동 배정");
+  await press(page, "자동 배정");
   await total("492,000원");
   await page.getByLabel("영수증 번호").fill("T-77");
-  await checkPage(page);
-  await press("카드 단말기 결제 완료");
-  await page.locator("[data-do=next]").waitFor();
-  await shows("Floor 12");
+  await press(page, "카드 단말기 결제 완료");
+  await row(/카드 단말기12/);
   const [{ seats, channel, reference }] = await listOrders();
   assert.deepEqual([seats, channel, reference], [range(FLOOR, 12), CARD, "T-77"]);
-  await row("takings", /카드 단말기12/);
-  await photograph(page, "counter-phone-done");
-  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= 390), "the page is as wide as the phone");
+  await review(page, "counter-done-ko");
 });
 
-test("house seats and complimentary tickets have their own takings, and orders are found by channel and text", async () => {
+test("a cashier finds a known customer and uses a promo code, and a gift's recipient joins no account", async () => {
+  const { coupons, contacts, seating, boxOffice } = house.api;
+  await coupons.createCampaign({ campaignId: "storm", campaign: { displayName: "Storm", discount: { case: "percentBasisPoints", value: 1_000 }, promoCode: "STORM10", claimable: true, perMemberMax: 1, validDays: 30 } });
+  await contacts.updateContact({ contact: { buyerId: "member-7", name: "Ida Lovell", email: "ida@example.com", phone: "020 7946 0123" } });
+  await open({ key: cashierKey });
+  const gift = await seating.holdSeats({ performance, buyerId: "member-7", seats: [9] });
+  await boxOffice.sellHold({ hold: gift.name, buyerId: "member-7", amountMinor: gift.amountMinor, channel: CASH, contact: { name: "Nephew Ned", email: "ned@example.com" } });
+
+  await page.getByLabel("Known customer").fill("ida@");
+  await press(page, /^Ida Lovell/);
+  await add("A 1-2");
+  await press(page, "Hold 2 seats");
+  await press(page, "Use a promo code");
+  await page.getByLabel("Promo code", { exact: true }).fill("CALM");
+  await press(page, "Apply code");
+  await hasFocus(page.locator("[name=code][aria-invalid=true]"));
+  await page.getByLabel("Promo code", { exact: true }).fill("storm 10");
+  await page.keyboard.press("Enter");
+  await row(/^Discount.*10,000/);
+  await row("Booking fees₩2,000");
+  await review(page, "counter-promo");
+  await pay("₩92,000", "Paid in cash", 2);
+
+  await page.getByLabel("Known customer").fill("nephew");
+  await press(page, /^Nephew Ned/);
+  await add("A 3");
+  await press(page, "Hold 1 seat");
+  await pay("₩51,000", "Paid in cash", 3);
+  const [, ida, ned] = await listOrders();
+  assert.deepEqual([ida.buyerId, ida.discountMinor, ned.buyerName], ["member-7", 10_000n, "Nephew Ned"]);
+  assert.match(ned.buyerId, /^counter-/);
+  assert.deepEqual(page.faults, []);
+});
+
+test("a reservation by phone is found and paid later, and another is released", async () => {
+  await open({ key: cashierKey });
+  for (const [seats, name, phone] of [["A 4-5", "Eve Müller", "020 7946 0000"], ["A 7", "Fay", ""]]) {
+    await add(seats);
+    await press(page, "Reserve by phone");
+    await fill(page.locator(".counter"), { Phone: phone });
+    await page.getByLabel("Name", { exact: true }).fill(name);
+    await press(page, "Reserve seats");
+    await button(`Take payment: ${name}`).waitFor();
+  }
+  await page.goto(`${house.url}/#/${performance}`);
+  await press(page, "Release reservation: Fay");
+  await press(page, "Release reservation");
+  await shows("Reservations (1)");
+  await page.getByLabel("Name or phone number").fill("79460");
+  await review(page, "counter-reservations");
+  await press(page, "Take payment: Eve Müller");
+  await pay("₩102,000", "Paid by card terminal", 1);
+  assert.deepEqual((await listOrders()).map(({ buyerName, seats, channel }) => [buyerName, seats, channel]), [["Eve Müller", [3, 4], CARD]]);
+  await follow(page, "Open the order");
+  await button("Exchange seats").waitFor();
+  assert.equal(await page.getByRole("button", { name: /Refund|Complimentary|Release House/ }).count(), 0);
+  assert.deepEqual(page.faults, []);
+});
+
+test("house seats and complimentary tickets have their own takings, and an allotment is released after a confirmation", async () => {
   await open();
-  await sell("A 1");
-  await press("Next customer");
-  await sell("B 1", "Paid by card terminal");
-  await press("Next customer");
-  await page.getByLabel("Customer ID").fill("critic");
+  for (const [index, [seat, way]] of [["A 1", "Paid in cash"], ["B 1", "Paid by card terminal"]].entries()) {
+    await add(seat);
+    await press(page, "Hold 1 seat");
+    await pay("₩51,000", way, index + 1);
+  }
   await page.getByLabel("Seats from").selectOption("house");
-  await press("Complimentary");
+  await press(page, "Complimentary");
+  await page.getByLabel("Name", { exact: true }).fill("A critic");
   await page.getByLabel("Reason").fill("press");
-  await page.getByRole("button", { name: "Issue 2 complimentary tickets" }).dblclick();
+  await button("Issue 2 complimentary tickets").dblclick();
   await shows("Order 3 is complete");
-  const { channel, note, amountMinor } = (await listOrders())[2];
-  assert.deepEqual([channel, note, amountMinor], [COMPLIMENTARY, "press", 0n]);
-  for (const text of [/Public saleCash10₩51,000/, /House seatsCard terminal10₩51,000/, /House seatsComplimentary20₩0/, /Total40₩102,000/]) await row("takings", text);
+  assert.deepEqual((await listOrders()).slice(2).map(({ channel, note, amountMinor }) => [channel, note, amountMinor]), [[COMPLIMENTARY, "press", 0n]]);
+  for (const text of [/Public sale · RCash10₩51,000/, /House seats · RCard terminal10₩51,000/, /House seats · RComplimentary20₩0/, /Total40₩102,000/]) await row(text);
 
-  await press("Orders");
-  const listed = count => eventually(`${count} orders`, async () => (await page.locator(".order-list tbody tr").count()) === count);
-  await listed(3);
-  await checkPage(page);
-  await photograph(page, "counter-orders");
-  await page.getByRole("combobox", { name: "Channel" }).selectOption("Cash");
-  await listed(1);
-  await page.getByLabel("Name, phone, e-mail or reference").fill("CRIT");
-  await press("Search");
-  await shows("No matching orders.");
-  await page.getByRole("combobox", { name: "Channel" }).selectOption("All channels");
-  await row("order-list", /critic.*Complimentary/);
+  await page.locator("summary", { hasText: "Orders" }).click();
+  await page.getByRole("combobox", { name: "Channel" }).selectOption("Complimentary");
+  await eventually("one order", async () => (await page.locator(".order-list li").count()) === 1);
+  await press(page, "A critic");
+  await page.getByRole("heading", { name: "A critic" }).waitFor();
 
-  await page.getByRole("link", { name: "Live sale" }).click();
-  await row("prices", /^R.*₩102,000/);
-});
-
-test("an allotment is released after a confirmation", async () => {
-  await open();
-  await row("allotments", /House seats44By hand/);
-  await page.getByRole("button", { name: "Release House seats" }).dblclick();
+  await row("House seats1 of 4 available · Release: by hand");
+  await button("Release House seats").dblclick();
   await shows("This cannot be undone.");
-  await checkPage(page);
-  await press("Release to the public");
-  await row("allotments", /House seats.*Released/);
-  assert.deepEqual((await house.seating.holdSeats({ performance: PERFORMANCE, buyerId: "ann", seats: [10], requestId: randomUUID() })).seats, [10]);
+  await review(page, "counter-lists");
+  await press(page, "Release to the public");
+  await row("House seatsReleased");
+  const sold = (await listOrders()).flatMap(order => order.seats);
+  await holdOnline(range(10, 4).filter(seat => !sold.includes(seat)));
 });
 
 test("a seat is exchanged for a house seat, and the order is refunded by handing the money back", async () => {
   await open();
-  await sell("A 1-2");
-  await openOrder(1);
-  await press("Exchange seats");
+  await add("A 1-2");
+  await press(page, "Hold 2 seats");
+  await pay("₩102,000", "Paid in cash", 1);
+  await page.goto(`${house.url}/?language=en#/${performance}/box-office?order=1`);
+  await press(page, "Exchange seats");
+  await hasFocus(page.getByLabel("Add seats by name"));
   await add("B 2");
-  await press("Exchange 2 seats");
+  await press(page, "Exchange 2 seats");
   await shows("Select the same number of each.");
   await page.getByLabel("Stalls A 1").uncheck();
-  await checkPage(page);
-  await photograph(page, "counter-exchange");
-  await press("Exchange 1 seat");
+  await review(page, "counter-exchange");
+  await press(page, "Exchange 1 seat");
   await shows("Order 1 has new seats");
   assert.deepEqual((await listOrders())[0].seatsLeft, [0, 11]);
+  await row("House seats3 of 4");
 
-  await openOrder(1);
-  await press("Refund order");
-  await page.getByRole("button", { name: "Refund ₩102,000" }).click();
+  await follow(page, "Open the order");
+  await press(page, "Refund order");
+  await press(page, "Refund ₩102,000");
   await shows("Hand back ₩102,000 in cash.");
-  await checkPage(page);
-  await photograph(page, "counter-refund");
-  await press("Money handed back");
+  await press(page, "Money handed back");
   await eventually("a refunded order", async () => (await listOrders())[0].state === REFUNDED);
-  await row("allotments", /House seats44/);
+  await row("House seats4 of 4");
 });
 
-test("wrong seats and quantities are refused with their cause", async () => {
+test("wrong seats and quantities are refused with their cause, and the end of a hold is noticed", async () => {
   await open();
   await add("Z 99");
   await shows("No seat has this name.");
+  await press(page, "Hold best available");
+  await shows("Add these seats first");
   await add("Floor");
   await shows("One order has at most 100 tickets.");
   await add("A 1-2");
   await add("B 1");
   await shows("from one allotment, or from the public sale");
-  await house.seating.holdSeats({ performance: PERFORMANCE, buyerId: "ann", seats: [1], requestId: randomUUID() });
-  await press("Hold 2 seats");
+  await page.getByLabel("Add seats by name").clear();
+  await holdOnline([1]);
+  await press(page, "Hold 2 seats");
   await shows("Not available: Stalls A 2.");
-  await press("Remove Stalls A 1");
+  await press(page, "Remove Stalls A 1");
   await page.getByLabel("Quantity").fill("101");
-  await press("Hold best available");
-  assert.equal(await page.locator("[name=count]:invalid:focus").count(), 1);
+  await press(page, "Hold best available");
+  await hasFocus(page.locator("[name=count][aria-invalid=true]"));
+
+  await page.getByLabel("Quantity").fill("1");
+  await press(page, "Hold best available");
+  await press(page, "Release seats");
+  await press(page, "Hold best available");
+  await total("₩");
+  const step = await page.evaluate(() => JSON.parse(Object.entries(sessionStorage).find(([key]) => key.includes(" counter "))[1]).edits.step);
+  await house.api.seating.releaseHold({ name: step.hold, buyerId: step.buyerId });
+  await shows("The hold has ended, and nothing was sold.");
 });
 
-test("a sale and complimentary tickets whose replies are lost happen once", async () => {
+test("a draft, a paused and a cancelled date say so, and only the paused one sells", async () => {
+  await open({ key: cashierKey });
+  await house.api.admin.pauseSale({ performance });
+  await page.reload();
+  await shows("Online sales are paused.");
+  await press(page, "Hold best available");
+  await total("₩");
+  await house.api.admin.cancelPerformance({ name: performance });
+  await page.reload();
+  await shows("This date is cancelled");
+  assert.equal(await page.locator(".counter button").count(), 0);
+  await createDate({ draft: true });
+  await page.goto(`${house.url}/?language=en#/${performance}/box-office`);
+  await shows("This date is a draft.");
+  assert.equal(await page.locator(".counter button").count(), 0);
+});
+
+test("requests whose replies are lost happen once, also after a reload or another cashier's sign-in", async () => {
   await open();
-  const loseReply = async route => {
-    await route.fetch();
-    await route.abort();
-  };
-  await page.route("**/SellHold", loseReply);
-  await press("Hold best available");
+  await press(page, "Hold best available");
   await total("₩102,000");
   // The hold stays on the counter through a reload.
   await page.reload();
   await total("₩102,000");
-  await press("Paid in cash");
+  let restore = await loseReplies(page, "SellHold");
+  await press(page, "Paid in cash");
   await shows("the result is unknown");
-  assert.ok(await page.getByRole("button", { name: "Paid by card terminal" }).isDisabled());
-  await page.unroute("**/SellHold");
-  await press("Try again");
+  assert.deepEqual(await page.locator(".counter button").allTextContents(), ["Try again"]);
+  await restore();
+  await press(page, "Try again");
   await shows("Order 1 is complete");
 
-  await press("Next customer");
-  await page.route("**/IssueComplimentary", loseReply);
-  await press("Complimentary");
-  await press("Issue 2 complimentary tickets");
-  await eventually("the second order", async () => (await listOrders()).length === 2);
-  await page.goto("about:blank");
-  await page.unrouteAll({ behavior: "ignoreErrors" });
-  await page.goBack();
+  restore = await loseReplies(page, "IssueComplimentary");
+  await press(page, "Complimentary");
+  await press(page, "Issue 2 complimentary tickets");
+  await shows("the result is unknown");
+  await restore();
+  await press(page, "Sign out");
+  await enterKey(page, await createKey("evening", "admin"));
   await shows("Order 2 is complete");
+
+  restore = await loseReplies(page, "CreateLongHold");
+  await press(page, "Reserve by phone");
+  await page.getByLabel("Name", { exact: true }).fill("Gus");
+  await press(page, "Reserve seats");
+  await shows("the result is unknown");
+  await restore();
+  await page.clock.setSystemTime(Date.now() + 26 * 60_000);
+  await page.reload();
+  await shows("too late to repeat it safely");
+  await press(page, "I have checked");
+  await shows("Reservations (1)");
   assert.deepEqual((await listOrders()).map(({ channel }) => channel), [CASH, COMPLIMENTARY]);
 });

@@ -6,7 +6,7 @@ import { Button } from "../ui/button";
 import { Choice, Field, type Option } from "../ui/fields";
 import { addSeats, ORDER_SEATS_MAX, removeSeats } from "./choice";
 import type { Counter } from "./counter-state";
-import { onEnter } from "./focus";
+import { focusMain, onEnter } from "./focus";
 import { words } from "./words";
 
 export function BestSeats({ counter: { form, live } }: { counter: Counter }): JSX.Element {
@@ -29,7 +29,7 @@ export function BestSeats({ counter: { form, live } }: { counter: Counter }): JS
         required
         refusals="count NOT_ENOUGH_SEATS"
       />
-      <Choice form={form} name="where" label={words.where} options={places} />
+      <Choice form={form} name="where" label={words.where} options={places} onKeyDown={onEnter(focusMain)} />
     </>
   );
 }
@@ -50,6 +50,7 @@ export function SeatSource({ counter: { form, allotments } }: { counter: Counter
       label={words.source}
       options={[["", words.publicSale], ...options]}
       onInput={onInput}
+      onKeyDown={onEnter(focusMain)}
     />
   ) : null;
 }
