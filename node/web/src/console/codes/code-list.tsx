@@ -5,6 +5,7 @@ import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { AccessCode } from "../../../api/earlybird/v1/access_codes_pb.js";
 import type { Campaign } from "../../../api/earlybird/v1/coupons_pb.js";
+import { createUuid } from "../../element/api";
 import { toMs } from "../../time";
 import { api } from "../api/client";
 import { money } from "../text/format";
@@ -20,6 +21,7 @@ const endCampaign = (name: string): Promise<Campaign> =>
   api.coupons.updateCampaign({
     campaign: { name, endTime: timestampNow() },
     updateMask: { paths: ["end_time", "promo_code", "claimable", "claim_grades"] },
+    requestId: createUuid(),
   });
 
 function PromoRow({ campaign, dates }: { campaign: Campaign; dates: ShowProps["dates"] }): JSX.Element {

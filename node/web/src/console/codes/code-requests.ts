@@ -6,6 +6,7 @@ import {
   CreateAccessCodesRequestSchema,
 } from "../../../api/earlybird/v1/access_codes_pb.js";
 import { type Campaign, CampaignSchema } from "../../../api/earlybird/v1/coupons_pb.js";
+import { createUuid } from "../../element/api";
 import { api } from "../api/client";
 import { Refusal, readProblem, unless } from "../api/problem";
 import { shorten } from "../text/format";
@@ -102,7 +103,7 @@ export async function validateCodes(promos: PlannedPromo[], accesses: PlannedAcc
 }
 
 /** Safe to repeat, also with another request id: a campaign of this name and code counts as created. */
-export async function createPromo({ campaign, path }: PlannedPromo, requestId: string = ""): Promise<void> {
+export async function createPromo({ campaign, path }: PlannedPromo, requestId: string = createUuid()): Promise<void> {
   try {
     await api.coupons.createCampaign({ campaignId: shorten(campaign.name), campaign, requestId });
   } catch (error) {
@@ -116,10 +117,14 @@ export async function createPromo({ campaign, path }: PlannedPromo, requestId: s
 
 /** Safe to repeat: a code that its set already has stays as it is. */
 export async function createAccess({ creation, path }: PlannedAccess): Promise<void> {
-  await api.accessCodes.createAccessCodes(creation).catch(refuseAt(path));
+  await api.accessCodes.createAccessCodes({ ...creation, requestId: createUuid() }).catch(refuseAt(path));
 }
 
 /** Takes the code from a campaign, so that another show can have it. */
 export async function freePromoCode(name: string): Promise<void> {
-  await api.coupons.updateCampaign({ campaign: { name }, updateMask: { paths: ["promo_code", "claimable"] } });
+  await api.coupons.updateCampaign({
+    campaign: { name },
+    updateMask: { paths: ["promo_code", "claimable"] },
+    requestId: createUuid(),
+  });
 }

@@ -6,6 +6,7 @@ import type { Campaign } from "../../../api/earlybird/v1/coupons_pb.js";
 import { readPages } from "../../element/api";
 import { api } from "../api/client";
 import { findOrganiser, nameGrade } from "../api/ids";
+import { unless } from "../api/problem";
 import { PAGE } from "../api/queries";
 import { shorten } from "../text/format";
 import { words } from "./words";
@@ -65,7 +66,11 @@ export async function readCodes(show: string, dates: Performance[]): Promise<Sho
     .filter(parent => findOrganiser(parent) === organiser);
   const [campaigns, pages] = await Promise.all([
     listCampaigns(),
-    Promise.all(parents.map(parent => api.accessCodes.listAccessCodes({ parent, pageSize: CODES_OF_SET_MAX }))),
+    Promise.all(
+      parents.map(parent =>
+        unless(api.accessCodes.listAccessCodes({ parent, pageSize: CODES_OF_SET_MAX }), "ACCESS_CODE_NOT_FOUND"),
+      ),
+    ),
   ]);
   // An ended campaign has given up its code.
   const wasOwn = ({ name, endTime }: Campaign): boolean =>
@@ -73,8 +78,8 @@ export async function readCodes(show: string, dates: Performance[]): Promise<Sho
   return {
     campaigns: campaigns.filter(campaign => (campaign.promoCode || wasOwn(campaign)) && applies(campaign)),
     accessCodes: pages.flatMap((page, index) =>
-      page.accessCodes.filter(applies).map(code => ({ parent: parents[index], code })),
+      (page?.accessCodes ?? []).filter(applies).map(code => ({ parent: parents[index], code })),
     ),
-    hasMore: pages.some(page => page.nextPageToken),
+    hasMore: pages.some(page => page?.nextPageToken),
   };
 }

@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
+import { createUuid } from "../../element/api";
 import { api } from "../api/client";
 import { Refusal, unless } from "../api/problem";
 import type { ShowingDate } from "../api/queries";
@@ -47,13 +48,17 @@ export function DeleteDrafts({ show, drafts }: Props): JSX.Element {
     if (present.some(performance => performance && !performance.draft)) throw new Refusal(words.publishedMeanwhile);
     // The show goes first: the list finds drafts without a show, but no show whose dates are deleted.
     if (show && isWhole) {
-      await unless(api.shows.deleteShow({ name: show.name, etag: show.etag }), "SHOW_NOT_FOUND");
+      await unless(
+        api.shows.deleteShow({ name: show.name, etag: show.etag, requestId: createUuid() }),
+        "SHOW_NOT_FOUND",
+      );
       for (const { name, promoCode, performances } of await listCampaigns()) {
         if (promoCode && performances.length && performances.every(each => names.includes(each)))
           await freePromoCode(name);
       }
     }
-    for (const name of names) await unless(api.admin.deletePerformance({ name }), "PERFORMANCE_NOT_FOUND");
+    for (const name of names)
+      await unless(api.admin.deletePerformance({ name, requestId: createUuid() }), "PERFORMANCE_NOT_FOUND");
     navigate(show && !isWhole ? `/${show.name}` : "/shows", { replace: true });
   }
 

@@ -4,6 +4,7 @@ import { create } from "@bufbuild/protobuf";
 import { DurationSchema } from "@bufbuild/protobuf/wkt";
 import type { JSX } from "preact";
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
+import { createUuid } from "../../element/api";
 import { toMs } from "../../time";
 import { api } from "../api/client";
 import { words as shared } from "../text/words";
@@ -80,9 +81,14 @@ export function EditShow({ show }: { show: Show }): JSX.Element {
       await api.admin.updatePerformance({
         performance: { name, etag, displayName: wanted.title },
         updateMask: { paths: ["display_name"] },
+        requestId: createUuid(),
       });
     }
-    await api.shows.updateShow({ show: wanted, updateMask: { paths: names.map(name => PATHS[name]) } });
+    await api.shows.updateShow({
+      show: wanted,
+      updateMask: { paths: names.map(name => PATHS[name]) },
+      requestId: createUuid(),
+    });
   }
 
   const bind = (name: Name): { form: Form<Values>; name: Name; refusals: string } => ({

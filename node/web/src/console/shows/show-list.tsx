@@ -31,12 +31,12 @@ function Badges({ dates }: { dates: ShowingDate[] }): JSX.Element {
       {badge(
         shared.draft,
         played.filter(date => date.performance.draft),
-      )}
+      )}{" "}
       {badge(
         shared.paused,
         played.filter(date => date.performance.pause),
         "amber",
-      )}
+      )}{" "}
       {badge(
         shared.cancelled,
         dates.filter(date => !isPlayed(date)),
