@@ -84,7 +84,7 @@ test("an operator moves a performance, empties a node and shares the work out an
   await node.getByRole("button", { name: "Drain", exact: true }).click();
   await review(page, "nodes-drain");
   await page.getByRole("button", { name: "Drain node-2" }).click();
-  await page.getByText(/^Buckets moved/).waitFor();
+  await page.getByText(/^Buckets moved: \d+\.$/).waitFor();
   await soldBy("node-1").waitFor();
   await node.getByRole("button", { name: "Undrain" }).click();
   await page.getByText("node-2 is active again.").waitFor();
@@ -97,7 +97,6 @@ test("an operator moves a performance, empties a node and shares the work out an
   await follow(page, "Activity");
   await page.getByRole("heading", { name: "Admin log" }).waitFor();
   await follow(page, "Nodes");
-  await page.getByText(/^Buckets moved: \d+\.$/).waitFor();
   await node.getByRole("cell", { name: /^(4|5)\d%$/ }).waitFor();
   await eventually("sixth sale", () => bought > 5);
   isOver = true;

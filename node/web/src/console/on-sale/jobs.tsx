@@ -5,7 +5,7 @@ import type { JSX } from "preact";
 import { type Job, Job_State as State } from "../../../api/earlybird/v1/jobs_pb.js";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
-import { readDate, type ShowingDate } from "../api/queries";
+import { readDate, type ShowingDate, useTimeZones } from "../api/queries";
 import { clock, count, shorten } from "../text/format";
 import { Action } from "../ui/action";
 import { nameStart } from "../ui/date-page";
@@ -64,13 +64,14 @@ function explainError({ kind, error }: Job): string {
 
 function JobRow({ job, isLastTry }: { job: Job; isLastTry: boolean }): JSX.Element {
   const { name, kind, state, done, total } = job;
+  const [timeZone = ""] = useTimeZones();
   return (
     <li>
       <p>
         <b>
           <JobName job={job} />
         </b>{" "}
-        <span>{clock(job.createTime, "")}</span>
+        <span>{clock(job.createTime, timeZone)}</span>
       </p>
       <div class="acts">
         <b>{describeState(job)}</b>

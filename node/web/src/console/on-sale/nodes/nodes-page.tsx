@@ -98,7 +98,7 @@ function NodeTable({ view, transfers }: { view: ClusterView; transfers: Transfer
       rows={view.nodes}
       keyOf={node => node.name}
       columns={[
-        { head: words.node, cell: node => <b>{shorten(node.name)}</b> },
+        { head: words.node, cell: node => <b class="node-name">{shorten(node.name)}</b> },
         { head: words.state, cell: node => <NodeState node={node} /> },
         figure(words.commands, node => count(node.commandsPerS)),
         figure(words.inMemory, node => count(node.performancesActive)),
