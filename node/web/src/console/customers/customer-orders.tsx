@@ -1,0 +1,68 @@
+// A customer's orders over all dates. The next ones are open.
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { Order_State } from "../../../api/earlybird/v1/orders_pb.js";
+import { toMs } from "../../time";
+import { OrderPanel, useOrder } from "../orders/order-panel";
+import { OrderBadge } from "../orders/order-state";
+import { words as orderWords } from "../orders/words";
+import { DateBadge, nameStart } from "../ui/date-page";
+import { Section } from "../ui/page";
+import { type DatedOrder, ORDERS_MAX } from "./customer";
+import { words } from "./words";
+
+/** Each open order reads from the node again and again. */
+const OPEN_MAX = 4;
+/** People also call during a show. */
+const RUNNING_MS = 6 * 3_600_000;
+
+const startOf = ({ date }: DatedOrder): number => toMs(date.performance.startTime) || Number.MAX_SAFE_INTEGER;
+
+function FreshBadge({ order }: DatedOrder): JSX.Element {
+  return <OrderBadge order={useOrder(order.name).data ?? order} />;
+}
+
+function FoldedOrder({ order, date, startsOpen }: DatedOrder & { startsOpen: boolean }): JSX.Element {
+  const [isOpen, setOpen] = useState(startsOpen);
+  const link = (): JSX.Element => (
+    <a class="button" href={`#/${order.name}`}>
+      {words.openOrder}
+    </a>
+  );
+  return (
+    <details class="customer-order" open={isOpen} onToggle={event => setOpen(event.currentTarget.open)}>
+      <summary>
+        {date.performance.displayName}{" "}
+        <span class="hint">
+          {[nameStart(date), order.bookingReference, orderWords.seats(order.seats.length)].join(" · ")}
+        </span>{" "}
+        {isOpen ? <FreshBadge order={order} date={date} /> : <OrderBadge order={order} />}{" "}
+        <DateBadge performance={date.performance} />
+      </summary>
+      {isOpen && <OrderPanel name={order.name} date={date} extra={link} isHeadless />}
+    </details>
+  );
+}
+
+/** The order of `hold` was looked for, and comes first. */
+export function CustomerOrders({ orders, hold }: { orders: DatedOrder[]; hold: string }): JSX.Element {
+  const byStart = orders.toSorted((a, b) => startOf(a) - startOf(b));
+  const wanted = byStart.filter(({ order }) => order.hold === hold);
+  const upcoming = byStart.filter(each => startOf(each) > Date.now() - RUNNING_MS);
+  const sorted = [...new Set([...wanted, ...upcoming, ...byStart.toReversed()])];
+  const opened = [
+    ...new Set([...wanted, ...upcoming.filter(({ order }) => order.state !== Order_State.DECLINED)]),
+  ].slice(0, OPEN_MAX);
+  return (
+    <Section title={orderWords.orders}>
+      <div>
+        {sorted.map(each => (
+          <FoldedOrder key={each.order.name} {...each} startsOpen={opened.includes(each) || orders.length === 1} />
+        ))}
+        {!orders.length && <p class="empty">{orderWords.noOrders}</p>}
+      </div>
+      {orders.length >= ORDERS_MAX && <p class="hint">{words.newestOnly(orders.length)}</p>}
+    </Section>
+  );
+}

@@ -1,0 +1,120 @@
+// Erases a customer, and lists the customers who have asked for it.
+
+import { useInfiniteQuery, useQuery } from "@tanstack/preact-query";
+import type { JSX } from "preact";
+import type { ErasureRequest } from "../../../api/earlybird/v1/contacts_pb.js";
+import { Job_State } from "../../../api/earlybird/v1/jobs_pb.js";
+import { sleep } from "../../element/api";
+import { api } from "../api/client";
+import { Refusal, toSentence } from "../api/problem";
+import { useTimeZones } from "../api/queries";
+import { navigate } from "../frame/route";
+import { date } from "../text/format";
+import { words as shared } from "../text/words";
+import { Action } from "../ui/action";
+import { Button } from "../ui/button";
+import { Loaded } from "../ui/loaded";
+import { Section } from "../ui/page";
+import { fetchDate, nameDate, type Person, readPerson } from "./customer";
+import { customerPath } from "./matches";
+import { words } from "./words";
+
+const POLL_MS = 300;
+const PATIENCE_MS = 30_000;
+const PAGE_SIZE = 10;
+
+/** A job has no reason for its failure, only a text that begins with the ids of the dates or the ballot in the way. */
+async function explainFailure(error: string): Promise<string> {
+  if (error.startsWith("ballots/")) return words.blockedByBallot;
+  const ids = /^(.+): the buyer has a ticket/.exec(error)?.[1].split(", ");
+  if (!ids) return error ? shared.refused(toSentence(error)) : words.erasureStopped;
+  const dates = await Promise.all(ids.map(id => fetchDate(`performances/${id}`)));
+  return words.blockedByDates(dates.map(nameDate).join("; "));
+}
+
+/** Resolves to false if the job takes longer than a person waits. */
+async function erase(buyer: string, requestId: string): Promise<boolean> {
+  const { name } = await api.jobs.startJob({ kind: "buyer-erasure", arguments: { buyer }, requestId });
+  for (const deadline = Date.now() + PATIENCE_MS; Date.now() < deadline; await sleep(POLL_MS)) {
+    const { state, error } = await api.jobs.getJob({ name });
+    if (state === Job_State.SUCCEEDED) return true;
+    if (state === Job_State.FAILED || state === Job_State.CANCELLED) throw new Refusal(await explainFailure(error));
+  }
+  return false;
+}
+
+export function Erase({ person: { buyerId, title } }: { person: Person }): JSX.Element {
+  const page = location.hash;
+  return (
+    <Action
+      kind="danger"
+      label={words.erase}
+      ariaLabel={`${words.erase}: ${title}`}
+      confirm={() => (
+        <>
+          <p>{words.askErase(title)}</p>
+          <p class="hint">{words.eraseNote}</p>
+        </>
+      )}
+      confirmLabel={words.eraseNow}
+      run={requestId => erase(buyerId, requestId)}
+      done={isErased => !isErased && <a href="#/activity">{words.erasureGoesOn}</a>}
+      onDone={isErased => isErased && page === location.hash && navigate("/customers?erased", { replace: true })}
+    />
+  );
+}
+
+function RequestLine({ request: { buyerId, createTime } }: { request: ErasureRequest }): JSX.Element {
+  const query = useQuery({ queryKey: ["person", buyerId], queryFn: () => readPerson(buyerId) });
+  const [timeZone = ""] = useTimeZones();
+  return (
+    <li>
+      <Loaded query={query}>
+        {person => (
+          <>
+            <a href={`#${customerPath(buyerId)}`}>
+              <b dir="auto">{person.title}</b> <span>{words.askedOn(date(createTime, timeZone))}</span>
+            </a>
+            <div class="acts">
+              <Erase person={person} />
+              <Action
+                label={words.dismiss}
+                ariaLabel={`${words.dismiss}: ${person.title}`}
+                confirm={words.askDismiss}
+                run={() => api.contacts.dismissErasureRequest({ buyerId })}
+              />
+            </div>
+          </>
+        )}
+      </Loaded>
+    </li>
+  );
+}
+
+export function ErasureRequests(): JSX.Element {
+  const query = useInfiniteQuery({
+    queryKey: ["erasure-request-pages"],
+    queryFn: ({ pageParam }) => api.contacts.listErasureRequests({ pageSize: PAGE_SIZE, pageToken: pageParam }),
+    initialPageParam: "",
+    getNextPageParam: page => page.nextPageToken || undefined,
+    select: ({ pages }) => pages.flatMap(page => page.erasureRequests),
+  });
+  return (
+    <Section title={words.requests}>
+      <Loaded query={query}>
+        {requests =>
+          requests.length ? (
+            <ul class="rows">
+              {requests.map(request => (
+                <RequestLine key={request.buyerId} request={request} />
+              ))}
+            </ul>
+          ) : (
+            <p class="empty">{words.noRequests}</p>
+          )
+        }
+      </Loaded>
+      {query.hasNextPage && <Button onPress={() => void query.fetchNextPage()}>{shared.more}</Button>}
+    </Section>
+  );
+}

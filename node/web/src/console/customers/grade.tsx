@@ -1,0 +1,61 @@
+// A member's grade. The API changes it only by an import, so the console imports one member.
+
+import type { DescMethodServerStreaming } from "@bufbuild/protobuf";
+import { type UseQueryResult, useQuery } from "@tanstack/preact-query";
+import type { JSX } from "preact";
+import {
+  type ImportMembersRequestSchema,
+  type ImportMembersResponseSchema,
+  type Member,
+  Members,
+} from "../../../api/earlybird/v1/members_pb.js";
+import { createTransport } from "../../element/api";
+import { caller } from "../api/caller";
+import { api } from "../api/client";
+import { toSentence, unless } from "../api/problem";
+import { readToken, refuseToken } from "../api/token";
+import { words as shared } from "../text/words";
+import { Action } from "../ui/action";
+import { Field } from "../ui/fields";
+import { useForm } from "../ui/form";
+import { words } from "./words";
+
+const TIMEOUT_MS = 15_000;
+const transport = createTransport(location.origin, { read: readToken, refused: refuseToken }, TIMEOUT_MS);
+/** A browser cannot stream requests. With one request, the call is the same as one that streams only its replies. */
+const IMPORT: DescMethodServerStreaming<typeof ImportMembersRequestSchema, typeof ImportMembersResponseSchema> = {
+  ...Members.method.importMembers,
+  methodKind: "server_streaming",
+};
+
+const readMember = (memberId: string): Promise<Member | null> =>
+  unless(api.members.getMember({ memberId }), "MEMBER_NOT_FOUND");
+
+export const useMember = (memberId: string): UseQueryResult<Member | null> =>
+  useQuery({ queryKey: ["member", memberId], queryFn: () => readMember(memberId), enabled: caller.isAdmin });
+
+/** Resolves to what is wrong with the grade; empty if it is stored. */
+async function storeGrade(memberId: string, grade: string): Promise<string> {
+  // An import replaces the date of birth too.
+  const members = [{ memberId, grade, birthDate: (await readMember(memberId))?.birthDate }];
+  const request = (async function* () {
+    yield { members };
+  })();
+  const { message } = await transport.stream(IMPORT, undefined, undefined, undefined, request);
+  let fault = "";
+  for await (const { faults } of message) fault ||= faults[0]?.description ?? "";
+  return fault;
+}
+
+export function ChangeGrade({ buyerId }: { buyerId: string }): JSX.Element {
+  const form = useForm(`grade ${buyerId}`, { grade: useMember(buyerId).data?.grade ?? "" });
+  const run = async (): Promise<void> => {
+    const fault = await storeGrade(buyerId, form.text("grade"));
+    if (fault) form.refuse("grade", shared.refused(toSentence(fault)));
+  };
+  return (
+    <Action opener={words.changeGrade} label={shared.save} form={form} run={run} done={shared.saved}>
+      <Field form={form} name="grade" label={words.grade} hint={words.gradeNote} />
+    </Action>
+  );
+}

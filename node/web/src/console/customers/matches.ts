@@ -1,0 +1,84 @@
+// The people whom a text finds, over all dates.
+
+import { type UseQueryResult, useQuery } from "@tanstack/preact-query";
+import type { Contact } from "../../../api/earlybird/v1/contacts_pb.js";
+import type { Order } from "../../../api/earlybird/v1/orders_pb.js";
+import { readPages } from "../../element/api";
+import { api } from "../api/client";
+
+export interface Match {
+  /** The address of the customer's page. */
+  path: string;
+  name: string;
+  details: string;
+}
+
+export const ALL_DATES = "performances/-";
+
+/** `hold` is that of the order which was looked for. */
+export const customerPath = (buyerId: string, hold = ""): string =>
+  `/customers/${encodeURIComponent(buyerId)}${hold && `?${new URLSearchParams({ hold })}`}`;
+
+export const searchContacts = (text: string, pageSize: number, signal?: AbortSignal): Promise<Contact[]> =>
+  readPages(
+    pageToken => api.contacts.searchContacts({ text, pageSize, pageToken }, { signal }),
+    page => page.contacts,
+    pageSize,
+  );
+
+export const searchOrders = (
+  filter: { text?: string; buyerId?: string },
+  pageSize: number,
+  signal?: AbortSignal,
+): Promise<Order[]> =>
+  readPages(
+    pageToken =>
+      api.orders.listOrders({ ...filter, parent: ALL_DATES, pageSize, pageToken, withNames: true }, { signal }),
+    page => page.orders,
+    pageSize,
+  );
+
+function toMatch(buyerId: string, hold: string | undefined, labels: (string | undefined)[]): Match {
+  const [name = buyerId, ...details] = labels.filter(Boolean);
+  return { path: customerPath(buyerId, hold), name, details: details.join(" · ") };
+}
+
+/** Each guest and each sale at the counter has an id of its own, so contacts with one address are one person. */
+function listPeople(contacts: Contact[], orders: Order[]): Match[] {
+  const people = new Map<string, Match>();
+  for (const { buyerId, name, email, phone, orderContact } of contacts.toSorted(
+    (a, b) => Number(!!a.orderContact) - Number(!!b.orderContact),
+  )) {
+    const own = orders.filter(order => order.buyerId === buyerId);
+    const order = own.find(each => each.hold === orderContact) ?? (own.length === 1 ? own[0] : undefined);
+    const key = email.toLowerCase() || `${buyerId} ${name}`;
+    if (!people.has(key))
+      people.set(
+        key,
+        toMatch(buyerId, orderContact || order?.hold, [name, email, phone, email ? "" : order?.bookingReference]),
+      );
+  }
+  // A buyer may have no contact, and an order is also found by the reference of its payment.
+  for (const { buyerId, hold, buyerName, bookingReference } of orders) {
+    if (people.has(buyerId) || contacts.some(contact => contact.buyerId === buyerId)) continue;
+    people.set(buyerId, toMatch(buyerId, hold, [buyerName, bookingReference]));
+  }
+  return [...people.values()];
+}
+
+/** A regular has many contacts and orders, so more rows are read than people are shown. */
+const ROWS_MAX = 100;
+
+export const useMatches = (text: string): UseQueryResult<{ people: Match[]; isPartial: boolean }> =>
+  useQuery({
+    queryKey: ["customer-matches", text],
+    queryFn: async ({ signal }) => {
+      const [contacts, orders] = await Promise.all([
+        searchContacts(text, ROWS_MAX, signal),
+        searchOrders({ text }, ROWS_MAX, signal),
+      ]);
+      return { people: listPeople(contacts, orders), isPartial: Math.max(contacts.length, orders.length) >= ROWS_MAX };
+    },
+    enabled: text !== "",
+    placeholderData: previous => (text ? previous : undefined),
+  });

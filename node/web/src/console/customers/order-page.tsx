@@ -1,0 +1,34 @@
+// One order, with the ways to its customer and its date.
+
+import type { JSX } from "preact";
+import { useDate } from "../api/queries";
+import type { PageProps } from "../frame/route";
+import { OrderPanel, useOrder } from "../orders/order-panel";
+import { words } from "../orders/words";
+import { DateBadge } from "../ui/date-page";
+import { Loaded } from "../ui/loaded";
+import { Page } from "../ui/page";
+import { nameDate } from "./customer";
+import { customerPath } from "./matches";
+
+export function OrderPage({ params }: PageProps): JSX.Element {
+  const performance = `performances/${params.id}`;
+  const name = `${performance}/orders/${params.order}`;
+  const [query, { data: order }] = [useDate(performance), useOrder(name)];
+  const subtitle = query.data && (
+    <>
+      <a href={`#/${performance}`}>{nameDate(query.data)}</a> · {query.data.venue.displayName}{" "}
+      <DateBadge performance={query.data.performance} />
+    </>
+  );
+  const tools = order && (
+    <a class="button" href={`#${customerPath(order.buyerId, order.hold)}`}>
+      {words.customer}
+    </a>
+  );
+  return (
+    <Page title={words.order(order?.bookingReference ?? "")} subtitle={subtitle} tools={tools}>
+      <Loaded query={query}>{date => <OrderPanel name={name} date={date} />}</Loaded>
+    </Page>
+  );
+}

@@ -1,0 +1,296 @@
+// The console's search, a customer's page, and what staff do about an order.
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { after, afterEach, before, test } from "node:test";
+import { openPage } from "./browser.mjs";
+import { download, fill, follow, loseReplies, openAs, openEmptyNode, press, review } from "./console.mjs";
+import { eventually, openShopHouse, PLANS } from "./house.mjs";
+import { concert, sell } from "./sales.mjs";
+
+/** Of `Order.State`. */
+const [PAID, REFUNDING] = [2, 4];
+const CASH = 1;
+const DAY_S = 86_400;
+const inDays = days => ({ seconds: BigInt(Math.floor(Date.now() / 1000) + days * DAY_S), nanos: 0 });
+
+/** `house` checks tokens and sends mail. `toss` has a provider that takes deposits. */
+let house;
+let toss;
+before(async () => {
+  [house, toss] = await Promise.all([openEmptyNode(), openShopHouse()]);
+});
+afterEach(() => Promise.all(house.browser.contexts().map(context => context.close())));
+after(() => Promise.all([house?.close(), toss?.close()]));
+
+const open = ({ api }, id, title, settings) => sell(api, join(PLANS, "club.json"), id, title, settings);
+const hold = ({ api }, performance, buyerId, seats) => api.seating.holdSeats({ performance, buyerId, seats, requestId: randomUUID() });
+
+async function sellAtCounter(performance, seats, contact, buyerId = `counter-${randomUUID().slice(0, 8)}`) {
+  const { name, amountMinor } = await hold(house, performance, buyerId, seats);
+  return house.api.boxOffice.sellHold({ hold: name, buyerId, amountMinor, channel: CASH, contact, requestId: randomUUID() });
+}
+
+async function buy(performance, buyerId, seats, paymentKey = randomUUID()) {
+  const { name, amountMinor } = await hold(toss, performance, buyerId, seats);
+  return toss.api.orders.payHold({ hold: name, buyerId, amountMinor, paymentKey, requestId: randomUUID() });
+}
+
+const openToss = address => openPage(house.browser, `${toss.console}/#/${address}`);
+const searchBox = page => page.getByRole("combobox", { name: "Find a customer" });
+const showsState = (page, state) => page.locator(".badge").getByText(state, { exact: true }).first().waitFor();
+const showsCustomer = (page, name) => page.getByRole("heading", { name, level: 1 }).waitFor();
+
+/** The two steps that find a caller. */
+async function find(page, text, result) {
+  await searchBox(page).fill(text);
+  await page.getByRole("option", { name: result }).click();
+}
+
+test("a caller who forgot the date is found in two steps, with the orders of all their ids", async () => {
+  const [first, second] = [await open(house, "tempest", "The Tempest", concert), await open(house, "carmen", "Carmen", { startTime: inDays(100) })];
+  const mara = { name: "Mara Müller", email: "mara@example.com", phone: "020 7946 0123" };
+  const orders = [await sellAtCounter(first, [0, 1], mara), await sellAtCounter(second, [0], mara)];
+  await sellAtCounter(first, [2], { name: "Tamara Quill", email: "tamara@example.com" });
+  await sellAtCounter(first, [3], { name: "김민준" });
+  const page = await openAs(house, "#/customers");
+  await find(page, "mueller", /Mara Müller/);
+  await showsCustomer(page, "Mara Müller");
+  const references = async () => (await page.locator(".customer-order > summary").allTextContents()).map(text => /[A-Z]+-\d+/.exec(text)[0]).sort();
+  assert.deepEqual(await references(), orders.map(order => order.bookingReference).sort());
+  await page.getByText("Stalls, row A, seat 2").waitFor();
+  await review(page, "customer");
+
+  await page.keyboard.press("/");
+  await page.keyboard.type("mara");
+  await page.getByRole("option", { name: /Tamara/ }).waitFor();
+  assert.equal(await page.getByRole("listbox").getByRole("option").count(), 2);
+  await page.keyboard.press("ArrowDown");
+  await review(page, "search-box");
+  const chosen = await page.getByRole("option", { selected: true }).locator("b").textContent();
+  await page.keyboard.press("Enter");
+  await showsCustomer(page, chosen);
+
+  await find(page, "김민ㅈ", "김민준");
+  await showsCustomer(page, "김민준");
+  await find(page, orders[1].bookingReference, /Mara Müller/);
+  await page.locator(".customer-order:first-child", { hasText: "Carmen" }).getByRole("link", { name: "Open order" }).click();
+  await showsCustomer(page, `Order ${orders[1].bookingReference}`);
+  await review(page, "order");
+  await follow(page, "All orders of this customer");
+  await showsCustomer(page, "Mara Müller");
+  assert.deepEqual(page.faults, []);
+  await page.goto(page.url().replace("#", "?language=ko#"));
+  await page.getByRole("button", { name: "주문 환불" }).first().waitFor();
+  await review(page, "customer-ko");
+});
+
+test("a late answer does not replace the matches of a newer text", async () => {
+  const performance = await open(house, "late", "Late");
+  await sellAtCounter(performance, [0], { name: "Early Bird" });
+  await sellAtCounter(performance, [1], { name: "Night Owl" });
+  const page = await openAs(house, "#/customers");
+  const asked = Promise.withResolvers();
+  await page.route("**/SearchContacts", route => asked.resolve(route), { times: 1 });
+  await searchBox(page).fill("early");
+  const first = await asked.promise;
+  await searchBox(page).fill("night");
+  await page.getByRole("option", { name: /Night Owl/ }).waitFor();
+  await first.continue();
+  await page.keyboard.press("ArrowDown");
+  await page.keyboard.press("Enter");
+  await showsCustomer(page, "Night Owl");
+});
+
+test("a refused address is shown with its cause, and is corrected and resent in five steps", async () => {
+  await sellAtCounter(await open(house, "typo", "Typo"), [0], { name: "Gil Noor", email: "gone@example.com" });
+  const page = await openAs(house, "#/customers");
+  await find(page, "noor", /Gil Noor/);
+  await page.getByText("Mail does not arrive").waitFor();
+  await page.getByRole("listitem").filter({ hasText: /Confirmation Failed.*550/ }).waitFor();
+  await press(page, "Correct the address");
+  await fill(page, { "E-mail address": "no address" });
+  await press(page, "Save and resend");
+  await page.locator(".field", { hasText: "E-mail address" }).getByRole("alert").waitFor();
+  await review(page, "correction");
+  await fill(page, { "E-mail address": "gil@example.com" });
+  await press(page, "Save and resend");
+  await house.inbox.take("gil@example.com", /Typo/);
+  await page.locator(".order-address", { hasText: "gil@example.com" }).getByText("The mail is on its way").waitFor();
+  await page.getByRole("listitem").filter({ hasText: "Confirmation Sent" }).getByRole("button", { name: "Resend" }).click();
+  await house.inbox.take("gil@example.com", /Typo/);
+  assert.deepEqual(page.faults, []);
+});
+
+test("a seat is refunded once, and a cashier hands the money back without a forbidden call", async () => {
+  const order = await sellAtCounter(await open(house, "cash", "Cash"), [0, 1], { name: "Hal Ito", email: "hal@example.com" });
+  const page = await openAs(house, `#/${order.name}`);
+  await page.getByRole("checkbox", { name: "Stalls, row A, seat 2" }).check();
+  await press(page, "Refund seat");
+  await page.getByText("Refund ₩198,000 for Stalls, row A, seat 2?").waitFor();
+  const restore = await loseReplies(page, "RefundOrder");
+  await press(page, "Refund ₩198,000");
+  await page.getByText(/the result is unknown|Hand back/).waitFor();
+  await restore();
+
+  const { secret } = await house.api.apiKeys.createApiKey({ apiKeyId: "till", roles: ["cashier"] });
+  const till = await openAs(house, "#/customers", secret);
+  await find(till, "hal ito", /Hal Ito/);
+  await till.getByText("Hand back ₩198,000 in cash.").waitFor();
+  await review(till, "hand-back");
+  await press(till, "Money handed back");
+  await showsState(till, "Partially refunded");
+  assert.deepEqual(await till.getByRole("main").getByRole("button").allTextContents(), ["Print tickets", "Correct the address", "Edit contact"]);
+  assert.deepEqual((await house.api.orders.getOrder({ name: order.name })).refunds.map(refund => refund.seats), [[1]]);
+  assert.deepEqual(till.faults, []);
+});
+
+test("an organiser's administrator finds only that organiser's customers", async () => {
+  const { secret } = await house.api.apiKeys.createApiKey({ apiKeyId: "blue--office", roles: ["admin"], organiser: "blue" });
+  await sellAtCounter(await open(house, "blue--gala", "Gala"), [0], { name: "Ivy Blue", email: "ivy@example.com" });
+  await sellAtCounter(await open(house, "house-gala", "Gala"), [0], { name: "Ivy House" });
+  const page = await openAs(house, "#/customers?text=ivy", secret);
+  await page.getByRole("link", { name: /Ivy Blue/ }).waitFor();
+  assert.equal(await page.getByRole("link", { name: /Ivy/ }).count(), 1);
+  await follow(page, /Ivy Blue/);
+  await page.getByText("Confirmation").waitFor();
+  await download(page, "Download the data");
+  assert.equal(await page.getByRole("button", { name: /Erase|grade/ }).count(), 0);
+  assert.deepEqual(page.faults, []);
+});
+
+test("a contact and a grade are changed, and the date of birth stays", async () => {
+  const memberId = "club/7 100%";
+  const members = async function* () {
+    yield { members: [{ memberId, grade: "silver", birthDate: "1990-02-03", contact: { name: "Jo Park", email: "jo@example.com", language: "ko" } }] };
+  };
+  await Array.fromAsync(house.api.members.importMembers(members()));
+  const page = await openAs(house, "#/customers");
+  await find(page, "jo park", /Jo Park/);
+  await page.getByText("Grade: silver").waitFor();
+  await press(page, "Change grade");
+  await page.getByRole("textbox", { name: "Grade" }).fill("g".repeat(40));
+  await press(page, "Save");
+  await page.locator(".field").getByRole("alert").waitFor();
+  await page.getByRole("textbox", { name: "Grade" }).fill("Gold");
+  await press(page, "Save");
+  await page.getByText("Grade: gold").waitFor();
+  await page.getByText("Saved.").waitFor();
+  await press(page, "Edit contact");
+  await fill(page, { Name: "Jo Parker" });
+  await press(page, "Save");
+  await showsCustomer(page, "Jo Parker");
+  await press(page, "Count as a separate person");
+  await page.locator(".asked").getByRole("button", { name: "Count" }).click();
+  await page.getByText("already counts as a person").waitFor();
+  const { member, contacts } = JSON.parse(await readFile(await (await download(page, "Download the data")).path(), "utf8"));
+  assert.deepEqual([member.grade, member.birthDate, contacts[0].language], ["gold", "1990-02-03", "ko"]);
+  assert.deepEqual(page.faults, []);
+});
+
+test("a request for erasure is carried out or dismissed, and a ticket in the way is named", async () => {
+  for (const name of ["Kai", "Lea", "Max"]) {
+    await house.api.contacts.updateContact({ contact: { buyerId: name.toLowerCase(), name } });
+    await house.api.contacts.requestErasure({ buyerId: name.toLowerCase() });
+  }
+  await sellAtCounter(await open(house, "soon", "Coming Soon"), [0], undefined, "kai");
+  const page = await openAs(house, "#/customers");
+  await press(page, "Erase: Kai");
+  await press(page, "Erase for good");
+  await page.getByRole("alert").getByText(/has a ticket.* for Coming Soon, /).waitFor();
+  await press(page, "Dismiss: Lea");
+  await review(page, "erasure-requests");
+  await press(page, "Dismiss");
+  await page.getByRole("link", { name: /Lea/ }).waitFor({ state: "detached" });
+  await follow(page, /Max/);
+  await showsCustomer(page, "Max");
+  await press(page, "Erase: Max");
+  await press(page, "Erase for good");
+  await page.getByText("The customer's data is erased.").waitFor();
+  await assert.rejects(house.api.contacts.getContact({ buyerId: "max" }), { reason: "CONTACT_NOT_FOUND" });
+  assert.equal((await house.api.contacts.getContact({ buyerId: "lea" })).name, "Lea");
+  assert.deepEqual(page.faults, []);
+});
+
+test("buyers are found by any name, also if they have bought nothing", async () => {
+  const performance = await open(toss, "matinee", "Matinee");
+  const order = await buy(performance, "48213", [0]);
+  await hold(toss, performance, "holder", [8, 9]);
+  await toss.api.waitlist.joinWaitlist({ performance, seat: 0, buyerId: "waiter", requestId: randomUUID() });
+  const page = await openToss("customers");
+  const search = async text => {
+    await searchBox(page).fill(text);
+    await page.keyboard.press("Enter");
+  };
+  for (const [text, result, found] of [
+    ["48213", order.bookingReference, "Customer ID 48213"],
+    ["holder", "ID holder", "Holding Stalls, row B, seats 1, 2 until"],
+    ["waiter", "ID waiter", "On the waitlist for Stalls, row A, seat 1, position 1"],
+  ]) {
+    await search(text);
+    await follow(page, new RegExp(result));
+    await page.getByText(found).waitFor();
+  }
+  await review(page, "claims");
+  await search("nobody");
+  await page.getByRole("main").getByText("No matching customer or order.").waitFor();
+  assert.deepEqual(page.faults, []);
+});
+
+test("support finds a buyer without accents, and cancels an order that awaits a deposit", async () => {
+  const performance = await open(toss, "unpaid", "Unpaid", { depositTtl: { seconds: 3_600n, nanos: 0 } });
+  const order = await buy(performance, "Özlem", [0], `sim.virtual-account.${randomUUID()}`);
+  const page = await openToss("customers");
+  await find(page, "ozlem", order.bookingReference);
+  await page.getByText("Customer ID Özlem").waitFor();
+  await press(page, "Cancel order");
+  await press(page, "Cancel order and release seats");
+  await showsState(page, "Declined");
+  assert.equal((await toss.api.orders.getOrder({ name: order.name })).declineReason, "DEPOSIT_CANCELLED");
+  assert.deepEqual(page.faults, []);
+});
+
+test("a refund is followed to its end", async () => {
+  // The provider makes the refund, and its answer is lost: the node asks again some seconds later.
+  const order = await buy(await open(toss, "refund", "Refund"), "dora", [0], `sim.cancel-silent-done.${randomUUID()}`);
+  const page = await openToss("customers");
+  await searchBox(page).waitFor();
+  const refund = toss.api.orders.refundOrder({ name: order.name, requestId: randomUUID() });
+  await eventually("refund", async () => (await toss.api.orders.getOrder({ name: order.name })).state === REFUNDING);
+  await page.goto(`${toss.console}/#/${order.name}`);
+  await showsState(page, "Refund pending");
+  await page.getByRole("button", { name: "Stop waiting for the refund" }).waitFor();
+  await showsState(page, "Refunded");
+  await refund;
+  assert.deepEqual(page.faults, []);
+});
+
+test("a refund by the terms keeps their fee", async () => {
+  const refundPolicy = { fee: { case: "feeBasisPoints", value: 1000 } };
+  const order = await buy(await open(toss, "fee", "Fee", { refundPolicy }), "finn", [0]);
+  const page = await openToss(order.name);
+  await page.getByText("The terms allow the customer a refund until").waitFor();
+  await press(page, "Refund less the fee");
+  await page.getByText("You keep a fee of ₩19,800.").waitFor();
+  await press(page, "Refund ₩178,200");
+  await page.getByRole("listitem").filter({ hasText: "Refund fee kept ₩19,800" }).waitFor();
+  assert.deepEqual(page.faults, []);
+});
+
+test("whoever gives a deposit back says to which account", async () => {
+  const behaviour = JSON.stringify({ webhooks: { url: toss.webhooks } });
+  await fetch(`${toss.provider}/sim/behaviour`, { method: "PATCH", headers: { "content-type": "application/json" }, body: behaviour });
+  const paymentKey = `sim.virtual-account.${randomUUID()}`;
+  const order = await buy(await open(toss, "deposit", "Deposit", { depositTtl: { seconds: 3_600n, nanos: 0 } }), "emil", [0], paymentKey);
+  await fetch(`${toss.provider}/sim/payments/${paymentKey}/deposit`, { method: "POST" });
+  await eventually("deposit", async () => (await toss.api.orders.getOrder({ name: order.name })).state === PAID);
+  const page = await openToss(order.name);
+  await press(page, "Refund order");
+  await fill(page, { "Bank code": "20", "Account number": "123-4567-8901", "Account holder": "Emil" });
+  await review(page, "refund-account");
+  await press(page, /^Refund ₩/);
+  await showsState(page, "Refunded");
+  assert.deepEqual(page.faults, []);
+});
