@@ -69,14 +69,14 @@ test("a caller who forgot the date is found in two steps, with the orders of all
   assert.equal(await page.getByRole("listbox").getByRole("option").count(), 2);
   await page.keyboard.press("ArrowDown");
   await review(page, "search-box");
-  const chosen = await page.getByRole("option", { selected: true }).locator("b").textContent();
+  await page.keyboard.press("ArrowDown");
   await page.keyboard.press("Enter");
-  await showsCustomer(page, chosen);
+  await showsCustomer(page, "Tamara Quill");
 
   await find(page, "김민ㅈ", "김민준");
   await showsCustomer(page, "김민준");
   await find(page, orders[1].bookingReference, /Mara Müller/);
-  await page.locator(".customer-order:first-child", { hasText: "Carmen" }).getByRole("link", { name: "Open order" }).click();
+  await page.locator(".customer-order", { hasText: "Carmen" }).getByRole("link", { name: "Open order" }).click();
   await showsCustomer(page, `Order ${orders[1].bookingReference}`);
   await review(page, "order");
   await follow(page, "All orders of this customer");
@@ -92,10 +92,10 @@ test("a late answer does not replace the matches of a newer text", async () => {
   await sellAtCounter(performance, [0], { name: "Early Bird" });
   await sellAtCounter(performance, [1], { name: "Night Owl" });
   const page = await openAs(house, "#/customers");
-  const asked = Promise.withResolvers();
-  await page.route("**/SearchContacts", route => asked.resolve(route), { times: 1 });
+  let first;
+  await page.route("**/SearchContacts", route => (first = route), { times: 1 });
   await searchBox(page).fill("early");
-  const first = await asked.promise;
+  await eventually("search", () => first);
   await searchBox(page).fill("night");
   await page.getByRole("option", { name: /Night Owl/ }).waitFor();
   await first.continue();
@@ -142,14 +142,15 @@ test("a seat is refunded once, and a cashier hands the money back without a forb
   await review(till, "hand-back");
   await press(till, "Money handed back");
   await showsState(till, "Partially refunded");
-  assert.deepEqual(await till.getByRole("main").getByRole("button").allTextContents(), ["Print tickets", "Correct the address", "Edit contact"]);
+  assert.deepEqual(await till.getByRole("main").getByRole("button").allTextContents(), ["Print tickets", "Correct the address"]);
   assert.deepEqual((await house.api.orders.getOrder({ name: order.name })).refunds.map(refund => refund.seats), [[1]]);
   assert.deepEqual(till.faults, []);
 });
 
 test("an organiser's administrator finds only that organiser's customers", async () => {
   const { secret } = await house.api.apiKeys.createApiKey({ apiKeyId: "blue--office", roles: ["admin"], organiser: "blue" });
-  await sellAtCounter(await open(house, "blue--gala", "Gala"), [0], { name: "Ivy Blue", email: "ivy@example.com" });
+  const { name: venue } = await house.api.catalog.importVenue({ venueId: "blue--club", seatingPlan: await readFile(join(PLANS, "club.json")) });
+  await sellAtCounter(await open(house, "blue--gala", "Gala", { venue }), [0], { name: "Ivy Blue", email: "ivy@example.com" });
   await sellAtCounter(await open(house, "house-gala", "Gala"), [0], { name: "Ivy House" });
   const page = await openAs(house, "#/customers?text=ivy", secret);
   await page.getByRole("link", { name: /Ivy Blue/ }).waitFor();
@@ -166,7 +167,7 @@ test("a contact and a grade are changed, and the date of birth stays", async () 
   const members = async function* () {
     yield { members: [{ memberId, grade: "silver", birthDate: "1990-02-03", contact: { name: "Jo Park", email: "jo@example.com", language: "ko" } }] };
   };
-  await Array.fromAsync(house.api.members.importMembers(members()));
+  for await (const { written } of house.api.members.importMembers(members())) assert.equal(written, 1n);
   const page = await openAs(house, "#/customers");
   await find(page, "jo park", /Jo Park/);
   await page.getByText("Grade: silver").waitFor();

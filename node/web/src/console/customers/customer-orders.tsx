@@ -34,26 +34,24 @@ function FoldedOrder({ order, date, startsOpen }: DatedOrder & { startsOpen: boo
     <details class="customer-order" open={isOpen} onToggle={event => setOpen(event.currentTarget.open)}>
       <summary>
         {date.performance.displayName}{" "}
+        {isOpen ? <FreshBadge order={order} date={date} /> : <OrderBadge order={order} />}{" "}
+        <DateBadge performance={date.performance} />{" "}
         <span class="hint">
           {[nameStart(date), order.bookingReference, orderWords.seats(order.seats.length)].join(" · ")}
-        </span>{" "}
-        {isOpen ? <FreshBadge order={order} date={date} /> : <OrderBadge order={order} />}{" "}
-        <DateBadge performance={date.performance} />
+        </span>
       </summary>
       {isOpen && <OrderPanel name={order.name} date={date} extra={link} isHeadless />}
     </details>
   );
 }
 
-/** The order of `hold` was looked for, and comes first. */
+/** The order of `hold` was looked for, so it is open too. */
 export function CustomerOrders({ orders, hold }: { orders: DatedOrder[]; hold: string }): JSX.Element {
   const byStart = orders.toSorted((a, b) => startOf(a) - startOf(b));
-  const wanted = byStart.filter(({ order }) => order.hold === hold);
   const upcoming = byStart.filter(each => startOf(each) > Date.now() - RUNNING_MS);
-  const sorted = [...new Set([...wanted, ...upcoming, ...byStart.toReversed()])];
-  const opened = [
-    ...new Set([...wanted, ...upcoming.filter(({ order }) => order.state !== Order_State.DECLINED)]),
-  ].slice(0, OPEN_MAX);
+  const next = upcoming.filter(({ order }) => order.state !== Order_State.DECLINED).slice(0, OPEN_MAX);
+  const opened = [...byStart.filter(each => each.order.hold === hold && !next.includes(each)), ...next];
+  const sorted = [...new Set([...opened, ...upcoming, ...byStart.toReversed()])];
   return (
     <Section title={orderWords.orders}>
       <div>

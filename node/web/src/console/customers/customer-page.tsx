@@ -39,7 +39,9 @@ function EditContact({ person: { buyerId, details } }: { person: Person }): JSX.
 }
 
 function Account({ person }: { person: Person }): JSX.Element {
-  const { buyerId, contact } = person;
+  const { buyerId, contact, details } = person;
+  // A new contact would change nothing for such an order, which has its own correction.
+  const isNamedByOrder = !contact && person.orders.length > 0 && !!(details.name || details.email);
   const separate = async (): Promise<void> => {
     if (!(await unless(api.orderContacts.separateAccount({ buyerId }), "INVALID_FIELD")))
       throw new Refusal(words.noDuplicate);
@@ -48,7 +50,7 @@ function Account({ person }: { person: Person }): JSX.Element {
     <Section title={words.account}>
       <p class="hint">{words.customerId(buyerId)}</p>
       <div class="acts">
-        <EditContact person={person} />
+        {!isNamedByOrder && <EditContact person={person} />}
         {caller.isOperator && <ChangeGrade buyerId={buyerId} />}
         {contact?.email && !caller.organiser && (
           <Action label={words.separate} confirm={words.askSeparate} run={separate} done={shared.saved} />

@@ -63,7 +63,7 @@ function listPeople(contacts: Contact[], orders: Order[]): Match[] {
     if (people.has(buyerId) || contacts.some(contact => contact.buyerId === buyerId)) continue;
     people.set(buyerId, toMatch(buyerId, hold, [buyerName, bookingReference]));
   }
-  return [...people.values()];
+  return [...people.values()].sort((a, b) => a.name.localeCompare(b.name));
 }
 
 /** A regular has many contacts and orders, so more rows are read than people are shown. */

@@ -123,7 +123,7 @@ export function OrderPanel(props: Props): JSX.Element {
               <p class="hint">
                 {[
                   isHeadless ? person : person && order.bookingReference,
-                  day(order.createTime, date.timeZone),
+                  words.ordered(day(order.createTime, date.timeZone)),
                   nameChannel(order.channel),
                   order.reference,
                   order.note,

@@ -12,6 +12,7 @@ export const words = {
   noMatches: t("No matching orders.", "일치하는 주문이 없습니다."),
   older: t("Show older orders", "이전 주문 더 보기"),
   seats: (count: number): string => t(count === 1 ? "1 seat" : `${count} seats`, `${count}석`),
+  ordered: (time: string): string => t(`Ordered ${time}`, `${time} 주문`),
   customer: t("All orders of this customer", "이 고객의 모든 주문"),
   history: t("Order history", "주문 이력"),
 
