@@ -93,7 +93,7 @@ test("each role sees its own tasks, and failed mail goes when its address is cor
   await api.orderContacts.correctOrderContact({ name: second, contact: { email: "bo@example.com" }, requestId: randomUUID() });
   await page.goto(`${house.url}/?language=ko`);
   await review(page, "today-ko");
-  await expectTasks(page, ["판매 일시 중지", "주문 1: 현금 ₩50,000 지급", "공개 전: Carmen"]);
+  await expectTasks(page, ["판매 일시 중지", "주문 1: 현금 50,000원 지급", "공개 전: Carmen"]);
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });
