@@ -73,8 +73,14 @@ test("a caller who forgot the date is found in two steps, with the orders of all
   await page.keyboard.press("Enter");
   await showsCustomer(page, "Tamara Quill");
 
-  await find(page, "김민ㅈ", "김민준");
+  await page.keyboard.press("/");
+  await page.keyboard.insertText("김민");
+  const browser = await page.context().newCDPSession(page);
+  await browser.send("Input.imeSetComposition", { text: "ㅈ", selectionStart: 1, selectionEnd: 1 });
+  await page.getByRole("option", { name: "김민준" }).click();
   await showsCustomer(page, "김민준");
+  assert.equal(await searchBox(page).inputValue(), "");
+  assert.ok((await page.locator("header.top").boundingBox()).height < 70, "the header has one row");
   await find(page, orders[1].bookingReference, /Mara Müller/);
   await page.locator(".customer-order", { hasText: "Carmen" }).getByRole("link", { name: "Open order" }).click();
   await showsCustomer(page, `Order ${orders[1].bookingReference}`);
@@ -237,6 +243,32 @@ test("buyers are found by any name, also if they have bought nothing", async () 
   await review(page, "claims");
   await search("nobody");
   await page.getByRole("main").getByText("No matching customer or order.").waitFor();
+  assert.deepEqual(page.faults, []);
+});
+
+test("orders of a performance are listed newest first, in pages, and can be opened", async () => {
+  const performance = await open(house, "order-list", "Order list");
+  const page = await openAs(house, `#/${performance}/box-office`);
+  await page.locator("summary", { hasText: "Orders" }).click();
+  await page.getByText("No orders yet.").waitFor();
+  const names = Array.from({ length: 21 }, (_, seat) => `Fan ${seat}`);
+  for (const [seat, name] of names.entries()) await sellAtCounter(performance, [seat], { name });
+  const list = page.locator(".order-list");
+  const listed = list.getByRole("listitem").getByRole("button");
+  await list.getByRole("button", { name: "Show older orders" }).waitFor();
+  assert.deepEqual(await listed.allTextContents(), names.slice(1).toReversed());
+  await press(list, "Show older orders");
+  await listed.nth(20).waitFor();
+  assert.deepEqual(await listed.allTextContents(), names.toReversed());
+
+  await list.getByLabel("Channel").selectOption("Online");
+  await list.getByText("No matching orders.").waitFor();
+  await list.getByLabel("Channel").selectOption("Cash");
+  await list.getByRole("textbox").fill("fan 20");
+  await eventually("one match", async () => (await listed.count()) === 1);
+  await press(list, "Fan 20");
+  await page.locator(".order-panel", { hasText: "Fan 20" }).getByRole("button", { name: "Refund order" }).waitFor();
+  await review(page, "order-list");
   assert.deepEqual(page.faults, []);
 });
 

@@ -9,7 +9,6 @@ import { DateBadge } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
 import { Page } from "../ui/page";
 import { nameDate } from "./customer";
-import { customerPath } from "./matches";
 
 export function OrderPage({ params }: PageProps): JSX.Element {
   const performance = `performances/${params.id}`;
@@ -21,13 +20,8 @@ export function OrderPage({ params }: PageProps): JSX.Element {
       <DateBadge performance={query.data.performance} />
     </>
   );
-  const tools = order && (
-    <a class="button" href={`#${customerPath(order.buyerId, order.hold)}`}>
-      {words.customer}
-    </a>
-  );
   return (
-    <Page title={words.order(order?.bookingReference ?? "")} subtitle={subtitle} tools={tools}>
+    <Page title={words.order(order?.bookingReference ?? "")} subtitle={subtitle}>
       <Loaded query={query}>{date => <OrderPanel name={name} date={date} />}</Loaded>
     </Page>
   );

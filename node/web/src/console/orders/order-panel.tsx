@@ -7,6 +7,7 @@ import type { Order } from "../../../api/earlybird/v1/orders_pb.js";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import type { ShowingDate } from "../api/queries";
+import { customerPath } from "../customers/matches";
 import { PrintTickets } from "../door/ticket-sheet";
 import { useHall } from "../live/hall-data";
 import { History } from "../live/history";
@@ -33,7 +34,7 @@ interface Props {
   extra?: (order: Order) => ComponentChildren;
   /** The seats that are ticked for a refund at first. */
   seats?: number[];
-  /** The page already names the order and its state. */
+  /** On the customer's page, which already names the order and its state. */
   isHeadless?: boolean;
 }
 
@@ -133,10 +134,15 @@ export function OrderPanel(props: Props): JSX.Element {
               </p>
             </div>
             <div class="order-parts">
-              <SeatsAndMoney {...props} order={order} nameSeats={nameSeats} />
+              <SeatsAndMoney key={props.seats?.join()} {...props} order={order} nameSeats={nameSeats} />
               <div class="stack">
                 <Loaded query={contact}>{contact => <OrderAddress name={name} contact={contact} />}</Loaded>
                 {caller.isAdmin && <OrderMail order={order} date={date} />}
+                {!isHeadless && (
+                  <p>
+                    <a href={`#${customerPath(order.buyerId, order.hold)}`}>{words.customer}</a>
+                  </p>
+                )}
                 {caller.isAdmin && <FoldedHistory name={name} date={date} />}
               </div>
             </div>

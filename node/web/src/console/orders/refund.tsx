@@ -77,7 +77,7 @@ export function RefundAction({ order, seats, nameSeats, isByTerms }: Props): JSX
   // A question is about the seats that were ticked when it was asked.
   const key = seats.join();
   return quote.refundAccountRequired ? (
-    <Action key={key} kind="danger" {...{ opener, label, form, review, run }}>
+    <Action key={key} kind="danger" disabled={query.isPlaceholderData} {...{ opener, label, form, review, run }}>
       {ask(quote)}
       <AccountFields form={form} />
     </Action>
