@@ -1,7 +1,6 @@
 // Periods of calendar days. A day is written as 2027-05-01, and has no time zone.
 
 import { timestampFromMs } from "@bufbuild/protobuf/wkt";
-import { DAY_MS } from "../api/queries";
 import { date } from "../text/format";
 
 export interface Days {
@@ -14,7 +13,7 @@ const writeDay = (ms: number): string => new Date(ms).toISOString().slice(0, 10)
 export const showDay = (day: string): string => date(timestampFromMs(Date.parse(day)), "UTC");
 
 export function findDay(today: string, daysBack: number): Days {
-  const day = writeDay(Date.parse(today) - daysBack * DAY_MS);
+  const day = writeDay(new Date(today).setUTCHours(-24 * daysBack));
   return { firstDay: day, lastDay: day };
 }
 

@@ -1,0 +1,314 @@
+// The console's halls, profile, staff, keys and reports in a real browser.
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { after, afterEach, before, test } from "node:test";
+import { Earlybird } from "@earlybird/sdk";
+import { download, fill, follow, loseReplies, openAs, openConsole, openEmptyNode, press, readCsv, review, ZONE } from "./console.mjs";
+import { eventually, PLANS } from "./house.mjs";
+import { fromNow } from "./inventory.mjs";
+import { load } from "./sources.mjs";
+
+const { findDay, findMonths } = await load("console/reports/periods.ts");
+
+const [CASH, CARD] = [1, 2];
+const PIXEL = Buffer.from("iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==", "base64");
+
+let house;
+let api;
+const pages = [];
+
+before(async () => {
+  house = await openEmptyNode();
+  api = house.api;
+});
+after(() => house?.close());
+afterEach(async () => {
+  const opened = pages.splice(0);
+  for (const page of opened) await page.context().close();
+  // The browser reports each reply that a test has lost.
+  assert.deepEqual(opened.flatMap(page => page.faults).filter(fault => !fault.includes("ERR_FAILED")), []);
+});
+
+async function open(address, key) {
+  pages.push(await openAs(house, address, key));
+  return pages.at(-1);
+}
+
+const once = request => ({ ...request, requestId: randomUUID() });
+const createKey = async (apiKeyId, role, organiser = "", client = api) => (await client.apiKeys.createApiKey({ apiKeyId, roles: [role], organiser })).secret;
+const connectAs = token => new Earlybird(`http://${house.node.grpc}`, { token });
+const refused = (page, label) => page.getByLabel(label).and(page.locator("[aria-invalid=true]")).waitFor();
+const createHall = (page, id) => Promise.all([page.waitForURL(new RegExp(`#/new-show\\?hall=venues/${id}$`)), press(page, "Create hall")]);
+const importHall = venueId => api.catalog.importVenue(once({ venueId, seatingPlan: Buffer.from(`row,seat,category\n${[1, 2, 3, 4, 5, 6, 7, 8].map(seat => `A,${seat},Stalls`).join("\n")}`) }));
+
+async function createDate(performanceId, venue, terms = {}) {
+  const prices = venue.categories.map(category => ({ category, amountMinor: 1_350n }));
+  const phases = [{ kind: 2, openTime: fromNow(-60), closeTime: fromNow(3_600) }];
+  return (await api.catalog.createPerformance(once({ performanceId, performance: { displayName: "The Tempest", venue: venue.name, currencyCode: "GBP", prices, phases, ...terms } }))).name;
+}
+
+test("a hall of blocks has its aisles, wheelchair places and stage, and is created once", async () => {
+  const page = await open("#/new-hall");
+  await fill(page, { "Name of the hall": "Lantern <Theatre>", Block: "Stalls", Category: "Premium", Rows: "3", "Seats per row": "10", "Aisles after seats": "5, 8" });
+  await press(page, "Add a block");
+  await fill(page, { Block: "Stalls", Category: "Standard", Rows: "1", "Seats per row": "4", "Wheelchair places": "A1, D4", "Companion seats": "D2, D3" });
+  await press(page, "Create hall");
+  await refused(page, "Wheelchair places");
+  await fill(page, { "Wheelchair places": "D1, D4" });
+  await press(page, "Add a standing area");
+  await fill(page, { Block: "Pit", Category: "Standing", Capacity: "20" });
+  await page.reload();
+  await page.getByRole("heading", { name: "54 places" }).waitFor();
+  assert.equal(await page.getByRole("list", { name: "Warnings" }).count(), 0);
+  assert.equal(await page.getByRole("link", { name: /pretix/ }).getAttribute("href"), "https://seats.pretix.eu");
+  await review(page, "new-hall");
+  const list = await readFile(await (await download(page, "Download seat list")).path());
+
+  const restore = await loseReplies(page, "ImportVenue");
+  await press(page, "Create hall");
+  await page.getByRole("button", { name: "Try again" }).waitFor();
+  await restore();
+  await page.reload();
+  await createHall(page, "lantern-theatre");
+  const [venue, ...others] = (await api.catalog.listVenues({})).venues.filter(({ name }) => name.includes("lantern"));
+  assert.deepEqual([venue.displayName, venue.timeZone, venue.areas[0].text, others], ["Lantern <Theatre>", ZONE, "Stage", []]);
+
+  const { seats } = await api.catalog.listSeats({ parent: venue.name, pageSize: 100 });
+  const nameSeat = ({ row, number }) => row + number;
+  const listPairs = all => all.filter(seat => seat.companionOf !== undefined).map(seat => [nameSeat(all[seat.companionOf]), all[seat.companionOf].wheelchair, nameSeat(seat)]).sort();
+  for (const all of [seats, (await api.catalog.previewVenue({ seatingPlan: list })).seats]) assert.deepEqual(listPairs(all), [["D1", true, "D2"], ["D4", true, "D3"]]);
+  const performance = await createDate("aisles", venue);
+  const hold = async (buyerId, count, category) => (await api.seating.holdBestAvailable(once({ performance, buyerId, count, category }))).seats.map(seat => nameSeat(seats[seat])).sort().join(" ");
+  // Without the aisles, the best four would be the middle ones: 4 to 7.
+  for (const row of "ABC") assert.equal(await hold(row, 4, "Premium"), [2, 3, 4, 5].map(number => row + number).join(" "));
+  assert.match(await hold("pair", 2, "Wheelchair"), /^D1 D2$|^D3 D4$/);
+});
+
+test("a file is previewed with its warnings and errors, and an organiser's hall gets a free id", async () => {
+  await importHall("blue--studio");
+  const page = await open("#/new-hall", await createKey("halls", "admin", "blue"));
+  const upload = text => page.getByLabel("File").setInputFiles({ name: "hall.csv", mimeType: "text/csv", buffer: Buffer.from(text) });
+  await page.getByRole("combobox", { name: "Seats" }).selectOption("file");
+  await fill(page, { "Name of the hall": "Studio" });
+  await upload("row;seat;colour\nA;1;red\nA;2;red\n");
+  await page.getByRole("list", { name: "Warnings" }).getByText(/colour/).waitFor();
+  await upload("row,seat\nA,1\nB,\n");
+  await page.getByRole("region", { name: "Preview" }).getByText(/line 3/).waitFor();
+  await press(page, "Create hall");
+  await refused(page, "File");
+  await page.getByLabel("File").setInputFiles(join(PLANS, "theatre.json"));
+  await page.getByRole("heading", { name: "400 places" }).waitFor();
+  await createHall(page, "blue--studio-2");
+
+  await page.goto(`${house.url}/#/new-hall`);
+  await press(page, "Remove this line");
+  await press(page, "Add a standing area");
+  await fill(page, { "Name of the hall": "파랑 홀", Block: "플로어", Category: "스탠딩", Capacity: "300" });
+  await page.getByRole("heading", { name: "300 places" }).waitFor();
+  await createHall(page, "blue--hall-.*");
+});
+
+test("a hall is renamed, and deleted only while no date uses it", async () => {
+  const [spare, used] = [await importHall("spare"), await importHall("used")];
+  for (const { name } of [spare, used]) await api.catalog.updateVenue(once({ venue: { name, displayName: name.slice(7) }, updateMask: { paths: ["display_name"] } }));
+  await createDate("in-use", used);
+  const page = await open("#/halls");
+  const row = page.getByRole("listitem", { name: "spare" });
+  await press(row, "Edit");
+  await fill(row, { "Name of the hall": "Attic" });
+  await row.getByLabel("Time zone").selectOption("Europe/Paris");
+  await row.getByLabel("The best seats").selectOption("Stage");
+  await row.getByLabel("Stalls").check();
+  await review(page, "halls");
+  await press(row, "Save");
+  await page.getByText("Saved.").waitFor();
+  const { displayName, timeZone, front, wheelchairCategories } = await api.catalog.getVenue({ name: spare.name });
+  assert.deepEqual([displayName, timeZone, front.place.value, wheelchairCategories], ["Attic", "Europe/Paris", "Stage", ["Stalls"]]);
+  await press(page, "Delete: used");
+  await press(page, "Delete hall");
+  await page.getByRole("alert").getByText("A date uses this hall").waitFor();
+  await press(page, "Delete: Attic");
+  await press(page, "Delete hall");
+  await page.getByRole("listitem", { name: "Attic" }).waitFor({ state: "detached" });
+});
+
+test("a profile is saved without losing a second manager's change, and an organiser has its own", async () => {
+  const page = await open("#/settings");
+  await fill(page, { "Postal address": "1 Quay Street\nBristol", Colour: "red", "Name of the tax": "VAT", "Tax included": "8.875" });
+  await page.getByLabel("Name", { exact: true }).fill("Lantern Theatre");
+  await page.getByLabel("Usual currency").selectOption("GBP");
+  await page.getByLabel("Time zone").selectOption(ZONE);
+  await page.getByLabel("Logo").setInputFiles({ name: "logo.png", mimeType: "image/png", buffer: PIXEL });
+  await page.getByRole("img", { name: "The chosen picture" }).waitFor({ state: "attached" });
+  await press(page, "Save");
+  await refused(page, "Colour");
+  await fill(page, { Colour: "#7a1f3d" });
+  await api.catalog.updateSeller(once({ seller: { displayName: "Lantern", taxNumber: "GB123" }, updateMask: { paths: ["display_name", "tax_number"] } }));
+  // A fresh read does not hide the other change from the form.
+  await page.reload();
+  await press(page, "Save");
+  await page.getByText(/Another person has saved/).waitFor();
+  assert.equal((await api.catalog.getSeller({})).displayName, "Lantern");
+  await press(page, "Save");
+  await page.getByText("Saved.").waitFor();
+  const seller = await api.catalog.getSeller({});
+  assert.deepEqual([seller.displayName, seller.taxNumber, seller.address, seller.taxRate.basisPoints, seller.taxRate.basisPointTenths], ["Lantern Theatre", "GB123", "1 Quay Street\nBristol", 887, 5]);
+  assert.match(seller.logo, /^pictures\//);
+  await fill(page, { "Send to": "manager@example.com" });
+  await press(page, "Send a test mail");
+  await house.inbox.take("manager@example.com", /./);
+
+  const red = await open("#/settings", await createKey("profile", "admin", "red"));
+  await red.getByLabel("Name", { exact: true }).fill("Red Tours");
+  await press(red, "Save");
+  await red.getByText("Saved.").waitFor();
+  assert.equal(await red.getByLabel("Profile of").count(), 0);
+  await page.reload();
+  await review(page, "profile");
+  await page.getByLabel("Profile of").selectOption("red");
+  await eventually("organiser's profile", async () => (await page.getByLabel("Name", { exact: true }).inputValue()) === "Red Tours");
+});
+
+test("an invited person signs in, and a removal cannot be confirmed until the account's keys are read", async () => {
+  const page = await open("#/staff");
+  await press(page, "Invite a person");
+  await fill(page.getByRole("form", { name: "Invite a person" }), { Name: "Kim", "E-mail address": "kim@example.com" });
+  await page.getByLabel("Role").selectOption({ label: "Administrator" });
+  await press(page, "Send invitation");
+  assert.ok((await house.inbox.take("kim@example.com", /box office account/)).text.includes(house.url));
+  const kim = await openConsole(house, "#/keys");
+  pages.push(kim);
+  await house.inbox.signIn(kim, "kim@example.com");
+  await press(kim, "New API key");
+  await fill(kim, { "Name (a-z": "kiosk" });
+  await kim.getByLabel("Role").selectOption({ label: "Administrator" });
+  await press(kim, "Create key");
+  const secret = await kim.getByLabel("Copy this key now").inputValue();
+  await connectAs(secret).staff.inviteStaff({ email: "lee@example.com", displayName: "Lee", role: "cashier" });
+  assert.ok(!(await kim.evaluate(() => JSON.stringify([{ ...localStorage }, { ...sessionStorage }, location.href]))).includes(secret));
+  await review(kim, "keys");
+  await follow(kim, "Staff");
+  await kim.getByText("lee@example.com").waitFor();
+  assert.equal(await kim.getByRole("button", { name: "Remove: Kim" }).count(), 0);
+  await follow(kim, "API keys");
+  await kim.getByText("created by Kim").waitFor();
+  assert.equal(await kim.getByLabel("Copy this key now").count(), 0);
+
+  const reads = [];
+  await page.getByText("kim@example.com can now sign in.").waitFor();
+  await page.route("**/ListStaff", route => reads.push(route), { times: 1 });
+  await press(page, "Remove: Kim");
+  await eventually("read of the accounts", () => reads.length);
+  assert.equal(await page.getByRole("button", { name: "Remove account" }).count(), 0);
+  await reads[0].fallback();
+  await page.getByText(/revoked too.*kiosk/).waitFor();
+  await review(page, "staff");
+  await press(page, "Remove account");
+  await page.getByRole("alert").getByRole("link", { name: "Lee" }).waitFor();
+  await eventually("end of the sign-in", async () => {
+    await kim.reload();
+    await kim.locator("h1").waitFor();
+    return kim.getByText(/The sign-in has ended/).count();
+  });
+});
+
+test("a key whose reply was lost is listed, and can be revoked", async () => {
+  const page = await open("#/keys");
+  await press(page, "New API key");
+  await fill(page, { "Name (a-z": "lost" });
+  const restore = await loseReplies(page, "CreateApiKey");
+  await press(page, "Create key");
+  await page.getByRole("button", { name: "Try again" }).waitFor();
+  await restore();
+  await press(page, "Try again");
+  await refused(page, "Name (a-z");
+  await press(page, "Revoke: lost");
+  await press(page, "Revoke key");
+  await eventually("revocation", async () => (await api.apiKeys.listApiKeys({})).apiKeys.some(key => key.name === "apiKeys/lost" && key.revokeTime));
+  assert.equal(await page.getByRole("button", { name: "Revoke: first" }).count(), 0);
+});
+
+test("usual periods follow the calendar, also in January and in a leap year", () => {
+  const periods = [findMonths("2028-01-31", 1, 1), findMonths("2028-03-31", 1, 1), findMonths("2028-02-10", 3, 1), findMonths("2028-06-30", 3, 0), findMonths("2028-12-31", 12, 1), findDay("2028-03-01", 1)];
+  assert.deepEqual(periods.map(({ firstDay, lastDay }) => `${firstDay} ${lastDay}`),
+    ["2027-12-01 2027-12-31", "2028-02-01 2028-02-29", "2027-10-01 2027-12-31", "2028-04-01 2028-06-30", "2027-01-01 2027-12-31", "2028-02-29 2028-02-29"]);
+});
+
+test("cash-up, settlement and tax show the node's sums with aligned decimals", async () => {
+  await api.catalog.updateSeller(once({ seller: { timeZone: ZONE }, updateMask: { paths: ["time_zone"] } }));
+  const venue = await importHall("main");
+  const terms = hours => ({ startTime: fromNow(hours * 3_600), bookingFeeMinor: 150n, taxRates: [{ name: "VAT", basisPoints: 2_000 }], defaultTaxRate: "VAT" });
+  const [tonight, later] = [await createDate("tonight", venue, terms(1)), await createDate("later", venue, terms(50))];
+  await api.shows.createShow(once({ showId: "the-tempest", show: { title: "The Tempest", dates: [{ performance: later }, { performance: tonight }] } }));
+  const tillKey = await createKey("till", "cashier");
+  const till = connectAs(tillKey);
+  async function sell(buyerId, seats, channel) {
+    const hold = await api.seating.holdSeats(once({ performance: tonight, buyerId, seats }));
+    const sale = once({ hold: hold.name, buyerId, amountMinor: 1_500n * BigInt(seats.length) });
+    return channel ? till.boxOffice.sellHold({ ...sale, channel }) : api.orders.settlePayment({ name: (await api.orders.beginPayment({ ...sale, paymentKey: buyerId })).name, outcome: 1 });
+  }
+  await sell("online", [0]);
+  await sell("card", [1, 2], CARD);
+  const cash = await sell("=cash", [3, 4, 5], CASH);
+  const { refunds } = await api.orders.refundOrder(once({ name: cash.name, seats: [5], feeMinor: 0n }));
+  await till.orders.settleRefund({ name: cash.name, refund: refunds[0].number, outcome: 1 });
+  await api.checkIns.checkIn({ performance: tonight, scans: [{ id: randomUUID(), ticket: { case: "seat", value: 1 } }] });
+  await api.admin.cancelPerformance({ name: later, reason: "Storm" });
+  const readLines = async (page, button = "Download CSV") => (await readCsv(await download(page, button))).map(row => row.join());
+
+  const cashier = await open("#/cash-up", tillKey);
+  const today = new Date().toLocaleDateString("sv", { timeZone: ZONE });
+  assert.deepEqual(await readLines(cashier), [
+    "Channel,Sold,Returned,Taken,Refunded,Net,Currency", "Cash,3,1,45.00,15.00,30.00,GBP", "Card terminal,2,0,30.00,0.00,30.00,GBP", "Total,5,1,75.00,15.00,60.00,GBP", "",
+    "Day,Cashier,Channel,Sold,Returned,Taken,Refunded,Net,Currency", `${today},key/till,Card terminal,2,0,30.00,0.00,30.00,GBP`, `${today},key/till,Cash,3,1,45.00,15.00,30.00,GBP`, "",
+  ]);
+  assert.equal(await cashier.getByRole("link", { name: /^(Tax|Settlement)$/ }).count(), 0);
+  await cashier.evaluate(() => {
+    window.print = () => Object.assign(window, { printed: document.querySelector("tfoot").textContent });
+  });
+  await sell("late", [6], CARD);
+  await press(cashier, "Print");
+  assert.match(await eventually("print", () => cashier.evaluate(() => window.printed)), /£90\.00/);
+
+  const page = await open();
+  await follow(page, "Reports");
+  await page.getByRole("row", { name: "Total 7 1 £105.00 £15.00 £90.00" }).waitFor();
+  await review(page, "cash-up");
+  await follow(page, "Tax");
+  await page.getByRole("button", { name: "Last month", pressed: true }).waitFor();
+  await page.getByText("Nothing was sold.").waitFor();
+  await press(page, "This month");
+  await page.getByRole("row", { name: "VAT (20%) £105.00 £17.50 £15.00 £2.50 £90.00 £15.00" }).waitFor();
+  await review(page, "tax");
+  await fill(page, { "First day": "2001-01-01" });
+  await page.getByRole("alert").getByText(/at most a year/).waitFor();
+
+  await follow(page, "Settlement");
+  await page.getByRole("link", { name: "Open its settlement" }).waitFor();
+  await review(page, "settlements");
+  await page.locator(`a[href="#/${tonight}/settlement"]`).click();
+  await page.getByRole("row", { name: "VAT (20%) £90.00 £15.00" }).waitFor();
+  await review(page, "date-settlement");
+  await follow(page, "All dates of the show");
+  await page.getByRole("cell", { name: /Cancelled/ }).waitFor();
+  const lines = await readLines(page);
+  assert.deepEqual([lines[0], ...lines.slice(3)], [
+    "Date,Capacity,Paid tickets,Complimentary,Attendance,Currency", "Total,16,6,0,1,", "",
+    "Category,Ticket type,Price,Sold,Returned,Face value,Booking fees,Discounts,Refunded,Kept on refunds,Net,Currency",
+    "Stalls,Standard,13.50,7,1,94.50,10.50,0.00,15.00,0.00,90.00,GBP", "Total,,,7,1,94.50,10.50,0.00,15.00,0.00,90.00,GBP", "",
+    "Rate,Sales after refunds, with tax,Tax included,Currency", "VAT (20%),90.00,15.00,GBP", "",
+  ]);
+  const orders = (await readCsv(await download(page, "Download orders"))).slice(1, -1);
+  assert.deepEqual(orders.map(row => [row[4], row[7], row[10]].join()), ["online,paid,15.00", "card,paid,30.00", "'=cash,partially refunded,45.00", "late,paid,15.00"]);
+  await review(page, "settlement");
+  if (!process.env.SCREENSHOTS) return;
+  await page.pdf({ path: join(process.env.SCREENSHOTS, "settlement.pdf"), format: "A4", margin: { left: "1cm", right: "1cm" } });
+  for (const address of ["cash-up", "tax", "shows/the-tempest/settlement", "settings", "staff", "keys", "halls", "new-hall"]) {
+    await page.goto(`${house.url}/?language=ko#/${address}`);
+    await page.locator("main h1").waitFor();
+    await review(page, `${address.split("/").at(-1)}-ko`);
+  }
+});
