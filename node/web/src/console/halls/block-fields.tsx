@@ -24,8 +24,8 @@ export const BlockFields = ({ form }: { form: Form<BlocksValues> }): JSX.Element
           <Field form={line} name="rows" label={words.rows} required inputMode="numeric" />
           <Field form={line} name="seats" label={words.seatsPerRow} required inputMode="numeric" />
           <Field form={line} name="aisles" label={words.aisles} placeholder={words.suchAs("4, 12")} />
-          <Field form={line} name="wheelchairs" label={words.wheelchairs} placeholder={words.suchAs("A1, A16")} />
-          <Field form={line} name="companions" label={words.companions} placeholder={words.suchAs("A2, A15")} />
+          <Field form={line} name="wheelchairs" label={words.wheelchairs} placeholder={words.suchAs("A1")} />
+          <Field form={line} name="companions" label={words.companions} placeholder={words.suchAs("A2")} />
         </>
       )}
     </Rows>

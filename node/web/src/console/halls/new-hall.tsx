@@ -42,7 +42,6 @@ interface Preview {
 
 interface Plan extends Preview {
   venueId: string;
-  wasSeen: boolean;
 }
 
 async function readFile(file: File | undefined): Promise<HallFile> {
@@ -88,10 +87,10 @@ function HallForm({ usualZone }: { usualZone: string }): JSX.Element {
     }
   }
 
-  async function review(): Promise<Plan> {
-    const wasSeen = preview.isSuccess && !preview.isPlaceholderData;
-    return { ...(await queryClient.fetchQuery(reading)), venueId: await findFreeId(), wasSeen };
-  }
+  const review = async (): Promise<Plan> => ({
+    ...(await queryClient.fetchQuery(reading)),
+    venueId: await findFreeId(),
+  });
 
   async function create(requestId: string, { file, venueId }: Plan): Promise<string> {
     form.set({ triedId: venueId });
@@ -107,9 +106,7 @@ function HallForm({ usualZone }: { usualZone: string }): JSX.Element {
           label={words.createHall}
           form={form}
           review={review}
-          confirm={({ venue, wasSeen }) =>
-            !wasSeen && !!venue.importReport?.warnings.length && <Warnings venue={venue} />
-          }
+          confirm={({ venue }) => !!venue.importReport?.warnings.length && <Warnings venue={venue} />}
           run={create}
           onDone={name => location.hash.includes("/new-hall") && navigate(`/new-show?hall=${name}`)}
         >

@@ -63,8 +63,8 @@ export const words = {
   companions: t("Companion seats", "동반석"),
   suchAs: (example: string): string => t(`such as ${example}`, `예: ${example}`),
   wheelchairsHint: t(
-    "Aisles, wheelchair places and companion seats are optional. Wheelchair places get a category and price of their own. A companion seat is sold with the nearest one.",
-    "통로, 휠체어석, 동반석은 선택 사항입니다. 휠체어석은 별도의 등급과 가격을 가지며, 동반석은 가장 가까운 휠체어석과 함께 판매됩니다.",
+    "Aisles, wheelchair places and companion seats are optional. Put commas between several. Wheelchair places get a category and price of their own. A companion seat is sold with the nearest one.",
+    "통로, 휠체어석, 동반석은 선택 사항이며, 여러 개는 쉼표로 구분합니다. 휠체어석은 별도의 등급과 가격을 가지며, 동반석은 가장 가까운 휠체어석과 함께 판매됩니다.",
   ),
   /** The node knows wheelchair places by this name of their category. */
   wheelchairCategory: t("Wheelchair", "휠체어석"),

@@ -58,7 +58,12 @@ function OneDate({ performance, timeZone }: ShowingDate): JSX.Element {
 
 export const DateSettlement = ({ params }: PageProps): JSX.Element => (
   <DatePage id={params.id} tab="/settlement">
-    {date => <OneDate {...date} />}
+    {date => (
+      <>
+        <h2 class="report-paper">{common.settlement}</h2>
+        <OneDate {...date} />
+      </>
+    )}
   </DatePage>
 );
 
