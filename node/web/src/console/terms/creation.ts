@@ -1,5 +1,6 @@
 // Creates a checked show. Its dates are drafts until the last step, and each step can be repeated, also in another tab.
 
+import { createUuid } from "../../element/api";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
 import { createAccess, createPromo, freePromoCode } from "../codes/code-requests";
@@ -22,18 +23,27 @@ export async function completeShow(
   let done = 0;
   const advance = (): void => onProgress(++done / (dates.length * (isForSale ? 2 : 1)));
   await callForEach(dates, date => {
-    const request = { performanceId: shorten(date.name), performance: { ...date, draft: true } };
+    const request = {
+      performanceId: shorten(date.name),
+      performance: { ...date, draft: true },
+      requestId: createUuid(),
+    };
     return unless(api.catalog.createPerformance(request), "PERFORMANCE_EXISTS").then(advance);
   });
   const stored = await api.shows.getShow({ name: show.name });
-  if (!stored.dates.length) await api.shows.updateShow({ show, updateMask: { paths: ["dates"] } });
+  if (!stored.dates.length)
+    await api.shows.updateShow({ show, updateMask: { paths: ["dates"] }, requestId: createUuid() });
   for (const promo of promos) await createPromo(promo);
   // These come last, because a code cannot leave its set again.
   for (const access of accesses) await createAccess(access);
   if (!isForSale) return;
   await callForEach(dates, ({ name }) =>
     api.admin
-      .updatePerformance({ performance: { name, draft: false }, updateMask: { paths: ["draft"] } })
+      .updatePerformance({
+        performance: { name, draft: false },
+        updateMask: { paths: ["draft"] },
+        requestId: createUuid(),
+      })
       .then(advance),
   );
 }
@@ -46,7 +56,7 @@ export async function undoShow({ show, dates, promos }: ShowPlan): Promise<boole
   const stored = found.filter(date => date !== null);
   if (stored.some(date => !date.draft)) return false;
   for (const { campaign } of promos) await unless(freePromoCode(campaign.name), "CAMPAIGN_NOT_FOUND");
-  await callForEach(stored, ({ name }) => api.admin.deletePerformance({ name }));
-  await unless(api.shows.deleteShow({ name: show.name }), "SHOW_NOT_FOUND");
+  await callForEach(stored, ({ name }) => api.admin.deletePerformance({ name, requestId: createUuid() }));
+  await unless(api.shows.deleteShow({ name: show.name, requestId: createUuid() }), "SHOW_NOT_FOUND");
   return true;
 }

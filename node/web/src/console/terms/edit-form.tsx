@@ -14,7 +14,7 @@ import { Action } from "../ui/action";
 import { findRefused } from "../ui/field-errors";
 import { Field, Tick, TimeField } from "../ui/fields";
 import { callForEach } from "./batches";
-import { type DatePlan, findUsualTerms, planDate } from "./edit-plan";
+import { type DatePlan, type Finding, findUsualTerms, planDate } from "./edit-plan";
 import { EditReview } from "./edit-review";
 import { PhaseFields } from "./phase-fields";
 import { PriceFields } from "./price-fields";
@@ -80,14 +80,16 @@ export function EditForm({ subject, dates, place, read }: Props): JSX.Element {
 
   async function save(_requestId: string, plans: DatePlan[]): Promise<number> {
     const changing = plans.filter(plan => plan.paths.length);
-    // Success would empty the form, although nothing of it is saved.
-    if (!changing.length && plans.some(plan => plan.kept.length)) throw new Refusal(words.nothingChanges);
+
     let done = 0;
     await callForEach(changing, async ({ performance, paths, requestId }) => {
       const updating = api.admin.updatePerformance({ performance, updateMask: { paths }, requestId });
       if (!(await unless(updating, "ETAG_MISMATCH"))) throw new Refusal(words.changedMeanwhile);
       setProgress(++done / changing.length);
     }).finally(() => setProgress(null));
+    // Success empties the form, which would lose an entry that no date has taken.
+    const isKeptByAll = ({ path }: Finding): boolean => plans.every(plan => plan.kept.some(each => each.path === path));
+    if (plans[0]?.kept.some(isKeptByAll)) throw new Refusal(changing.length ? words.notSaved : words.nothingChanges);
     setHasOthers(false);
     return changing.length;
   }

@@ -49,11 +49,11 @@ function listChangedFields(before: Performance, after: Performance): string[] {
 }
 
 /** After an interrupted save, some dates have a new or renamed row under another key than the form. */
-function matchKeys(terms: Terms, typed: Terms): Terms {
+function matchKeys(terms: Terms, typed: Terms, edits: Edit[]): Terms {
   const match = <Row extends { key: string }>(rows: Row[], wanted: Row[], identify: (row: Row) => unknown): Row[] => {
     const missing = wanted.filter(row => !rows.some(other => other.key === row.key));
     return rows.map(row => {
-      const isKnown = wanted.some(other => other.key === row.key);
+      const isKnown = wanted.some(other => other.key === row.key) || edits.some(edit => isSame(edit.from, row));
       const twin = !isKnown && missing.find(other => isSame(identify(other), identify(row)));
       return twin ? { ...row, key: twin.key } : row;
     });
@@ -67,7 +67,7 @@ function matchKeys(terms: Terms, typed: Terms): Terms {
 }
 
 export function planDate(date: Performance, place: Place, typed: Terms, edits: Edit[], overwrites: boolean): DatePlan {
-  const shown = matchKeys(showTerms(date, place), typed);
+  const shown = matchKeys(showTerms(date, place), typed, edits);
   const write = (applied: Edit[]): Performance =>
     writeTerms(new Form(applied.reduce(applyEdit, shown), () => {}), shown, date, place);
   /** `35` and `35.00` are one price, so the date as it would be is compared. */

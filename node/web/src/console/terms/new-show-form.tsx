@@ -63,7 +63,7 @@ function Question({ plan, venue, timeZone }: { plan: Plan } & Pick<Props, "venue
 export function NewShowForm({ form, venues, venue, timeZone }: Props): JSX.Element {
   const hall = useHall(venue.name);
   const [ending, setEnding] = useState<Ending>("sale");
-  /** The same, for `review`, which runs before the next render. */
+  /** The last button that was pressed, also while the form was busy. `ending` is that of the reviewed plan. */
   const pressed = useRef(ending);
   const [progress, setProgress] = useState<number | null>(null);
   const { begun, currency } = form.values;
@@ -76,6 +76,7 @@ export function NewShowForm({ form, venues, venue, timeZone }: Props): JSX.Eleme
 
   async function review(): Promise<Plan> {
     const ending = pressed.current;
+    setEnding(ending);
     const place = await readPlace();
     if (begun) return { ...planShow(form, place, begun), ending, hasDraftTwin: false, isReserved: true };
     const plan = await checkShow(form, place);
@@ -110,12 +111,11 @@ export function NewShowForm({ form, venues, venue, timeZone }: Props): JSX.Eleme
   // Enter presses the main button, which asks first.
   const noteEnding = ({ submitter }: SubmitEvent): void => {
     pressed.current = (submitter?.dataset.ending as Ending | undefined) ?? "sale";
-    setEnding(pressed.current);
   };
 
   return (
     <div class="stack terms-form" onSubmitCapture={noteEnding}>
-      {!begun && <Unsaved form={form} />}
+      {!begun && <Unsaved form={{ ...form, isChanged: Object.keys(form.edits).some(name => name !== "hall") }} />}
       {begun && progress === null && (
         <div class="panel stack">
           <p>{words.unfinished}</p>
@@ -134,7 +134,7 @@ export function NewShowForm({ form, venues, venue, timeZone }: Props): JSX.Eleme
         confirm={plan => (plan.ending === "sale" || plan.hasDraftTwin) && <Question {...{ plan, venue, timeZone }} />}
         confirmLabel={ending === "sale" ? words.putOnSale : words.saveDraft}
         run={run}
-        onDone={plan => plan.ending !== "file" && navigate(`/${plan.show.name}`)}
+        onDone={plan => plan.ending !== "file" && location.hash.includes("/new-show") && navigate(`/${plan.show.name}`)}
         extra={
           <>
             <Button type="submit" data-ending="draft">

@@ -8,7 +8,7 @@ import { api } from "../api/client";
 import { findOrganiser } from "../api/ids";
 import { useVenues } from "../api/queries";
 import { navigate, type PageProps } from "../frame/route";
-import { BROWSER_ZONE } from "../text/format";
+import { BROWSER_ZONE, shorten } from "../text/format";
 import { readDraft } from "../ui/drafts";
 import { useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
@@ -23,7 +23,8 @@ const KEY = "new-show";
 /** `asked` is the hall that the address names, as after creating it. */
 function WithHalls({ venues, asked }: { venues: Venue[]; asked: Venue | undefined }): JSX.Element {
   const [chosen, setChosen] = useState(readDraft<{ edits: Partial<NewShow> }>("browser", KEY)?.edits.hall);
-  const venue = venues.find(each => each.name === chosen) ?? venues[0];
+  const venue =
+    venues.find(each => each.name === chosen) ?? venues.find(each => !findOrganiser(each.name)) ?? venues[0];
   const organiser = findOrganiser(venue.name);
   const seller = useQuery({
     queryKey: ["seller-of", organiser],
@@ -59,7 +60,10 @@ export function NewShowPage({ query }: PageProps): JSX.Element {
       <Loaded query={venues}>
         {all =>
           all.length > 0 && (
-            <WithHalls venues={all} asked={all.find(venue => venue.name === `venues/${query.get("hall")}`)} />
+            <WithHalls
+              venues={all}
+              asked={all.find(venue => shorten(venue.name) === shorten(query.get("hall") ?? ""))}
+            />
           )
         }
       </Loaded>

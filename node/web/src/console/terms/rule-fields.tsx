@@ -129,10 +129,16 @@ export function RuleFields(props: Props): JSX.Element {
           {number("exchanges", "exchanges_max")}
         </div>
         {refunds.kind === "own" && <OwnRefundFields form={form.group("refunds")} />}
-        <Tick form={form} name="hasTransfer" label={words.hasTransfer} />
-        {hasTransfer && <div class="fields">{number("transferHours", "transfer_policy")}</div>}
-        <Tick form={form} name="hasResale" label={words.hasResale} />
-        {hasResale && <div class="fields">{number("resaleHours", "resale_policy")}</div>}
+        <div class="halves">
+          <div class="stack">
+            <Tick form={form} name="hasTransfer" label={words.hasTransfer} />
+            {hasTransfer && number("transferHours", "transfer_policy")}
+          </div>
+          <div class="stack">
+            <Tick form={form} name="hasResale" label={words.hasResale} />
+            {hasResale && number("resaleHours", "resale_policy")}
+          </div>
+        </div>
       </Fold>
       <Fold title={words.limits} hint={words.limitsHint}>
         <div class="fields">

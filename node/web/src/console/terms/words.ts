@@ -109,7 +109,8 @@ export const words = {
           `공연 ${count}${{ minutes: "분", hours: "시간" }[unit] ?? "일"} 전`,
         ),
   timeOf: (label: string): string => t(`${label} at`, `${label} 시각`),
-  distanceOf: (label: string, unit: string): string => t(`${label}, in ${unit.toLowerCase()}`, `${label}(${unit})`),
+  distanceOf: (label: string, unit: string): string =>
+    t(`${label}, in ${unit.split(" ")[0].toLowerCase()}`, `${label}(${unit})`),
 
   allotments: t("Allotments", "할당 좌석"),
   allotment: t("Allotment", "할당분"),
@@ -157,9 +158,9 @@ export const words = {
   },
   addStep: t("Add a refund step", "환불 단계 추가"),
   hasTransfer: t("Buyers can transfer tickets", "티켓 선물 허용"),
-  transferHours: t("Transfers end, in hours before the start", "선물 마감(공연 몇 시간 전)"),
+  transferHours: t("Transfers end, hours before start", "선물 마감(공연 몇 시간 전)"),
   hasResale: t("Buyers can resell through the waitlist", "예매 대기를 통한 재판매 허용"),
-  resaleHours: t("Resale ends, in hours before the start", "재판매 마감(공연 몇 시간 전)"),
+  resaleHours: t("Resale ends, hours before start", "재판매 마감(공연 몇 시간 전)"),
   exchanges: t("Seat exchanges for each order", "주문당 좌석 변경 횟수"),
 
   limits: t("Limits, waitlist and sign-in", "구매 한도, 예매 대기, 로그인"),
@@ -235,6 +236,10 @@ export const words = {
   changedMeanwhile: t(
     "Another person has changed a date since your review, so not all dates are saved. Your entries are kept: review the changes again.",
     "확인하는 사이 다른 사용자가 회차를 변경해 일부 회차가 저장되지 않았습니다. 입력한 내용은 유지됩니다. 변경 내용을 다시 확인하세요.",
+  ),
+  notSaved: t(
+    "An entry is not saved, because every date now has another value. It is still in the form. All other changes are saved.",
+    "모든 회차의 값이 달라져 저장하지 않은 항목이 있습니다. 입력한 내용은 양식에 남아 있으며, 나머지 변경 사항은 저장했습니다.",
   ),
   saved: (count: number): string => t(`Saved for ${dates(count)}.`, `${dates(count)}에 저장했습니다.`),
   backToShow: t("Back to the show", "작품으로 돌아가기"),
