@@ -39,7 +39,7 @@ async function open({ path = "door", capacity, ...options } = {}) {
   const address = `127.0.0.1:${await findFreePort()}`;
   house = await openHouse({ settings: { EARLYBIRD_CONSOLE__LISTEN: address } });
   await sellInventory(house, { capacity });
-  await sell("<b>Kim</b>", [0, 1], "R-100");
+  await sell("<b>Kim</b>", [0, 1], "R-100", { name: "<i>Mina</i> Park" });
   await sell("김하은", [10]);
   await sell("Zoë", [FLOOR]);
   page = await openPage(browser, `http://${address}/#/${path}`, options);
@@ -47,10 +47,10 @@ async function open({ path = "door", capacity, ...options } = {}) {
   await page.getByRole("heading", { name: "Neon Tide" }).waitFor();
 }
 
-async function sell(buyerId, seats, reference = "") {
+async function sell(buyerId, seats, reference = "", contact = undefined) {
   const hold = await house.seating.holdSeats({ performance, buyerId, seats, boxOffice: true, requestId: randomUUID() });
   const amountMinor = BigInt(seats.reduce((sum, seat) => sum + (seat < FLOOR ? 50_000 : 40_000), 0));
-  await house.client(BoxOffice).sellHold({ hold: hold.name, buyerId, amountMinor, channel: CASH, reference, requestId: randomUUID() });
+  await house.client(BoxOffice).sellHold({ hold: hold.name, buyerId, amountMinor, channel: CASH, reference, contact, requestId: randomUUID() });
 }
 
 const part = name => page.getByRole("region", { name });
@@ -92,12 +92,12 @@ test("tickets are found by buyer id, order, reference or seat", async () => {
   const ofKim = ["Stalls A 1", "Stalls A 2"];
   for (const [typed, seats] of [
     ["<b>Kim</b>", ofKim], ["r-100", ofKim], ["R-100", ofKim], ["Stalls A", ofKim], ["a 2", ["Stalls A 2"]], ["2", ["Stalls B 1"]], ["＃２", ["Stalls B 1"]],
-    ["하은", ["Stalls B 1"]], [" ZOE ", ["Floor 1"]], ["Floor 1", ["Floor 1"]], ["order 99", []], ["A 9", []], ["9".repeat(30), []], ["Lee", []],
+    ["park", ofKim], ["하은", ["Stalls B 1"]], [" ZOE ", ["Floor 1"]], ["Floor 1", ["Floor 1"]], ["order 99", []], ["A 9", []], ["9".repeat(30), []], ["Lee", []],
   ]) {
     assert.deepEqual(await find(typed), seats, typed);
   }
   await find("kim");
-  await shows(/^\w{4}-1 · R-100/);
+  await shows(/^<i>Mina<\/i> Park · \w{4}-1 · R-100/);
   await review(page, "door");
   assert.deepEqual(page.faults, []);
 });
@@ -200,7 +200,7 @@ test("conflicts are explained, also on a phone and in Korean, and the history ha
   const address = page.url();
 
   await page.goto(address.replace(/door$/, "orders/1"));
-  await press("Order history");
+  await page.getByText("Order history").click();
   for (const text of ["Checked in", "Scan conflict", "Entered twice", "Scan refused", "Checked out", "Scan undone", "Ticket reissued"]) await shows(text, page.locator(".history"));
   await photograph(page, "door-history");
 
@@ -289,6 +289,7 @@ test("the page says when its figures are stale, and recovers", async () => {
 
 test("the box office prints the tickets of a sale and of an order, and nothing else", async () => {
   await open({ path: "box-office", colorScheme: "dark" });
+  await house.catalog.updateSeller({ seller: { displayName: "Harbour Theatre", colour: "#7a1f3d" }, updateMask: { paths: ["display_name", "colour"] }, requestId: randomUUID() });
   // The full browser makes no PDF while its print dialog is open, and Playwright cannot close that. So only the last print opens it.
   await page.evaluate(() => Object.assign(window, { openPrintDialog: print, prints: 0, print: () => window.prints++ }));
   await page.getByLabel("Add seats by name").fill("A 3-10");
@@ -307,12 +308,13 @@ test("the box office prints the tickets of a sale and of an order, and nothing e
   assert.equal(countAll(/\w{4}-4/g).reduce((a, b) => a + b), 8);
   assert.deepEqual(countAll(/Neon Tide/g), countAll(/\w{4}-4/g), "no ticket is split between pages");
   assert.deepEqual(countAll(/₩50,000/g), countAll(/\w{4}-4/g));
+  assert.deepEqual(countAll(/Harbour Theatre/g), countAll(/Neon Tide/g));
   assert.doesNotMatch(pages.join(), /Box office|Close/);
   await page.keyboard.press("Escape");
-  await press("Next customer");
+  await page.getByRole("dialog").waitFor({ state: "hidden" });
 
-  await page.getByRole("searchbox").fill("#1");
-  await page.keyboard.press("Enter");
+  await page.goto(`${page.url()}?order=1`);
+  await shows("<i>Mina</i> Park");
   await page.evaluate(() => Object.assign(window, { print: window.openPrintDialog, onbeforeprint: () => window.prints++ }));
   await press("Print tickets");
   await eventually("second print", () => page.evaluate(() => window.prints === 2));

@@ -45,7 +45,7 @@ test("an empty node points to the first steps", async () => {
   await page.context().close();
 });
 
-test("today's date, its takings and the next dates are shown, and only those are counted", async () => {
+test("today's date, its takings and the next dates are shown, and not the whole run", async () => {
   await api.catalog.updateSeller({ seller: { displayName: "The Annex", timeZone: ZONE }, updateMask: { paths: ["display_name", "time_zone"] }, requestId: randomUUID() });
   await sellInventory(api, { startTime: fromNow(7_200) });
   for (let day = 1; day <= 12; day++) await createDate(`run-${day}`, { displayName: "The Tempest", startTime: fromNow(day * DAY_S) });
@@ -82,7 +82,7 @@ test("each role sees its own tasks, and failed mail goes when its address is cor
   }
 
   const page = await openAs(house);
-  await expectTasks(page, ["Sales paused", handBack, failed, "Not published: Carmen"]);
+  await expectTasks(page, ["Sales paused", "Not published: Carmen", handBack, failed]);
   assert.equal(await page.getByRole("link", { name: failed }).getAttribute("href"), `#/${second}`);
   await page.getByText(/Bo Kim · Neon Tide/).waitFor();
   await review(page, "today");
@@ -93,7 +93,7 @@ test("each role sees its own tasks, and failed mail goes when its address is cor
   await api.orderContacts.correctOrderContact({ name: second, contact: { email: "bo@example.com" }, requestId: randomUUID() });
   await page.goto(`${house.url}/?language=ko`);
   await review(page, "today-ko");
-  await expectTasks(page, ["판매 일시 중지", "주문 1: 현금 50,000원 지급", "공개 전: Carmen"]);
+  await expectTasks(page, ["판매 일시 중지", "공개 전: Carmen", "주문 1: 현금 50,000원 지급"]);
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });

@@ -84,6 +84,7 @@ export function Pairing({ door }: { door: Door }): JSX.Element {
           options={DAYS.map(days => [String(days), text.days(days)])}
         />
       </div>
+      <Tick form={form} name="onlineOnly" label={text.onlineOnlyHint} />
       {blocks.length > 1 && (
         <TickList form={form.group("blocks")} title={text.blocks} options={blocks.map(name => [name, name])} />
       )}
@@ -99,7 +100,6 @@ export function Pairing({ door }: { door: Door }): JSX.Element {
           )
         }
       </Loaded>
-      <Tick form={form} name="onlineOnly" label={text.onlineOnlyHint} />
       <Warnings dates={dates} expireMs={Date.now() + ttlMs} timeZone={timeZone} />
     </Action>
   );

@@ -8,6 +8,7 @@ import { caller, type Right } from "../api/caller";
 import { api } from "../api/client";
 import { PAGE, readDate, type ShowingDate } from "../api/queries";
 import { JobName } from "../on-sale/jobs";
+import { performanceOf } from "../orders/order-state";
 import { words } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
@@ -22,15 +23,15 @@ import { todayWords as text } from "./words";
 /** Of each kind, so that one kind cannot bury the others. */
 const SHOWN = { first: 5, more: 50 };
 
-/** The most urgent come first. */
 const READS: [name: string, Right, () => Promise<Task[]>][] = [
   ["set-up", "isAdmin", findSetUpFault],
   ["mail-server", "isAdmin", findMailFault],
   ["orders", "isCashier", findOpenOrders],
-  ["mail", "isAdmin", findFailedMail],
   ["differences", "isOperator", findDifferences],
   ["jobs", "isOperator", findFailedJobs],
   ["erasures", "isOperator", findErasures],
+  // It is last, so that the button to resend stands below it.
+  ["mail", "isAdmin", findFailedMail],
 ];
 
 async function findFailedJobs(): Promise<Task[]> {
@@ -92,7 +93,7 @@ export function Attention({ dates }: { dates: ShowingDate[] }): JSX.Element {
   });
   const [paused, drafts] = useDateTasks(dates);
   const [resent, setResent] = useState("");
-  const groups = [paused, ...queries.map(query => query.data ?? []), drafts];
+  const groups = [paused, drafts, ...queries.map(query => query.data ?? [])];
   const hasFailedMail = !!queries[reads.findIndex(([name]) => name === "mail")]?.data?.length;
   const status = {
     data: queries.every(query => query.data) || undefined,
@@ -142,7 +143,7 @@ function TaskGroup({ tasks }: { tasks: Task[] }): JSX.Element {
 }
 
 function TaskRow({ task: { title, path, about, date = "", note, action } }: { task: Task }): JSX.Element {
-  const [name] = date.split("/orders/");
+  const name = performanceOf(date);
   const { data } = useQuery({
     queryKey: ["date", name],
     queryFn: () => readDate(name),

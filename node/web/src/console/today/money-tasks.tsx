@@ -16,6 +16,7 @@ import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
 import { DAY_MS, PAGE, readDate } from "../api/queries";
+import { findOwedRefund, needsRefundAccount, performanceOf } from "../orders/order-state";
 import { money } from "../text/format";
 import { Action } from "../ui/action";
 import { Field } from "../ui/fields";
@@ -60,15 +61,16 @@ function waitsForProvider({ channel, state, createTime, refunds }: Order): boole
   return channel === SalesChannel.ONLINE && !!since && toMs(since) < Date.now() - PATIENCE_MS;
 }
 
-function toRefundTask({ name, channel, refunds, owedMinor, currencyCode, buyerName, bookingReference }: Order): Task[] {
+function toRefundTask(order: Order): Task[] {
+  const { name, channel, owedMinor, currencyCode, buyerName, bookingReference } = order;
   const [date, number] = name.split("/orders/");
   const task = { key: name, about: buyerName || bookingReference, date };
   const isCash = channel === SalesChannel.BOX_OFFICE_CASH;
-  if (owedMinor && (isCash || channel === SalesChannel.BOX_OFFICE_CARD)) {
+  if (findOwedRefund(order)) {
     const title = text.order(number, (isCash ? text.handBackCash : text.handBackCard)(money(owedMinor, currencyCode)));
     return [{ ...task, title, path: `/${date}/box-office?order=${number}` }];
   }
-  const needsAccount = caller.isAdmin && refunds.some(({ state }) => state === Refund_State.AWAITING_ACCOUNT);
+  const needsAccount = caller.isAdmin && needsRefundAccount(order);
   return needsAccount ? [{ ...task, title: text.order(number, text.askForAccount), path: `/${name}` }] : [];
 }
 
@@ -90,7 +92,7 @@ export async function findSetUpFault(): Promise<Task[]> {
 export async function findDifferences(): Promise<Task[]> {
   const { differences } = await api.payments.listDifferences({ pageSize: DIFFERENCES_MAX });
   // A difference has no currency of its own, and its date may be unreadable.
-  const dates = new Set(differences.map(({ order }) => order.split("/orders/")[0]).filter(Boolean));
+  const dates = new Set(differences.map(({ order }) => performanceOf(order)).filter(Boolean));
   const read = await Promise.all([...dates].map(name => readDate(name).catch(() => null)));
   return differences.map(difference => {
     const { kind, order, paymentKey, oursMinor, theirsMinor } = difference;
