@@ -99,18 +99,29 @@ test("an operator creates a room, gives it to a phase, takes it away, and delete
   const { grades, drawTime, openTime } = await rooms.getWaitingRoom({ name });
   assert.deepEqual([grades, timestampMs(drawTime), openTime], [["gold", "silver"], Date.parse("2036-03-30T20:00+02:00"), undefined]);
 
-  const useRoom = async waitingRoom => {
-    const { phases } = await house.catalog.getPerformance({ name: house.performance });
-    await house.admin.updatePerformance({ performance: { name: house.performance, phases: phases.map(phase => ({ ...phase, waitingRoom })) }, updateMask: { paths: ["phases"] }, requestId: randomUUID() });
+  const edit = async change => {
+    await page.goto(`http://${address}/?language=en#/${house.performance}/edit`);
+    await change();
+    await press("Review changes");
+    await press("Save");
+    await shows("Saved.");
+    await page.goto(`http://${address}/?language=en#/${house.performance}`);
+    return (await house.catalog.getPerformance({ name: house.performance })).phases[0].waitingRoom;
   };
-  await useRoom(name);
-  await page.getByRole("link", { name: "First Light" }).waitFor();
+  const choose = label => () => page.getByLabel("Waiting room").selectOption({ label });
+  assert.equal(await edit(choose("<b>Tour</b>")), name);
+  assert.equal(await edit(() => page.getByLabel("Name", { exact: true }).fill("Renamed")), name, "another change keeps the room");
+  await page.getByRole("link", { name: "Waiting room" }).click();
+  await page.getByRole("link", { name: "Renamed" }).waitFor();
   await press("Delete room");
   await press("Delete room and queue");
   await page.getByRole("region", { name: "Settings" }).getByRole("alert").waitFor();
   assert.equal((await rooms.getWaitingRoom({ name })).name, name, "a room in use stays");
 
-  await useRoom("");
+  assert.equal(await edit(choose("None")), "");
+  await page.getByRole("button", { name: "Pause sales" }).waitFor();
+  assert.equal(await page.getByRole("link", { name: "Waiting room" }).count(), 0);
+  await page.goto(`http://${address}/?language=en#/${name}`);
   await press("Delete room");
   await press("Delete room and queue");
   await shows("No waiting rooms yet.");
