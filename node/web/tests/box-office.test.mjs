@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
-import { enterKey, fill, follow, loseReplies, openAs, openEmptyNode, press, review } from "./console.mjs";
+import { enterKey, evening, fill, follow, loseReplies, openAs, openEmptyNode, press, review } from "./console.mjs";
 import { eventually } from "./house.mjs";
 import { FLOOR, PERFORMANCE, range, sellInventory } from "./inventory.mjs";
 
@@ -188,6 +188,10 @@ test("a reservation by phone is found and paid later, and another is released", 
     await press(page, "Reserve by phone");
     await fill(page.locator(".counter"), { Phone: phone });
     await page.getByLabel("Name", { exact: true }).fill(name);
+    await page.getByLabel("Keep until").fill(evening(15));
+    await press(page, "Reserve seats");
+    await shows("Choose a time within the next 14 days.");
+    await page.getByLabel("Keep until").fill(evening(3));
     await press(page, "Reserve seats");
     await button(`Take payment: ${name}`).waitFor();
   }

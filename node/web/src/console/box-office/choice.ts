@@ -73,6 +73,9 @@ export const askForSeats =
   (requestId: string, request: TillRequest): Promise<void> =>
     counter.till.send(requestId, request).catch(error => {
       const { reason, metadata } = explain(error);
+      // The node names the limit in milliseconds.
+      if (request.does === "reserve" && ["LIMIT_REACHED", "HOLD_EXPIRED"].includes(reason))
+        throw new Refusal(words.noDeadline, "until");
       if (reason !== "SEAT_TAKEN" || !metadata.seats) throw error;
       const taken = metadata.seats.split(",").map(Number);
       removeSeats(counter, taken);

@@ -68,13 +68,7 @@ export function NewSale({ counter, purpose }: { counter: Counter; purpose: Purpo
           <div class="fields">
             <ContactFields form={form} needsName={purpose === "reserve"} />
             {purpose === "reserve" ? (
-              <TimeField
-                form={form}
-                name="until"
-                label={words.reserveUntil}
-                required
-                refusals="expire_time HOLD_EXPIRED"
-              />
+              <TimeField form={form} name="until" label={words.reserveUntil} required refusals="expire_time" />
             ) : (
               <Field form={form} name="note" label={words.note} maxLength={200} refusals="note" />
             )}

@@ -90,6 +90,7 @@ export const words = {
 
   reserve: t("Reserve by phone", "전화 예약"),
   reserveUntil: t("Keep until (at most 14 days)", "보관 기한(최대 14일)"),
+  noDeadline: t("Choose a time within the next 14 days.", "14일 이내의 시각을 선택하세요."),
   reserveNow: t("Reserve seats", "좌석 예약"),
   reserved: (time: string): string => t(`Reserved until ${time}`, `${time}까지 예약됨`),
   reservations: (count: string): string => t(`Reservations (${count})`, `전화 예약 내역 (${count})`),
