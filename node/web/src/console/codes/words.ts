@@ -24,7 +24,7 @@ export const words = {
   tooManyDates: (max: number, last: string): string =>
     t(
       `A code can cover at most ${max} dates. This one will work for the dates up to ${last}.`,
-      `코드는 최대 ${max}회차까지 적용됩니다. 이 코드는 ${last} 회차까지 사용할 수 있습니다.`,
+      `코드는 최대 ${max}개 회차에 적용됩니다. 이 코드는 ${last} 회차까지 사용할 수 있습니다.`,
     ),
   opens: t("What it opens", "이용 대상"),
   presale: t("Presale", "선예매"),
@@ -35,7 +35,7 @@ export const words = {
   off: (discount: string): string => t(`${discount} off`, `${discount} 할인`),
   allShows: t("For all shows", "모든 작품에 적용"),
   someDates: (some: number, all: number): string =>
-    t(`For ${some} of ${all} dates`, `${all}회차 중 ${some}회차에 적용`),
+    t(`For ${some} of ${all} dates`, `${all}개 회차 중 ${some}개에 적용`),
   orders: (orders: number, max: number): string =>
     t(`Orders: ${count(orders)} of ${count(max)}`, `주문 ${count(orders)}/${count(max)}건`),
   entered: (buyers: bigint): string => t(`Buyers who entered it: ${count(buyers)}`, `입력한 구매자 ${count(buyers)}명`),

@@ -8,7 +8,7 @@ import { Refusal, readProblem } from "../api/problem";
 import type { ShowingDate } from "../api/queries";
 import { day } from "../text/format";
 import { Action } from "../ui/action";
-import { DateBadge, nameStart } from "../ui/date-page";
+import { nameStart } from "../ui/date-page";
 import { Choice, Rows, Tick, TimeField } from "../ui/fields";
 import { Form, useForm } from "../ui/form";
 import { isPlayed } from "./run";
@@ -69,8 +69,7 @@ export function AddDates({ opener, subject, originals }: Props): JSX.Element | n
   const listCopies = (copies: Performance[]): JSX.Element[] =>
     copies.map(each => (
       <p key={each.name}>
-        <a href={`#/${each.name}/manage`}>{words.created(day(each.startTime, timeZone))}</a>{" "}
-        <DateBadge performance={each} />
+        <a href={`#/${each.name}/manage`}>{words.created(day(each.startTime, timeZone), each.draft)}</a>
       </p>
     ));
   return (

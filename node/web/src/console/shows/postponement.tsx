@@ -47,7 +47,13 @@ export function Postponement({ date }: { date: ShowingDate }): JSX.Element {
       <p class="hint">{words.postponeHint(timeZone)}</p>
       <div class="fields">
         <TimeField form={form} name="start" label={words.newStart} refusals="start_time" required />
-        <TimeField form={form} name="refunds" label={words.refundsUntil} refusals="full_refund_close_time" />
+        <TimeField
+          form={form}
+          name="refunds"
+          label={words.refundsUntil}
+          hint={words.usualRefunds}
+          refusals="full_refund_close_time"
+        />
       </div>
       <Field form={form} name="reason" label={words.why} refusals="reason" required maxLength={200} />
     </Action>

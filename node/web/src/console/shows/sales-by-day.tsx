@@ -47,20 +47,24 @@ async function readChart(show: string, lastDay: number, timeZone: string): Promi
 }
 
 function Bars({ days, isCut }: Chart): JSX.Element {
-  const most = Math.max(1, ...days.map(each => each.tickets));
+  const most = Math.max(...days.map(each => each.tickets));
   return (
     <>
       <p class="hint">{words.ticketsOfDays(`${nameDay(days[0].day)} – ${nameDay(days[DAYS - 1].day)}`)}</p>
-      <ol class="show-bars">
-        {days.map(({ day, tickets }) => (
-          <li key={day}>
-            <span class="spoken">{nameDay(day)}: </span>
-            <b class={tickets ? undefined : "spoken"}>{tickets}</b>
-            <i style={{ "--share": String(tickets / most) }} />
-            <span aria-hidden="true">{new Date(day).getUTCDate()}</span>
-          </li>
-        ))}
-      </ol>
+      {most ? (
+        <ol class="show-bars">
+          {days.map(({ day, tickets }) => (
+            <li key={day}>
+              <span class="spoken">{nameDay(day)}: </span>
+              <b class={tickets ? undefined : "spoken"}>{tickets}</b>
+              <i style={{ "--share": String(tickets / most) }} />
+              <span aria-hidden="true">{new Date(day).getUTCDate()}</span>
+            </li>
+          ))}
+        </ol>
+      ) : (
+        <p class="empty">{words.noTickets}</p>
+      )}
       {isCut && <p class="danger">{words.tooManyOrders(ORDERS_MAX)}</p>}
     </>
   );
@@ -74,6 +78,7 @@ export function SalesByDay({ run: { show, dates }, totals }: { run: Run; totals:
     queryKey: ["sales-by-day", show.name, lastDay],
     queryFn: () => readChart(show.name, lastDay, last.timeZone),
     placeholderData: keepPreviousData,
+    refetchInterval: 60_000,
   });
   return (
     <>

@@ -5,7 +5,9 @@ import type { JSX } from "preact";
 import { api } from "../api/client";
 import { CodeList } from "../codes/code-list";
 import type { PageProps } from "../frame/route";
+import { downloadSaleFile } from "../terms/sale-file";
 import { words as shared } from "../text/words";
+import { Action } from "../ui/action";
 import { Loaded } from "../ui/loaded";
 import { Page, Section } from "../ui/page";
 import { AddDates } from "./add-dates";
@@ -19,8 +21,9 @@ import { words } from "./words";
 
 function ShowParts({ run }: { run: Run }): JSX.Element {
   const { show, dates } = run;
-  const drafts = dates.filter(date => date.performance.draft && isPlayed(date));
-  const awaited = dates.filter(date => !date.performance.draft && isPlayed(date) && startOf(date) > Date.now());
+  const played = dates.filter(isPlayed);
+  const drafts = played.filter(date => date.performance.draft);
+  const awaited = played.filter(date => !date.performance.draft && startOf(date) > Date.now());
   const isPublished = dates.some(date => !date.performance.draft);
   // It adds up all orders, so it is read seldom. Unlike a seat map, it loads no date.
   const sheet = useQuery({
@@ -33,18 +36,35 @@ function ShowParts({ run }: { run: Run }): JSX.Element {
     <>
       <div class="acts">
         <EditShow show={show} />
-        {dates.some(isPlayed) && (
-          <a class="button" href={`#/${show.name}/edit`}>
-            {words.editAll}
-          </a>
-        )}
-        <AddDates opener={words.addDates} subject={show.name} originals={dates} />
         {awaited.length > 0 && <Announcement subject={show.name} title={show.title} dates={awaited} />}
+        {played.length > 0 && (
+          <Action
+            label={words.downloadSaleFile}
+            isRead
+            run={() =>
+              downloadSaleFile(
+                show,
+                played.map(date => date.performance),
+              )
+            }
+            done={words.notInFile}
+          />
+        )}
         {!dates.length && <DeleteDrafts show={show} drafts={[]} />}
       </div>
       {drafts.length > 0 && <Drafts show={show} drafts={drafts} />}
-      <Section title={words.dates}>
+      <Section
+        title={words.dates}
+        tools={
+          played.length > 0 && (
+            <a class="button" href={`#/${show.name}/edit`}>
+              {words.editAll}
+            </a>
+          )
+        }
+      >
         <DateTable run={run} settlements={sheet.data?.dates ?? []} />
+        <AddDates opener={words.addDates} subject={show.name} originals={dates} />
       </Section>
       {dates.length > 0 && <CodeList show={show.name} dates={dates} />}
       {isPublished && (

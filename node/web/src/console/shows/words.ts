@@ -12,7 +12,7 @@ export const words = {
   noShows: t("No shows are coming up.", "예정된 작품이 없습니다."),
   noMatches: t("No shows match your search.", "검색 결과가 없습니다."),
   pastShows: t("Past shows", "지난 작품"),
-  dateCount: (dates: number): string => t(plural(dates, "date"), `${count(dates)}회차`),
+  dateCount: (dates: number): string => t(plural(dates, "date"), `총 ${count(dates)}회`),
   ofDates: (state: string, dates: number): string => `${state}: ${count(dates)}`,
   taken: (taken: number, all: number): string =>
     t(`${count(taken)} of ${count(all)} seats taken`, `${count(all)}석 중 ${count(taken)}석 점유`),
@@ -46,12 +46,16 @@ export const words = {
   state: t("Sale", "판매 상태"),
   sold: t("Sold", "판매"),
   available: t("Available", "잔여"),
-  showAll: (dates: number): string => t(`Show all ${dates} dates`, `${dates}회차 모두 보기`),
+  showAll: (dates: number): string => t(`Show all ${dates} dates`, `${dates}개 회차 모두 보기`),
   downloadSaleFile: t("Download the sale file", "판매 파일 내려받기"),
+  notInFile: t(
+    "The file has no codes, poster or cancelled dates.",
+    "코드, 포스터, 취소된 회차는 파일에 포함되지 않습니다.",
+  ),
 
   drafts: t("Drafts", "초안"),
   draftsHint: (dates: number): string =>
-    t(`Buyers cannot see ${plural(dates, "date")} yet.`, `${dates}회차가 아직 구매자에게 공개되지 않았습니다.`),
+    t(`Buyers cannot see ${plural(dates, "date")} yet.`, `${dates}개 회차가 아직 구매자에게 공개되지 않았습니다.`),
   preview: t("Preview", "미리 보기"),
   publish: t("Publish", "공개"),
   publishNow: t("Publish now", "지금 공개"),
@@ -93,7 +97,8 @@ export const words = {
   notInFuture: t("Choose a time in the future.", "미래 시각을 선택하세요."),
   dateTwice: t("This date is listed twice.", "같은 회차가 두 번 입력되었습니다."),
   noDates: t("Add at least one date.", "회차를 하나 이상 추가하세요."),
-  created: (start: string): string => t(`Created ${start}`, `${start} 회차 등록 완료`),
+  created: (start: string, isDraft: boolean): string =>
+    t(`Created ${start}${isDraft ? ", as a draft" : ""}`, `${start} 회차 ${isDraft ? "초안 " : ""}등록 완료`),
 
   write: t("Write to ticket holders", "예매자에게 메일 보내기"),
   subject: t("Subject", "메일 제목"),
@@ -124,6 +129,7 @@ export const words = {
       `Only the last ${count(orders)} orders of these days are counted.`,
       `이 기간의 최근 주문 ${count(orders)}건만 집계했습니다.`,
     ),
+  noTickets: t("None on these days.", "이 기간에는 없습니다."),
   earlier: t("Earlier", "이전"),
   later: t("Later", "다음"),
 
@@ -137,7 +143,8 @@ export const words = {
   postpone: t("Postpone", "공연 연기"),
   postponeNow: t("Postpone and tell buyers", "연기하고 구매자에게 알리기"),
   newStart: t("New start", "새 공연 일시"),
-  refundsUntil: t("Full refunds until (default: 14 days)", "전액 환불 기한(기본 14일)"),
+  refundsUntil: t("Full refunds until (optional)", "전액 환불 기한(선택)"),
+  usualRefunds: t("The default is 14 days from today.", "기본값은 오늘부터 14일입니다."),
   why: t("Reason (visible to buyers)", "사유(구매자에게 표시)"),
   postponeHint: (timeZone: string): string =>
     t(

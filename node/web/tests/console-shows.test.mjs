@@ -1,0 +1,272 @@
+// A manager maintains shows and their dates in the console.
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { after, before, test } from "node:test";
+import { download, evening, fill, follow, loseReplies, openAs, openEmptyNode, press, review, ZONE } from "./console.mjs";
+import { eventually } from "./house.mjs";
+
+const [DAY_S, PAID, REFUNDED, CASH] = [86_400, 2, 6, 1];
+const PIXEL = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mP8z8DwHwAFBQIAX8jx0gAAAABJRU5ErkJggg==";
+const inDays = days => ({ seconds: BigInt(Math.floor(Date.now() / 3_600_000) * 3_600 + days * DAY_S) });
+const nameDate = (id, days) => `${id}-${evening(days).replace(/[-:]/g, "").replace("T", "-")}`;
+
+let house;
+let api;
+before(async () => {
+  // Slow enough to stop the refunds of a cancelled date.
+  house = await openEmptyNode({ EARLYBIRD_PAYMENTS__CANCELLATION_REFUNDS_PER_SECOND_MAX: "1" });
+  api = house.api;
+  const seats = Array.from({ length: 40 }, (_, seat) => `Stalls,A,${seat + 1},Stalls`);
+  for (const venueId of ["main", "blue--main"]) {
+    await api.catalog.importVenue({ venueId, seatingPlan: new TextEncoder().encode(["zone,row,seat,category", ...seats].join("\n")) });
+    await api.catalog.updateVenue({ venue: { name: `venues/${venueId}`, displayName: "Main House", timeZone: ZONE }, updateMask: { paths: ["display_name", "time_zone"] } });
+  }
+});
+after(() => house.close());
+
+async function createDate(performanceId, displayName, days, terms = {}) {
+  const phases = [{ kind: 2, openTime: inDays(Math.min(days, 0) - 1), closeTime: inDays(days) }];
+  const performance = { displayName, venue: "venues/main", currencyCode: "GBP", prices: [{ category: "Stalls", amountMinor: 3_100n }], startTime: inDays(days), phases, ...terms };
+  return (await api.catalog.createPerformance({ performanceId, performance })).name;
+}
+
+async function createShow(showId, title, days, terms) {
+  const names = await Promise.all(days.map(day => createDate(nameDate(showId, day), title, day, terms)));
+  await api.shows.createShow({ showId, show: { title, dates: names.map(performance => ({ performance })) } });
+  return names;
+}
+
+async function sell(performance, name, seats, isCash = false) {
+  const buyerId = name.toLowerCase();
+  await api.contacts.updateContact({ contact: { buyerId, name, email: `${buyerId}@example.com` } });
+  const hold = await api.seating.holdSeats({ performance, buyerId, seats, requestId: randomUUID() });
+  const sale = { hold: hold.name, buyerId, amountMinor: hold.amountMinor, requestId: randomUUID() };
+  return isCash ? api.boxOffice.sellHold({ ...sale, channel: CASH }) : api.orders.payHold({ ...sale, paymentKey: `ctoken_sim.card.${randomUUID()}` });
+}
+
+async function open(context, address, key) {
+  const page = await openAs(house, address, key);
+  context.after(() => page.context().close());
+  return page;
+}
+
+const readDate = name => api.catalog.getPerformance({ name });
+
+test("the list has one row for each show, and finds shows and single dates of any year", async context => {
+  await createShow("gala-new", "Café Müller", Array.from({ length: 200 }, (_, day) => day + 2));
+  await createShow("gala-old", "Winter ball", [-3_000, -2_999]);
+  await api.admin.cancelPerformance({ name: `performances/${nameDate("gala-new", 3)}` });
+  await api.admin.pauseSale({ performance: `performances/${nameDate("gala-new", 4)}` });
+  await api.admin.cancelPerformance({ name: (await createShow("off", "Called off", [5]))[0] });
+  await createDate("half-made", "Half made", 6, { draft: true });
+  await Promise.all(Array.from({ length: 21 }, (_, number) => createDate(`tour-${number}`, `Tour ${number}`, 7, { startTime: undefined })));
+
+  const page = await open(context, "#/shows");
+  await page.getByRole("link", { name: /^Café Müller Sales paused: 1 Cancelled: 1 200 dates/ }).waitFor();
+  await page.getByRole("listitem").filter({ hasText: "Tour 0" }).getByText("0 of 40 seats taken").waitFor();
+  assert.equal(await page.locator(".show-rows li").count(), 24);
+  assert.equal(await page.getByText("Sold out").count(), 0);
+  assert.equal(await page.getByRole("link", { name: /^Called off Cancelled/ }).getAttribute("href"), "#/shows/off");
+  assert.equal(await page.getByRole("link", { name: /^Half made Draft/ }).getAttribute("href"), "#/performances/half-made/manage");
+  await press(page, "Show more");
+  await page.getByRole("link", { name: /^Winter ball 2 dates/ }).waitFor();
+  await review(page, "shows");
+
+  await page.reload();
+  for (const [text, expected] of [["MULLER cafe", ["Café Müller"]], ["gala", ["Café Müller", "Winter ball"]], ["winter main", ["Winter ball"]], ["opera", []]]) {
+    await page.getByLabel("Find a show").fill(text);
+    await eventually(text, async () => (await page.locator(".show-rows b").allTextContents()).join() === expected.join());
+  }
+  await page.getByText("No shows match your search.").waitFor();
+
+  await page.goto(`${house.url}/#/shows/gala-new`);
+  await page.getByRole("row", { name: /Cancelled/ }).waitFor();
+  await review(page, "long-run");
+  await press(page, "Show all 200 dates");
+  await page.getByRole("row").nth(200).waitFor();
+  assert.deepEqual(page.faults, []);
+});
+
+test("a corrected title reaches the dates, and another manager's change is not lost", async context => {
+  const dates = await createShow("tempset", "The Tempset", [10, 11]);
+  await api.admin.updatePerformance({ performance: { name: dates[1], displayName: "Relaxed matinee" }, updateMask: { paths: ["display_name"] } });
+  const page = await open(context, "#/shows/tempset");
+  await press(page, "Edit show");
+  await fill(page, { Title: "The Tempest", Genre: "Drama", "Minimum age": "120", Description: "A storm." });
+  await page.getByLabel("Poster").setInputFiles({ name: "poster.png", mimeType: "image/png", buffer: Buffer.from(PIXEL, "base64") });
+  await page.getByRole("img", { name: "The chosen picture" }).waitFor();
+  await api.shows.updateShow({ show: { name: "shows/tempset", artist: "The company", genre: "Comedy" }, updateMask: { paths: ["artist", "genre"] } });
+  await press(page, "Save");
+  await page.getByText("Another person has changed this to “Comedy”.").waitFor();
+  await review(page, "edit-show");
+  await press(page, "Save");
+  await page.locator("[name=ageMin][aria-invalid=true]").waitFor();
+  assert.equal((await readDate(dates[0])).displayName, "The Tempset");
+  await fill(page, { "Minimum age": "12" });
+  await press(page, "Save");
+  await page.getByRole("heading", { name: "The Tempest" }).waitFor();
+  const { artist, genre, ageMin, poster } = await api.shows.getShow({ name: "shows/tempset" });
+  assert.deepEqual([artist, genre, ageMin, !!poster], ["The company", "Drama", 12, true]);
+  assert.deepEqual((await Promise.all(dates.map(readDate))).map(date => date.displayName), ["The Tempest", "Relaxed matinee"]);
+  assert.match(await readFile(await (await download(page, "Download the sale file")).path(), "utf8"), /title = "The Tempest"/);
+  assert.deepEqual(page.faults, []);
+});
+
+test("an organiser adds codes and dates, which stay drafts until they are published", async context => {
+  const phases = [{ kind: 1, grades: ["blue--lear-presale"], openTime: inDays(-1), closeTime: inDays(1) }, { kind: 2, openTime: inDays(1), closeTime: inDays(20) }];
+  await createShow("blue--lear", "King Lear", [20], { venue: "venues/blue--main", phases });
+  await api.accessCodes.createAccessCodes({ parent: "accessCodeSets/blue--lear-presale", grade: "blue--lear-presale", codes: ["FRIENDS"] });
+  const { secret } = await api.apiKeys.createApiKey({ apiKeyId: "blue-manager", roles: ["admin"], organiser: "blue" });
+  const page = await open(context, "#/shows", secret);
+  await follow(page, /^King Lear/);
+  for (const outcome of ["10% off", /in use|already/]) {
+    await press(page, "Add a promo code");
+    await fill(page, { "Percent off": "10" });
+    await page.locator("[name=code]").fill("STORM10");
+    await press(page, "Add code");
+    await page.getByText(outcome).waitFor();
+  }
+  await page.locator("[name=code][aria-invalid=true]").waitFor();
+  await press(page, "Go back");
+  await press(page, "Add an access code");
+  await page.locator("[name=code]").fill("PRESS");
+  await press(page, "Add code");
+  await page.getByRole("button", { name: "Revoke PRESS" }).waitFor();
+
+  await press(page, "Add dates");
+  await fill(page, { "Start time": evening(21) });
+  await press(page, "Add another date");
+  await fill(page, { "Start time": evening(20) });
+  await press(page, "Create dates");
+  await page.locator("[name='starts.1.start'][aria-invalid=true]").waitFor();
+  await fill(page, { "Start time": evening(22) });
+  await press(page, "Create dates");
+  await page.getByText("Buyers cannot see 2 dates yet.").waitFor();
+  await press(page, "Preview");
+  await page.getByText("Stalls £31").waitFor();
+  await review(page, "show");
+  const performance = `performances/${nameDate("blue--lear", 22)}`;
+  await press(page, "Publish");
+  assert.equal((await readDate(performance)).draft, true);
+  await press(page, "Publish now");
+  await page.getByRole("heading", { name: "Drafts" }).waitFor({ state: "detached" });
+  const findPromo = () => api.coupons.findPromoCode({ performance, memberId: "ann", promoCode: "STORM10" });
+  await findPromo();
+  await api.accessCodes.redeemAccessCode({ performance, buyerId: "ann", code: "PRESS" });
+
+  await press(page, "End STORM10");
+  await press(page, "End the code");
+  await page.getByText("Ended").waitFor();
+  await assert.rejects(findPromo);
+  await press(page, "Revoke FRIENDS");
+  await press(page, "Revoke the code");
+  await page.getByText("Revoked").waitFor();
+
+  await page.goto(`${house.url}/#/${performance}/manage`);
+  await press(page, "Copy to a new date");
+  await fill(page, { "Start time": evening(23) });
+  await page.getByLabel("Publish at once").check();
+  await press(page, "Create date");
+  await follow(page, /^Created/);
+  await page.waitForURL(url => url.hash.includes(nameDate("blue--lear", 23)));
+  await press(page, "Cancel performance");
+  await press(page, "Cancel and refund all orders");
+  await page.getByText(/^Completed/).waitFor();
+  assert.deepEqual(page.faults, []);
+});
+
+test("deleting all drafts deletes their show, and frees its promo code", async context => {
+  const performances = await createShow("slip", "A slip", [30, 31], { draft: true });
+  const campaign = { displayName: "Slip", promoCode: "SLIP", claimable: true, perMemberMax: 1, validDays: 1, discount: { case: "percentBasisPoints", value: 100 }, performances };
+  await api.coupons.createCampaign({ campaignId: "slip", campaign });
+  const page = await open(context, `#/${performances[0]}/manage`);
+  await press(page, "Preview");
+  await review(page, "draft-date");
+  await follow(page, "All dates");
+  await press(page, "Delete drafts");
+  await press(page, "Delete for good");
+  await page.getByRole("link", { name: "New show" }).waitFor();
+  await assert.rejects(readDate(performances[1]), /no performance/);
+  await assert.rejects(api.shows.getShow({ name: "shows/slip" }), /no show/);
+  await api.coupons.createCampaign({ campaignId: "second-slip", campaign: { ...campaign, performances: [] } });
+  assert.deepEqual(page.faults, []);
+});
+
+test("ticket holders get a message once, also if its sending is repeated, and hear of a postponement", async context => {
+  const dates = await createShow("hamlet", "Hamlet", [40, 41]);
+  await sell(dates[0], "Ann", [0, 1]);
+  await sell(dates[1], "Bob", [0]);
+  await eventually("listed orders", async () => (await api.orders.listOrders({ parent: "performances/-", show: "shows/hamlet" })).orders.length === 2);
+  const page = await open(context, "#/shows/hamlet");
+  await page.locator(".show-bars li").last().locator("b", { hasText: "3" }).waitFor();
+  await page.getByText("£93").waitFor();
+  await press(page, "Write to ticket holders");
+  await fill(page, { Message: "The bar is closed." });
+  await review(page, "announcement");
+  const restore = await loseReplies(page, "SendAnnouncement");
+  await press(page, "Send");
+  await press(page, "Send now");
+  await page.getByRole("button", { name: "Try again" }).waitFor();
+  await restore();
+  await page.reload();
+  await press(page, "Send");
+  await press(page, "Send now");
+  await page.getByText("The message is on its way.").waitFor();
+  for (const name of ["ann", "bob"]) assert.match((await house.inbox.take(`${name}@example.com`, /About your tickets: Hamlet/)).text, /The bar is closed/);
+  assert.equal((await api.mail.listMail({})).messages.filter(mail => mail.kind === 11 && !mail.buyerId).length, 2);
+
+  await page.goto(`${house.url}/#/${dates[1]}/manage`);
+  await press(page, "Postpone");
+  await fill(page, { "New start": evening(-1), Reason: "The lead is ill" });
+  await press(page, "Continue");
+  await press(page, "Postpone and tell buyers");
+  await page.locator("[name=start][aria-invalid=true]").waitFor();
+  await review(page, "postpone");
+  await fill(page, { "New start": evening(80) });
+  await press(page, "Continue");
+  await press(page, "Postpone and tell buyers");
+  await page.getByText(/^Moved to/).waitFor();
+  assert.match((await house.inbox.take("bob@example.com", /New date/)).text, /The lead is ill/);
+  assert.deepEqual(page.faults.filter(fault => !fault.includes("ERR_FAILED")), []);
+
+  await page.goto(`${house.url}/?language=ko#/shows/hamlet`);
+  await page.locator(".show-bars").waitFor();
+  await review(page, "show-ko");
+});
+
+test("an operator cancels a performance, which is asked once more, and watches the refunds", async context => {
+  const performance = await createDate("late-set", "Late set", 50);
+  for (let buyer = 0; buyer < 11; buyer++) await sell(performance, `Fan${buyer}`, [buyer]);
+  const order = await sell(performance, "Dan", [20, 21]);
+  const page = await open(context, `#/${performance}/manage`);
+  // Whoever presses Enter twice has not read the question.
+  await page.getByRole("button", { name: "Cancel performance" }).press("Enter");
+  await page.getByRole("button", { name: "Go back" }).and(page.locator(":focus")).waitFor();
+  await page.keyboard.press("Enter");
+  await press(page, "Cancel performance");
+  await page.getByText("13 sold seats will be refunded in full (about £403)").waitFor();
+  await fill(page, { Reason: "The singer is ill" });
+  await page.keyboard.press("Enter");
+  await review(page, "cancel");
+  assert.equal((await readDate(performance)).cancellation, undefined);
+  await press(page, "Cancel and refund all orders");
+  await page.getByText("The singer is ill").waitFor();
+
+  await press(page, "Stop");
+  await press(page, "Stop job");
+  await page.getByText(/^Stopped/).waitFor();
+  assert.equal((await api.orders.getOrder({ name: order.name })).state, PAID);
+  await press(page, "Retry");
+  await page.getByText(/^Completed/).waitFor();
+  assert.equal((await api.orders.getOrder({ name: order.name })).state, REFUNDED);
+
+  const counter = await createDate("matinee", "Matinee", 51);
+  await sell(counter, "Cat", [0, 1], true);
+  await api.admin.cancelPerformance({ name: counter });
+  await page.goto(`${house.url}/#/${counter}/manage`);
+  await page.getByRole("link", { name: "Cat: hand back £62 in cash" }).waitFor();
+  await review(page, "cancelled");
+  assert.deepEqual(page.faults, []);
+});
