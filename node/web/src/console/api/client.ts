@@ -33,7 +33,7 @@ import { readToken, refuseToken } from "./token";
 const TIMEOUT_MS = 15_000;
 
 const credentials = { read: readToken, refused: refuseToken };
-const transport = createTransport(location.origin, credentials, TIMEOUT_MS);
+export const transport = createTransport(location.origin, credentials, TIMEOUT_MS);
 const client = <Service extends DescService>(service: Service): Client<Service> => createClient(service, transport);
 
 export const api = {

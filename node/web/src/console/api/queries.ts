@@ -1,14 +1,16 @@
 // The cache of all reads, and the reads that several pages share. Each finished `Action` refreshes it.
 
+import { create } from "@bufbuild/protobuf";
 import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import { ConnectError } from "@connectrpc/connect";
 import { QueryClient, type UseQueryResult, useQuery } from "@tanstack/preact-query";
-import type { Performance, Venue } from "../../../api/earlybird/v1/catalog_pb.js";
+import { type Performance, type Venue, VenueSchema } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { Seller } from "../../../api/earlybird/v1/sellers_pb.js";
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
 import { explain, readPages } from "../../element/api";
 import { BROWSER_ZONE } from "../text/format";
 import { api } from "./client";
+import { unless } from "./problem";
 
 /** The largest page of a list. */
 export const PAGE = 1000;
@@ -66,10 +68,11 @@ export interface ShowingDate {
   timeZone: string;
 }
 
-const toDate = (performance: Performance, venue: Venue, seller: Seller): ShowingDate => ({
+/** An organiser cannot read a hall of the house, but its dates there are still shown. */
+const toDate = (performance: Performance, venue: Venue | null | undefined, seller: Seller): ShowingDate => ({
   performance,
-  venue,
-  timeZone: venue.timeZone || seller.timeZone || BROWSER_ZONE,
+  venue: venue ?? create(VenueSchema, { name: performance.venue }),
+  timeZone: venue?.timeZone || seller.timeZone || BROWSER_ZONE,
 });
 
 export async function readDate(name: string): Promise<ShowingDate> {
@@ -77,7 +80,7 @@ export async function readDate(name: string): Promise<ShowingDate> {
   const [venue, seller] = await Promise.all([
     queryClient.fetchQuery({
       queryKey: ["venue", performance.venue],
-      queryFn: () => api.catalog.getVenue({ name: performance.venue }),
+      queryFn: () => unless(api.catalog.getVenue({ name: performance.venue }), "PERMISSION_DENIED"),
       staleTime: 60_000,
     }),
     queryClient.fetchQuery({
@@ -113,8 +116,12 @@ export const useDates = (daysBack: number): UseQueryResult<ShowingDate[]> =>
         ),
         api.catalog.getSeller({ asShown: true }),
       ]);
-      const dates = performances.flatMap(each =>
-        venues.filter(venue => venue.name === each.venue).map(venue => toDate(each, venue, seller)),
+      const dates = performances.map(each =>
+        toDate(
+          each,
+          venues.find(venue => venue.name === each.venue),
+          seller,
+        ),
       );
       return dates.sort((a, b) => startOf(a) - startOf(b));
     },

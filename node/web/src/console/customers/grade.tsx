@@ -9,19 +9,15 @@ import {
   type Member,
   Members,
 } from "../../../api/earlybird/v1/members_pb.js";
-import { createTransport } from "../../element/api";
 import { caller } from "../api/caller";
-import { api } from "../api/client";
+import { api, transport } from "../api/client";
 import { toSentence, unless } from "../api/problem";
-import { readToken, refuseToken } from "../api/token";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Field } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { words } from "./words";
 
-const TIMEOUT_MS = 15_000;
-const transport = createTransport(location.origin, { read: readToken, refused: refuseToken }, TIMEOUT_MS);
 /** A browser cannot stream requests. With one request, the call is the same as one that streams only its replies. */
 const IMPORT: DescMethodServerStreaming<typeof ImportMembersRequestSchema, typeof ImportMembersResponseSchema> = {
   ...Members.method.importMembers,

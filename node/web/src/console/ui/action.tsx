@@ -148,6 +148,11 @@ export function Action<Plan = undefined, Result = unknown>(props: ActionProps<Pl
     void begin();
   };
 
+  const clearError = ({ target }: Event): void => {
+    const path = (target as HTMLElement).dataset.path ?? "";
+    if (step.is === "idle" && step.errors?.[path]) setStep({ ...step, errors: { ...step.errors, [path]: undefined } });
+  };
+
   const hasFields = children !== undefined;
   const controls = (
     <>
@@ -225,7 +230,7 @@ export function Action<Plan = undefined, Result = unknown>(props: ActionProps<Pl
         </Button>
       )}
       {!isClosed && hasFields && (
-        <form class={opener && "panel"} aria-label={opener} noValidate onSubmit={submit}>
+        <form class={opener && "panel"} aria-label={opener} noValidate onSubmit={submit} onInput={clearError}>
           {opener && <p class="caption">{opener}</p>}
           <FieldErrorContext.Provider value={(step.is === "idle" && step.errors) || {}}>
             <fieldset disabled={step.is !== "idle"}>{children}</fieldset>
