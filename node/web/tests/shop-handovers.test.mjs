@@ -164,8 +164,8 @@ test("a recipient is found at the door, and is told of a new date and of a cance
   await page.getByText(/Snow/).waitFor();
 
   await page.goto(`${house.console}/#/${performance}`);
-  await page.getByRole("link", { name: "Door", exact: true }).click();
-  await page.getByRole("searchbox").fill("glori");
+  await page.getByRole("navigation", { name: "Pages of this date" }).getByRole("link", { name: "Door" }).click();
+  await page.getByRole("region", { name: "Check in by hand" }).getByRole("searchbox").fill("glori");
   await page.keyboard.press("Enter");
   await page.getByRole("button", { name: /^Check in/ }).click();
   await eventually("entry", async () => (await api.tickets.listTickets({ parent: order })).tickets[0]?.presence === 2);

@@ -40,7 +40,7 @@ const searchOrders = (parent: string, text: string): Promise<Order[]> =>
   );
 
 export async function find(parent: string, text: string): Promise<Found> {
-  const [, word, number] = /^(order[s ]*\/?|주문|#)? *(\d{1,15})$/i.exec(text.normalize("NFKC")) ?? [];
+  const [, word, number] = /^(order[s ]*\/?|주문|#)? *([1-9]\d{0,14})$/i.exec(text.normalize("NFKC")) ?? [];
   const [numbered, buyer] = await Promise.all([
     number ? unless(api.orders.getOrder({ name: `${parent}/orders/${number}` }), "ORDER_NOT_FOUND") : null,
     // A text that cannot be a buyer's id may still be a name.

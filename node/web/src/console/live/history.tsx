@@ -8,6 +8,7 @@ import { type Change, Change_Type as Type } from "../../../api/earlybird/v1/chan
 import { readPages } from "../../element/api";
 import { api } from "../api/client";
 import { PAGE, type ShowingDate } from "../api/queries";
+import { nameOutcome } from "../door/scan-text";
 import { clock, count, instant, money, shorten } from "../text/format";
 import { Button } from "../ui/button";
 import { Loaded } from "../ui/loaded";
@@ -63,8 +64,9 @@ export const useHistory = (
       ),
   });
 
+/** Without `hall`, no seats are named. */
 function listFacts(change: Change, { performance, timeZone }: ShowingDate, hall: HallData | undefined): string[] {
-  const { seats, oldSeats, allotment, order, amountMinor, expireTime, reason, scan, causedBy } = change;
+  const { type, seats, oldSeats, allotment, order, amountMinor, expireTime, reason, scan, causedBy } = change;
   const name = (all: number[]): string =>
     all.length > NAMED_MAX ? text.countSeats(count(all.length)) : (hall?.nameSeats(all) ?? "");
   // Others than the buyer and the server have a role and a name.
@@ -77,6 +79,7 @@ function listFacts(change: Change, { performance, timeZone }: ShowingDate, hall:
     expireTime ? text.until(clock(expireTime, timeZone)) : "",
     reason,
     scan ? text.scannedBy(scan.byHand ? 0 : scan.scanner, scan.offlineVerdict > 0) : "",
+    scan && type !== Type.CHECKED_IN && type !== Type.CHECKED_OUT ? nameOutcome(scan) : "",
     subject.length && role !== "scanner" && role !== "bff" ? text.by(shorten(subject.join(":"))) : "",
   ].filter(Boolean);
 }
@@ -87,14 +90,20 @@ export function History({ date, ...subject }: Subject & { date: ShowingDate }): 
   const { data: hall } = useHall(venue);
   const [shown, setShown] = useState(SHOWN);
   const describe = (change: Change): JSX.Element => {
-    const { id, type, changeTime, buyerId } = change;
+    const { id, type, changeTime, buyerId, seats, oldSeats } = change;
+    const isOnlySubject = seats.length === 1 && seats[0] === subject.seat && !oldSeats.length;
     return (
       <li key={id} style={{ "--color": `var(--${COLORS[type] ?? "free"})` }}>
         <time>{instant(changeTime, date.timeZone)}</time>
         <p>
-          <b class="dot">{CHANGES[Type[type]] ?? text.otherChange}</b>{" "}
-          {buyerId && buyerId !== subject.buyerId && <BuyerLink performance={name} buyerId={buyerId} />}
-          <span>{listFacts(change, date, hall).join(" · ")}</span>
+          <b class="dot">{CHANGES[Type[type]] ?? text.otherChange}</b>
+          {buyerId && buyerId !== subject.buyerId && (
+            <>
+              {" "}
+              · <BuyerLink performance={name} buyerId={buyerId} />
+            </>
+          )}
+          <span>{listFacts(change, date, isOnlySubject ? undefined : hall).join(" · ")}</span>
         </p>
         <small title={text.journalEntry}>{count(Number.parseInt(shorten(id), 10))}</small>
       </li>

@@ -2,7 +2,7 @@
 
 import { useEffect, useLayoutEffect, useReducer, useState } from "preact/hooks";
 import { Allotments } from "../../element/allotments";
-import type { Failure } from "../../element/api";
+import { explain, type Failure } from "../../element/api";
 import { Sale } from "../../element/sale";
 import { Streams } from "../../element/streams";
 import { SeatState } from "../../seat-state";
@@ -90,7 +90,10 @@ export function useLiveSale(name: string): SaleQuery {
       live.follow(signal);
       setQuery({ data: live, error: null });
     }
-    load().catch(fail);
+    // Loading gives up when the sign-in has ended, and the page waits behind the new one.
+    const begin = (): Promise<unknown> =>
+      load().catch(error => (!signal.aborted && explain(error).isTokenRefused ? begin() : fail(error)));
+    void begin();
     return () => shown.abort();
   }, [name]);
   return query;

@@ -7,10 +7,11 @@ import { SalesChannel } from "../../../api/earlybird/v1/orders_pb.js";
 import type { ReportLine } from "../../../api/earlybird/v1/payments_pb.js";
 import { SeatState } from "../../seat-state";
 import { api } from "../api/client";
-import { count, money, nameChannel } from "../text/format";
+import { showCell } from "../reports/cells";
+import { count, nameChannel } from "../text/format";
 import { SeatBar } from "../ui/seat-states";
 import { Table } from "../ui/table";
-import type { LiveSale } from "./live-sale";
+import { type LiveSale, useSeatChanges } from "./live-sale";
 import { countByCategory } from "./places";
 import { text } from "./words";
 
@@ -27,8 +28,12 @@ export const useTakings = (performance: string): ReportLine[] | undefined =>
 export const sumOf = (lines: ReportLine[], field: "seatsSold" | "seatsReturned" | "keptMinor"): bigint =>
   lines.reduce((sum, line) => sum + line[field], 0n);
 
+const showKept = (lines: ReportLine[], { currencyCode }: Pick<Performance, "currencyCode">): string =>
+  showCell({ minor: sumOf(lines, "keptMinor") }, currencyCode);
+
 export function Categories({ live, lines }: { live: LiveSale; lines: ReportLine[] | undefined }): JSX.Element {
   const { prices, performance } = live.sale;
+  useSeatChanges(live);
   const rows = countByCategory(live).map((counts, index) => {
     const { category } = prices[index];
     return { category, counts, lines: lines?.filter(line => line.category === category) };
@@ -45,7 +50,7 @@ export function Categories({ live, lines }: { live: LiveSale; lines: ReportLine[
         {
           head: text.netSales,
           isNumber: true,
-          cell: row => (row.lines ? money(sumOf(row.lines, "keptMinor"), performance.currencyCode) : "–"),
+          cell: row => (row.lines ? showKept(row.lines, performance) : "–"),
         },
       ]}
     />
@@ -81,7 +86,7 @@ export function Channels({
         {
           head: text.netSales,
           isNumber: true,
-          cell: row => money(sumOf(row.lines, "keptMinor"), performance.currencyCode),
+          cell: row => showKept(row.lines, performance),
         },
       ]}
     />
