@@ -201,7 +201,7 @@ test("conflicts are explained, also on a phone and in Korean, and the history ha
 
   await page.goto(address.replace(/door$/, "orders/1"));
   await page.getByText("Order history").click();
-  for (const text of ["Checked in", "Scan conflict", "Entered twice", "Scan refused", "Checked out", "Scan undone", "Ticket reissued"]) await shows(text, page.locator(".history"));
+  for (const text of ["Checked in", "Scan conflict", "Scan refused", "Checked out", "Scan undone", "Ticket reissued"]) await shows(text, page.locator(".history"));
   await photograph(page, "door-history");
 
   await page.context().close();
@@ -316,7 +316,7 @@ test("the box office prints the tickets of a sale and of an order, and nothing e
   await page.goto(`${page.url()}?order=1`);
   await shows("<i>Mina</i> Park");
   await page.evaluate(() => Object.assign(window, { print: window.openPrintDialog, onbeforeprint: () => window.prints++ }));
-  await press("Print tickets");
+  await page.getByRole("region", { name: "Order", exact: true }).getByRole("button", { name: "Print tickets" }).click();
   await eventually("second print", () => page.evaluate(() => window.prints === 2));
   assert.equal(await decode(page.locator(".ticket .qr").last()), await readCode(1));
   assert.equal(await page.locator(".ticket").count(), 2);

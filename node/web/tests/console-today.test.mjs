@@ -119,6 +119,23 @@ test("a difference with the provider is put into words, and closed with a reason
   await page.context().close();
 });
 
+test("a fault in the provider's set-up is reported until a payment succeeds", async () => {
+  async function pay(seat, step) {
+    const hold = await api.seating.holdSeats({ performance, buyerId: step, seats: [seat], requestId: randomUUID() });
+    return api.orders.payHold({ hold: hold.name, buyerId: step, amountMinor: 50_000n, paymentKey: `ctoken_sim.${step}.${seat}`, requestId: randomUUID() });
+  }
+  await assert.rejects(pay(5, "foreign"));
+  const page = await openAs(house);
+  const fault = page.getByRole("link", { name: "Online payments fail because of your account or keys" });
+  await fault.waitFor();
+  await pay(6, "card");
+  await page.reload();
+  await page.getByText("Order 1: hand back").waitFor();
+  await page.locator(".loading").first().waitFor({ state: "hidden" });
+  assert.equal(await fault.count(), 0);
+  await page.context().close();
+});
+
 test("mail that has waited long for the mail server is reported", async () => {
   house.inbox.close();
   await sell(2, CASH, { email: "cy@example.com" });
