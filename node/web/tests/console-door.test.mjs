@@ -201,7 +201,7 @@ test("conflicts are explained, also on a phone and in Korean, and the history ha
 
   await page.goto(address.replace(/door$/, "orders/1"));
   await page.getByText("Order history").click();
-  for (const text of ["Checked in", "Scan conflict", "Scan refused", "Checked out", "Scan undone", "Ticket reissued"]) await shows(text, page.locator(".history"));
+  for (const text of ["Checked in", "Scan conflict", "Entered twice", "Scan refused", "Checked out", "Scan undone", "Ticket reissued"]) await shows(text, page.locator(".history"));
   await photograph(page, "door-history");
 
   await page.context().close();
