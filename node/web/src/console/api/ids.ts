@@ -4,7 +4,7 @@ import { createUuid } from "../../element/api";
 import { toSearchKey } from "../../names";
 
 const ID_CHARS_MAX = 28;
-/** With its organiser and number. Of the API's 63, this leaves room for a date and for the mark of a second try. */
+/** With its organiser and number. Of the API's 63, this leaves room for the start of a date. */
 export const WHOLE_ID_CHARS_MAX = 45;
 const GRADE_CHARS_MAX = 32;
 /** How many numbers are tried for a derived id that is taken. */

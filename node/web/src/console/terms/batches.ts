@@ -1,19 +1,21 @@
 // Calls for many dates, a few at a time.
 
-/** A browser opens six connections to a node, and the rest of the page needs some. */
-const CALLS_MAX = 4;
+/** A browser opens six connections to a node. */
+const CALLS_MAX = 6;
 
 /** After a failure it starts no further call, and waits for those under way, so that a retry does not overtake them. */
 export async function callForEach<Item, Result>(
   items: Item[],
   call: (item: Item) => Promise<Result>,
 ): Promise<Result[]> {
-  const results: Result[] = [];
-  for (let first = 0; first < items.length; first += CALLS_MAX) {
-    for (const outcome of await Promise.allSettled(items.slice(first, first + CALLS_MAX).map(call))) {
-      if (outcome.status === "rejected") throw outcome.reason;
-      results.push(outcome.value);
+  const [results, errors, queue] = [[] as Result[], [] as unknown[], items.entries()];
+  async function work(): Promise<void> {
+    for (const [index, item] of queue) {
+      if (errors.length) return;
+      results[index] = await call(item);
     }
   }
+  await Promise.all(Array.from({ length: CALLS_MAX }, () => work().catch(error => errors.push(error))));
+  if (errors.length) throw errors[0];
   return results;
 }

@@ -96,7 +96,7 @@ export function EditForm({ subject, dates, place, read }: Props): JSX.Element {
 
   const done = (count: number): JSX.Element => (
     <>
-      {isRun ? words.saved(count) : shared.saved}{" "}
+      {isRun && count ? words.saved(count) : shared.saved}{" "}
       <a href={isRun ? `#/${subject}` : `#/${subject}/manage`}>{isRun ? words.backToShow : words.backToDate}</a>
     </>
   );

@@ -83,8 +83,8 @@ export const words = {
     "선예매에는 회원 등급(예: vip)이나 인증 코드가 필요합니다.",
   ),
   phasesHint: t(
-    "A phase with member grades is a presale. Phases must not overlap.",
-    "회원 등급을 입력한 단계는 선예매입니다. 단계는 서로 겹칠 수 없습니다.",
+    "A phase with member grades is a presale. An access code works through a grade too, so keep a grade that the console has entered.",
+    "회원 등급을 입력한 단계는 선예매입니다. 인증 코드도 등급으로 동작하므로, 콘솔이 입력한 등급은 그대로 두세요.",
   ),
   phaseOf: (grades: string): string => (grades.trim() ? t("Presale", "선예매") : t("General sale", "일반 예매")),
   opens: (phase: string): string => t(`${phase} opens`, `${phase} 오픈`),
