@@ -114,7 +114,7 @@ async function followPage() {
   assert.match(pairingLink, /^https:\/\/seats.example.com\//);
   assert.match(await scan(await openScanner(browser, pairingLink, BROWSER), code), /^Admit/);
 
-  await office.goto("https://office.example.com/#/performances/opening-night");
+  await office.goto("https://office.example.com/#/performances/opening-night/manage");
   await press(office, "Cancel performance");
   await press(office, "Cancel and refund all orders");
   await inbox.take("buyer@example.com", /refund/i);
