@@ -117,6 +117,8 @@ test("a run of twelve dates is created with all its terms, and its sale files ma
   await press(page, "Save as draft");
   await expectError(page.getByLabel("Hours for an early"), /24/);
   await fill(page, { "Hours for an early": "6" });
+  // "At once" would be another minute in a file that is downloaded earlier.
+  await page.getByLabel(/^Sale opens/).fill(evening(1));
   const planned = await saveSaleFile(page, "Download as a sale file", "planned.toml");
   await review(page, "new-show");
   await page.getByLabel("Title").press("Enter");
