@@ -42,7 +42,7 @@ def cash_up(days_ago: int, house: OldHouse) -> object:
 
 
 def open_console(house: OldHouse) -> object:
-    """The calls of the console's first page, one after the other."""
+    """The dates with their seat counts, the open tasks and the takings, one call after the other."""
     dates = house.call("Catalog/ListPerformances", pageSize=1000, fromTime=write_time(TODAY_MS - 7 * DAY_MS))[
         "performances"
     ]

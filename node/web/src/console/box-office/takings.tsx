@@ -4,7 +4,7 @@ import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
 import { api } from "../api/client";
-import { count, money, nameChannel } from "../text/format";
+import { alignedMoney, count, nameChannel } from "../text/format";
 import { Loaded } from "../ui/loaded";
 import { Section } from "../ui/page";
 import { Table } from "../ui/table";
@@ -51,7 +51,7 @@ export function Takings({
                 { head: words.channel, cell: row => row.way },
                 { head: words.tickets, cell: row => count(row.seatsSold), isNumber: true },
                 { head: words.returned, cell: row => count(row.seatsReturned), isNumber: true },
-                { head: words.netSales, cell: row => money(row.keptMinor, currencyCode), isNumber: true },
+                { head: words.netSales, cell: row => alignedMoney(row.keptMinor, currencyCode), isNumber: true },
               ]}
             />
           ) : (

@@ -4,7 +4,7 @@ import { t } from "../text/language";
 
 export const words = {
   halls: t("Halls", "공연장"),
-  noHalls: t("No halls yet. A show needs one.", "등록된 공연장이 없습니다. 공연을 만들려면 공연장이 필요합니다."),
+  noHalls: t("No halls yet. A show needs one.", "등록된 공연장이 없습니다. 작품을 만들려면 공연장이 필요합니다."),
   newHall: t("New hall", "공연장 등록"),
   hallName: t("Name of the hall", "공연장 이름"),
   timeZone: t("Time zone", "시간대"),

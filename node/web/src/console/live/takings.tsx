@@ -7,8 +7,7 @@ import { SalesChannel } from "../../../api/earlybird/v1/orders_pb.js";
 import type { ReportLine } from "../../../api/earlybird/v1/payments_pb.js";
 import { SeatState } from "../../seat-state";
 import { api } from "../api/client";
-import { showCell } from "../reports/cells";
-import { count, nameChannel } from "../text/format";
+import { alignedMoney, count, nameChannel } from "../text/format";
 import { SeatBar } from "../ui/seat-states";
 import { Table } from "../ui/table";
 import { type LiveSale, useSeatChanges } from "./live-sale";
@@ -29,7 +28,7 @@ export const sumOf = (lines: ReportLine[], field: "seatsSold" | "seatsReturned" 
   lines.reduce((sum, line) => sum + line[field], 0n);
 
 const showKept = (lines: ReportLine[], { currencyCode }: Pick<Performance, "currencyCode">): string =>
-  showCell({ minor: sumOf(lines, "keptMinor") }, currencyCode);
+  alignedMoney(sumOf(lines, "keptMinor"), currencyCode);
 
 export function Categories({ live, lines }: { live: LiveSale; lines: ReportLine[] | undefined }): JSX.Element {
   const { prices, performance } = live.sale;

@@ -2,8 +2,8 @@
 
 import { create } from "@bufbuild/protobuf";
 import { type SalesSums, SalesSumsSchema } from "../../../api/earlybird/v1/payments_pb.js";
-import { decimalsOf, formatAmount } from "../../money.mjs";
-import { count, money } from "../text/format";
+import { formatAmount } from "../../money.mjs";
+import { alignedMoney, count } from "../text/format";
 import { words } from "./words";
 
 /** A text, a count, an amount, or a text that a file has in another form. */
@@ -27,16 +27,9 @@ export interface SheetTable {
 
 export const NO_SUMS: SalesSums = create(SalesSumsSchema);
 
-/** Also a whole amount has decimals, so that those of a column align. */
-function showAmount(minor: bigint, currency: string): string {
-  const decimals = decimalsOf(currency);
-  const isWhole = decimals > 0 && minor % 10n ** BigInt(decimals) === 0n;
-  return money(minor, currency) + (isWhole ? `.${"0".repeat(decimals)}` : "");
-}
-
 export function showCell(cell: Cell, currency: string): string {
   if (typeof cell !== "object") return typeof cell === "string" ? cell : count(cell);
-  return "minor" in cell ? showAmount(cell.minor, currency) : cell.shown;
+  return "minor" in cell ? alignedMoney(cell.minor, currency) : cell.shown;
 }
 
 function writeCell(cell: Cell, currency: string): unknown {

@@ -18,6 +18,9 @@ export interface Report {
   damagedOrders: string[];
 }
 
+/** Long tables come last, so that the dates of a long run do not hide its money. */
+const isLong = ({ rows }: SheetTable): number => Number(rows.length > 30);
+
 function ReportTable({ title, names, figures, rows, totals }: SheetTable): JSX.Element {
   const columns = [...names, ...figures].map((head, index) => ({
     head,
@@ -83,9 +86,11 @@ export function Sheet({ name, variant, read, hint, tools }: Props): JSX.Element 
               ))}
             </p>
           )}
-          {tables.map(table => (
-            <ReportTable key={table.title} {...table} />
-          ))}
+          {tables
+            .toSorted((a, b) => isLong(a) - isLong(b))
+            .map(table => (
+              <ReportTable key={table.title} {...table} />
+            ))}
           <p class="hint">{hint}</p>
         </div>
       )}

@@ -22,7 +22,7 @@ export const words = {
   timeZone: t("Time zone", "시간대"),
   zoneHint: t("The days of reports begin in this zone.", "보고서의 날짜 기준입니다."),
   notSet: t("Not set", "설정 안 함"),
-  forNewShows: t("For new shows", "새 공연의 기본값"),
+  forNewShows: t("For new shows", "새 작품의 기본값"),
   currency: t("Usual currency", "기본 통화"),
   taxName: t("Name of the tax", "세금 이름"),
   taxPercent: t("Tax included, in percent", "가격에 포함된 세율(%)"),

@@ -7,7 +7,7 @@ const plural = (number: number | bigint, noun: string): string =>
   `${count(number)} ${noun}${Number(number) === 1 ? "" : "s"}`;
 
 export const words = {
-  newShow: t("New show", "공연 등록"),
+  newShow: t("New show", "작품 등록"),
   filter: t("Find a show by title or hall", "제목 또는 공연장으로 작품 찾기"),
   noShows: t("No shows are coming up.", "예정된 작품이 없습니다."),
   noMatches: t("No shows match your search.", "검색 결과가 없습니다."),

@@ -5,7 +5,7 @@ import { t } from "../text/language";
 const dates = (count: number): string => t(count === 1 ? "1 date" : `${count} dates`, `${count}회차`);
 
 export const words = {
-  newShow: t("New show", "공연 등록"),
+  newShow: t("New show", "작품 등록"),
   show: t("Show", "작품"),
   title: t("Title", "제목"),
   hall: t("Hall", "공연장"),

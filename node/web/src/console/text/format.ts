@@ -3,7 +3,7 @@
 import type { Timestamp } from "@bufbuild/protobuf/wkt";
 import { SalesChannel } from "../../../api/earlybird/v1/orders_pb.js";
 import { translateDayPeriod } from "../../day-period";
-import { formatMoney } from "../../money.mjs";
+import { decimalsOf, formatMoney } from "../../money.mjs";
 import { toMs } from "../../time";
 import { language, t } from "./language";
 
@@ -15,6 +15,13 @@ export const count = (value: number | bigint): string =>
 
 export const money = (amountMinor: number | bigint, currency: string): string =>
   formatMoney(amountMinor, currency, language);
+
+/** Also a whole amount has decimals, so that those of a column align. */
+export function alignedMoney(minor: bigint, currency: string): string {
+  const decimals = decimalsOf(currency);
+  const isWhole = decimals > 0 && minor % 10n ** BigInt(decimals) === 0n;
+  return money(minor, currency) + (isWhole ? `.${"0".repeat(decimals)}` : "");
+}
 
 /** Empty without a time. An empty `timeZone` is the browser's. */
 type TimeFormat = (time: Timestamp | undefined, timeZone: string) => string;

@@ -4,7 +4,7 @@ import { t } from "./language";
 
 export const REASONS: Record<string, string | undefined> = {
   ACCESS_CODE_INVALID: t("Invalid access code", "잘못된 인증 코드"),
-  ACCESS_CODE_NOT_FOUND: t("Access code not found", "접근 코드를 찾을 수 없음"),
+  ACCESS_CODE_NOT_FOUND: t("Access code not found", "인증 코드를 찾을 수 없음"),
   ACCESS_CODE_USED: t("Access code already used", "이미 사용된 인증 코드"),
   ADDRESS_TAKEN: t("Another account has this address", "다른 계정이 사용 중인 주소"),
   ALLOTMENT_CLOSED: t("Allotment closed", "이용할 수 없는 할당분"),

@@ -5,7 +5,7 @@ import { count } from "../text/format";
 import { t } from "../text/language";
 
 export const todayWords = {
-  newShow: t("New show", "공연 등록"),
+  newShow: t("New show", "작품 등록"),
   firstSteps: t("First steps", "시작하기"),
   profile: t("Fill in your profile", "판매자 정보 입력"),
   profileHint: t(
@@ -14,7 +14,7 @@ export const todayWords = {
   ),
   hall: t("Add a hall", "공연장 추가"),
   hallHint: t("Describe its blocks, or upload a seating plan.", "구역을 입력하거나 좌석 배치도를 올리세요."),
-  show: t("Create a show", "공연 만들기"),
+  show: t("Create a show", "작품 만들기"),
   showHint: t("Give it dates and prices.", "회차와 가격을 정하세요."),
   done: t("Done", "완료"),
 
