@@ -69,7 +69,7 @@ export const REASONS: Record<string, string | undefined> = {
   PERFORMANCE_EXISTS: t("This date exists", "이미 등록된 회차"),
   PERFORMANCE_IN_USE: t("Seats have been held", "선점된 적이 있는 공연"),
   PERFORMANCE_NOT_FOUND: t("Performance not found", "공연을 찾을 수 없음"),
-  PERMISSION_DENIED: t("Permission denied", "권한 없음"),
+  PERMISSION_DENIED: t("Your account has no access to this", "권한 없음"),
   PIN_CONFLICT: t("Another pinned date is in the way", "다른 고정 회차와 충돌"),
   PRESALE_ONLY: t("Members-only presale", "회원 전용 선예매"),
   PROMO_CODE_INVALID: t("Invalid promo code", "잘못된 할인 코드"),
