@@ -151,7 +151,7 @@ test("a half-filled form outlasts a restart of the node and the end of the sign-
   assert.equal(await countDates(), 1);
 });
 
-test("every page fits with 200 dates, in both languages", async () => {
+test("a promo code follows a run of 200 dates, and every page fits it in both languages", async () => {
   const { prices } = (await listDates())[0];
   const dates = await Promise.all(Array.from({ length: 200 }, async (_, days) => {
     const startTime = { seconds: BigInt(Math.floor(Date.now() / 3_600_000) * 3_600 + 7_200 + days * 86_400) };
@@ -159,6 +159,11 @@ test("every page fits with 200 dates, in both languages", async () => {
     return { performance: (await api.catalog.createPerformance({ performanceId: `earnest-${days}`, performance })).name };
   }));
   await api.shows.createShow({ showId: "earnest", show: { title: "The Importance of Being Earnest", dates } });
+  const performances = dates.map(date => date.performance);
+  const campaign = { displayName: "Long run", promoCode: "LONG", claimable: true, perMemberMax: 1, validDays: 1, discount: { case: "percentBasisPoints", value: 100 }, performances };
+  await api.coupons.createCampaign({ campaignId: "long", campaign });
+  const added = await api.admin.copyPerformance({ name: performances[199], startTime: { seconds: BigInt(Math.floor(Date.now() / 1000) + 300 * 86_400) } });
+  await api.coupons.findPromoCode({ performance: added.name, memberId: "ann", promoCode: "LONG" });
   const order = await sell(dates[0].performance, 100, "김민준", "minjun@example.com");
   const addresses = [
     "", "shows", "new-show", "customers?text=minjun", `customers/${order.buyerId}`, order.name, "box-office", "door", "cash-up", "settlement", "tax", "on-sale", "waitingRooms", "ballots", "nodes", "activity",

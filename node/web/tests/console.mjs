@@ -95,6 +95,7 @@ export async function loseReplies(page, method) {
 
 /** Checks a page on a phone and on a laptop: nothing is wider than the window, no heading or error has a resource name, and axe finds nothing. */
 export async function review(page, name) {
+  await page.locator("h1:visible").waitFor();
   await page.locator(".loading").first().waitFor({ state: "hidden" });
   for (const width of [390, 1280]) {
     await page.setViewportSize({ width, height: 800 });

@@ -228,7 +228,7 @@ async fn bad_input_is_refused_with_its_field() {
         (import(&["GOOD", &"X".repeat(65)], 1), "codes[1]"),
         (import(&["TWO\nLINES"], 1), "codes[0]"),
         (Create { performances: vec!["carmen".into()], ..good() }, "performances"),
-        (Create { performances: vec![NAME.into(); 101], ..good() }, "performances"),
+        (Create { performances: vec![NAME.into(); 1_001], ..good() }, "performances"),
         (
             Create { parent: "accessCodeSets/blue--fans".into(), performances: vec![NAME.into()], ..good() },
             "performances",

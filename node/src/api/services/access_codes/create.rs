@@ -22,7 +22,8 @@ use crate::api::errors::{Problem, Reason};
 use crate::api::wire::{names, validate};
 
 const CODES_MAX: usize = 10_000;
-const PERFORMANCES_MAX: usize = 100;
+/// As many as a show has.
+const PERFORMANCES_MAX: usize = 1_000;
 const CODE_CHARS_MIN: usize = 3;
 const CODE_CHARS_MAX: usize = 64;
 

@@ -24,6 +24,8 @@ const BASIS_POINTS_MAX: u32 = 10_000;
 const VALID_DAYS_MAX: u32 = 3_650;
 const STOCK_MAX: u64 = 1_000_000_000;
 const NAMES_MAX: usize = 100;
+/// As many as a show has, so that a campaign follows its show to each new date.
+const PERFORMANCES_MAX: usize = 1_000;
 
 impl Api {
     pub(super) async fn create_campaign(
@@ -262,7 +264,7 @@ fn check_validity(wire: &v1::Campaign, valid_from: Option<UnixMillis>, wrong: &m
 }
 
 fn check_categories(wire: &[String], wrong: &mut Violations) -> Vec<Box<str>> {
-    check_count("campaign.categories", wire, wrong);
+    check_count("campaign.categories", wire, NAMES_MAX, wrong);
     for (index, category) in wire.iter().enumerate().take(NAMES_MAX) {
         if category.is_empty() || category.len() > 1_000 {
             wrong.add(format!("campaign.categories[{index}]"), "must be the name of a seat category");
@@ -272,9 +274,9 @@ fn check_categories(wire: &[String], wrong: &mut Violations) -> Vec<Box<str>> {
 }
 
 fn check_performances(wire: &[String], wrong: &mut Violations) -> Vec<Box<str>> {
-    check_count("campaign.performances", wire, wrong);
+    check_count("campaign.performances", wire, PERFORMANCES_MAX, wrong);
     let mut found = Vec::new();
-    for (index, name) in wire.iter().enumerate().take(NAMES_MAX) {
+    for (index, name) in wire.iter().enumerate().take(PERFORMANCES_MAX) {
         // All of an organiser.
         if let Some(own) = name.strip_prefix("performances/").filter(|id| is_organiser_prefix(id)) {
             found.push(own.into());
@@ -299,7 +301,7 @@ fn check_claimable_by(wire: &v1::Campaign, wrong: &mut Violations) -> ClaimableB
         );
     }
     let field = "campaign.claim_grades";
-    check_count(field, &wire.claim_grades, wrong);
+    check_count(field, &wire.claim_grades, NAMES_MAX, wrong);
     for (index, grade) in wire.claim_grades.iter().enumerate().take(NAMES_MAX) {
         let form = if grade.is_empty() { Err("required".to_owned()) } else { validate::grade_form(grade) };
         wrong.check_value(format!("{field}[{index}]"), form);
@@ -317,9 +319,9 @@ fn check_claimable_by(wire: &v1::Campaign, wrong: &mut Violations) -> ClaimableB
     }
 }
 
-fn check_count(field: &str, names: &[String], wrong: &mut Violations) {
-    if names.len() > NAMES_MAX {
-        wrong.add(field, format!("has {} entries, at most {NAMES_MAX} are accepted", names.len()));
+fn check_count(field: &str, names: &[String], max: usize, wrong: &mut Violations) {
+    if names.len() > max {
+        wrong.add(field, format!("has {} entries, at most {max} are accepted", names.len()));
     }
 }
 

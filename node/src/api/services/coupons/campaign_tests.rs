@@ -193,6 +193,10 @@ fn names_are_checked() {
         assert_eq!(checked.is_ok(), is_good, "all of an organiser: {own}");
     }
     check(
+        |c| c.performances = vec!["performances/carmen".into(); 1_001],
+        &["campaign.performances: has 1001 entries, at most 1000 are accepted"],
+    );
+    check(
         |c| c.categories = vec!["A".into(); 101],
         &["campaign.categories: has 101 entries, at most 100 are accepted"],
     );

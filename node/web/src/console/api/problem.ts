@@ -28,7 +28,7 @@ export interface Problem {
 }
 
 const RESOURCE_NAME =
-  /["`]?\b(performances|venues|shows|campaigns|coupons|jobs|members|contacts|waitingRooms|ballots|apiKeys|staff|pictures|nodes|accessCodes|mail)\/[\w/%:@-]+["`]?/g;
+  /["`]?\b(performances|venues|shows|campaigns|coupons|jobs|members|contacts|waitingRooms|ballots|apiKeys|staff|pictures|nodes|accessCodeSets|mail)\/[\w/%:@-]+["`]?/g;
 const API_NAME = /\b[a-z]+(_[a-z]+)+\b/g;
 /** The node explains these to programmers. */
 const TECHNICAL = ["PERMISSION_DENIED", "ETAG_MISMATCH", "REQUEST_ID_REUSED"];
@@ -53,7 +53,8 @@ export function readProblem(error: unknown): Problem {
     error instanceof ConnectError ? error.findDetails(BadRequestSchema)[0]?.fieldViolations[0] : undefined;
   const [exact, general] = [violation?.description ?? message, REASONS[reason]];
   // The node writes English, and is more exact than its reason.
-  const isReadable = language === "en" && exact !== "" && !TECHNICAL.includes(reason) && exact.search(RESOURCE_NAME) < 0;
+  const isReadable =
+    language === "en" && exact !== "" && !TECHNICAL.includes(reason) && exact.search(RESOURCE_NAME) < 0;
   const text = general && !isReadable ? general : words.refused(toSentence(exact));
   return {
     message: isTransient ? (general ?? words.noAnswer) : text,

@@ -34,6 +34,15 @@ export const queryClient = new QueryClient({
   },
 });
 
+/** Repeats the reads of the open page. A first read is not cancelled by that, and may be from before the change, so it is read twice. */
+export async function refreshReads(): Promise<void> {
+  const first = queryClient
+    .getQueryCache()
+    .findAll({ fetchStatus: "fetching", predicate: ({ state }) => state.data === undefined });
+  await queryClient.invalidateQueries();
+  if (first.length) await queryClient.invalidateQueries({ predicate: query => first.includes(query) });
+}
+
 export const useVenues = (): UseQueryResult<Venue[]> =>
   useQuery({
     queryKey: ["venues"],

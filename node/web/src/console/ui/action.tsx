@@ -4,7 +4,7 @@ import type { ComponentChildren, JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { createUuid, sleep } from "../../element/api";
 import { type Problem, readProblem } from "../api/problem";
-import { queryClient } from "../api/queries";
+import { refreshReads } from "../api/queries";
 import { readToken } from "../api/token";
 import { words } from "../text/words";
 import { Button, type ButtonKind } from "./button";
@@ -75,7 +75,7 @@ export function Action<Plan = undefined, Result = unknown>(props: ActionProps<Pl
   async function finish(result: Result): Promise<void> {
     if (!props.isRead) {
       form?.forget();
-      await Promise.race([queryClient.invalidateQueries(), sleep(REFRESH_MS_MAX)]);
+      await Promise.race([refreshReads(), sleep(REFRESH_MS_MAX)]);
       form?.reset();
       setOpen(false);
     }
@@ -96,7 +96,7 @@ export function Action<Plan = undefined, Result = unknown>(props: ActionProps<Pl
         if (!problem.isUnknown) {
           form?.keepRequestId(undefined);
           // A refusal often means that the page is behind.
-          if (problem.reason) void queryClient.invalidateQueries();
+          if (problem.reason) void refreshReads();
           return refuse(error, problem);
         }
         if (props.isRead) return refuse(error, problem);
