@@ -51,6 +51,28 @@ const listOrders = async () => (await house.api.orders.listOrders({ parent: perf
 const holdOnline = seats => house.api.seating.holdSeats({ performance, buyerId: "ann", seats });
 const hasFocus = control => control.and(page.locator(":focus")).waitFor();
 const button = name => page.getByRole("button", { name, exact: true });
+const errorAt = (name, text) => page.locator(`.field:has([name=${name}]) [role=alert]`).getByText(text).waitFor();
+const readStorage = () => page.evaluate(() => JSON.stringify({ ...sessionStorage }));
+const nameField = () => page.getByLabel("Name", { exact: true });
+
+/** Ends the hold on the counter, as its expiry does. */
+async function endHold() {
+  const step = await page.evaluate(() => JSON.parse(Object.entries(sessionStorage).find(([key]) => key.includes(" counter "))[1]).edits.step);
+  await house.api.seating.releaseHold({ name: step.hold, buyerId: step.buyerId });
+  await shows("The hold has ended, and nothing was sold.");
+}
+
+/** Takes cash for a seat, and the request does not reach the node. */
+async function sellUnheard(seat, name) {
+  await add(seat);
+  await press(page, "Hold 1 seat");
+  await total("₩51,000");
+  await nameField().fill(name);
+  await page.route("**/SellHold", route => route.abort());
+  await press(page, "Paid in cash");
+  await shows("the result is unknown");
+  await page.unroute("**/SellHold");
+}
 
 async function add(seats) {
   await page.getByLabel("Add seats by name").fill(seats);
@@ -162,8 +184,11 @@ test("a cashier finds a known customer and uses a promo code, and a gift's recip
   await press(page, "Use a promo code");
   await page.getByLabel("Promo code", { exact: true }).fill("CALM");
   await press(page, "Apply code");
-  await hasFocus(page.locator("[name=code][aria-invalid=true]"));
+  await errorAt("code", "This code is not valid for this date.");
   await page.getByLabel("Promo code", { exact: true }).fill("storm 10");
+  await press(page, "Paid in cash");
+  await errorAt("code", "Apply this code first");
+  await hasFocus(page.locator("[name=code][aria-invalid=true]"));
   await page.keyboard.press("Enter");
   await row(/^Discount.*10,000/);
   await row("Booking fees₩2,000");
@@ -202,7 +227,14 @@ test("a reservation by phone is found and paid later, and another is released", 
   await page.getByLabel("Name or phone number").fill("79460");
   await review(page, "counter-reservations");
   await press(page, "Take payment: Eve Müller");
+  await total("₩102,000");
+  const otherTill = await openAs(house, `#/${performance}/box-office`);
+  await press(otherTill, "Take payment: Eve Müller");
   await pay("₩102,000", "Paid by card terminal", 1);
+  await otherTill.getByText(`These seats are already paid. Booking reference ${(await listOrders())[0].bookingReference}`).waitFor();
+  await follow(otherTill, "Open the order");
+  await otherTill.getByRole("heading", { name: "Eve Müller" }).waitFor();
+  await otherTill.context().close();
   assert.deepEqual((await listOrders()).map(({ buyerName, seats, channel }) => [buyerName, seats, channel]), [["Eve Müller", [3, 4], CARD]]);
   await follow(page, "Open the order");
   await button("Exchange seats").waitFor();
@@ -269,18 +301,21 @@ test("a seat is exchanged for a house seat, and the order is refunded by handing
   await row("House seats4 of 4");
 });
 
-test("wrong seats and quantities are refused with their cause, and the end of a hold is noticed", async () => {
+test("wrong seats and quantities are refused with their cause", async () => {
   await open();
   await add("Z 99");
-  await shows("No seat has this name.");
-  await press(page, "Hold best available");
-  await shows("Add these seats first");
+  await errorAt("typedSeats", "No seat has this name.");
   await add("Floor");
-  await shows("One order has at most 100 tickets.");
-  await add("A 1-2");
+  await errorAt("typedSeats", "One order has at most 100 tickets.");
+  await page.getByLabel("Add seats by name").fill("A 1-2");
+  await press(page, "Hold best available");
+  await errorAt("typedSeats", "Add these seats first");
+  await press(page, "Add");
+  await page.locator(".counter [role=alert]").waitFor({ state: "hidden" });
   await add("B 1");
-  await shows("from one allotment, or from the public sale");
+  await errorAt("typedSeats", "from one allotment, or from the public sale");
   await page.getByLabel("Add seats by name").clear();
+  await page.locator(".counter [role=alert]").waitFor({ state: "hidden" });
   await holdOnline([1]);
   await press(page, "Hold 2 seats");
   await shows("Not available: Stalls A 2.");
@@ -288,15 +323,79 @@ test("wrong seats and quantities are refused with their cause, and the end of a 
   await page.getByLabel("Quantity").fill("101");
   await press(page, "Hold best available");
   await hasFocus(page.locator("[name=count][aria-invalid=true]"));
+});
 
-  await page.getByLabel("Quantity").fill("1");
+test("a customer's details do not pass unseen to the next one", async () => {
+  await open();
   await press(page, "Hold best available");
+  await nameField().fill("Hal");
+  await fill(page, { "E-mail for the tickets": "hal@example.com" });
   await press(page, "Release seats");
   await press(page, "Hold best available");
   await total("₩");
-  const step = await page.evaluate(() => JSON.parse(Object.entries(sessionStorage).find(([key]) => key.includes(" counter "))[1]).edits.step);
-  await house.api.seating.releaseHold({ name: step.hold, buyerId: step.buyerId });
-  await shows("The hold has ended, and nothing was sold.");
+  assert.doesNotMatch(await readStorage(), /Hal|hal@/);
+
+  await nameField().fill("Ivy");
+  await fill(page, { "E-mail for the tickets": "ivy@example.com", "Receipt number": "T-9" });
+  await endHold();
+  await shows("Ivy · ivy@example.com");
+  await review(page, "counter-kept");
+  await press(page, "Another customer");
+  assert.doesNotMatch(await readStorage(), /Ivy|ivy@|T-9/);
+
+  await press(page, "Reserve by phone");
+  await nameField().fill("Jo");
+  await press(page, "Go back");
+  await shows("Customer: Jo");
+});
+
+test("after the end of a hold, the next one says that the ticket types are gone", async () => {
+  await open();
+  await add("A 1");
+  await press(page, "Hold 1 seat");
+  await page.getByLabel("Ticket type of Stalls A 1").selectOption("Student");
+  await endHold();
+  await press(page, "Hold 1 seat");
+  await shows("Choose them again.");
+});
+
+test("a sign-out asks about the open sales of all dates, releases their holds and leaves nothing", async () => {
+  await open({ key: cashierKey });
+  const reservedDate = performance;
+  await press(page, "Reserve by phone");
+  await nameField().fill("Kay");
+  await press(page, "Reserve seats");
+  await press(page, "Take payment: Kay");
+  const visitNewDate = async () => {
+    await createDate({ displayName: `Night ${dates}` });
+    await page.evaluate(address => location.assign(address), `#/${performance}/box-office`);
+    await page.getByRole("heading", { name: `Night ${dates - 1}` }).waitFor();
+  };
+  await visitNewDate();
+  await sellUnheard("A 1", "Lou Unheard");
+  const soldDate = performance;
+  await visitNewDate();
+  await press(page, "Sign out");
+  await page.locator("header.top").getByText("A sale · Lou Unheard").waitFor();
+  await review(page, "sign-out");
+  await press(page, "Sign out anyway");
+  await page.locator("[name=token]").waitFor();
+  assert.doesNotMatch(await readStorage(), /Lou|Kay/);
+  assert.equal((await house.api.boxOffice.listLongHolds({ parent: reservedDate })).longHolds.length, 1);
+  performance = soldDate;
+  await holdOnline([0]);
+});
+
+test("after a sign-in has ended, another person is asked before an unanswered sale is sent", async () => {
+  await open({ key: cashierKey });
+  await sellUnheard("A 1", "Max");
+  await page.evaluate(() => sessionStorage.removeItem("earlybird-token"));
+  await enterKey(page, house.firstKey);
+  await shows("This was begun by till");
+  await review(page, "counter-foreign");
+  assert.deepEqual(await listOrders(), []);
+  await press(page, "Send it in my name");
+  await shows("Order 1 is complete");
 });
 
 test("a draft, a paused and a cancelled date say so, and only the paused one sells", async () => {
@@ -316,7 +415,7 @@ test("a draft, a paused and a cancelled date say so, and only the paused one sel
   assert.equal(await page.locator(".counter button").count(), 0);
 });
 
-test("requests whose replies are lost happen once, also after a reload or another cashier's sign-in", async () => {
+test("requests whose replies are lost happen once, also after a reload", async () => {
   await open();
   await press(page, "Hold best available");
   await total("₩102,000");
@@ -336,8 +435,7 @@ test("requests whose replies are lost happen once, also after a reload or anothe
   await press(page, "Issue 2 complimentary tickets");
   await shows("the result is unknown");
   await restore();
-  await press(page, "Sign out");
-  await enterKey(page, await createKey("evening", "admin"));
+  await page.reload();
   await shows("Order 2 is complete");
 
   restore = await loseReplies(page, "CreateLongHold");

@@ -15,8 +15,8 @@ export const ORDER_SEATS_MAX = 100;
 export const readAllotment = ({ form, allotments }: Counter): string =>
   allotments.find(({ id, released }) => id === form.values.allotment && !released)?.id ?? "";
 
-/** Adds all of these seats, or says why not. The first seat of a sale decides its allotment. */
-export function addSeats({ form, live: { sale, hallData }, tell }: Counter, seats: number[]): boolean {
+/** Adds all of these seats, or returns why not. The first seat of a sale decides its allotment. */
+export function addSeats({ form, live: { sale, hallData }, tell }: Counter, seats: number[]): string {
   const { step, oldSeats, allotment } = form.values;
   const chosen = [...new Set([...form.values.chosen, ...seats])];
   const taken = seats.find(seat => sale.states[seat] !== SeatState.FREE && !oldSeats.includes(seat));
@@ -27,9 +27,10 @@ export function addSeats({ form, live: { sale, hallData }, tell }: Counter, seat
     (chosen.length > ORDER_SEATS_MAX && words.tooMany(ORDER_SEATS_MAX)) ||
     (taken !== undefined && words.notFree(hallData.names.name(taken))) ||
     (isSale && others.length > 0 && words.mixed);
-  tell(problem || "");
-  if (!problem) form.set({ chosen, allotment: isSale ? source : allotment });
-  return !problem;
+  if (problem) return problem;
+  tell("");
+  form.set({ chosen, allotment: isSale ? source : allotment });
+  return "";
 }
 
 export function removeSeats({ form, tell }: Counter, seats: number[]): void {
@@ -39,13 +40,15 @@ export function removeSeats({ form, tell }: Counter, seats: number[]): void {
 
 /** A seat or a standing area was pressed on the hall. */
 export function pressSeat(counter: Counter, seat: number): void {
-  const { form, till, live } = counter;
+  const { form, till, live, tell } = counter;
   const { sale } = live;
   const { step, chosen } = form.values;
   const block = sale.hall.block[seat];
   if (till.isLocked || step.is === "pay") return;
-  if (!isStanding(sale.hall, seat)) (chosen.includes(seat) ? removeSeats : addSeats)(counter, [seat]);
-  else if (step.is !== "exchange") {
+  if (!isStanding(sale.hall, seat)) {
+    if (chosen.includes(seat)) removeSeats(counter, [seat]);
+    else tell(addSeats(counter, [seat]));
+  } else if (step.is !== "exchange") {
     form.set({ chosen: [], where: `zone:${sale.hall.blocks[block].name}` });
     // The field returns with the next render.
     requestAnimationFrame(() => document.querySelector<HTMLInputElement>(".counter [name=count]")?.select());
@@ -54,7 +57,7 @@ export function pressSeat(counter: Counter, seat: number): void {
       sale.hall.block[each] === block &&
       !chosen.includes(each) &&
       (sale.allotmentOf(each)?.id ?? "") === readAllotment(counter);
-    addSeats(counter, sale.findFree(1, isWanted));
+    tell(addSeats(counter, sale.findFree(1, isWanted)));
   }
 }
 

@@ -12,6 +12,7 @@ import { toMs } from "../../time";
 import { readProblem } from "../api/problem";
 import type { ShowingDate } from "../api/queries";
 import type { LiveSale } from "../live/live-sale";
+import { readDraft } from "../ui/drafts";
 import { type Form, useForm } from "../ui/form";
 import { useAllotments } from "./allotments";
 import type { Answer, Contact, TillRequest } from "./requests";
@@ -55,6 +56,8 @@ export const BLANK = {
   types: {} as Record<number, string | undefined>,
   coupon: "",
   code: "",
+  /** A hold has ended with ticket types or a code, which the next one does not have. */
+  hasLostChoices: false,
   reference: "",
   note: "",
   until: "",
@@ -76,11 +79,12 @@ export interface Counter {
   till: Till;
   /** Of the last customer, until the next one has seats. */
   receipt: Receipt | null;
-  notice: string;
+  /** A text, or the step whose hold has ended. */
+  notice: string | PayStep;
   tell(notice: string): void;
   startOver(): void;
   /** Returns to the choice of seats, with the same customer. */
-  dropHold(notice: string): void;
+  dropHold(): void;
   /** These two return false while another sale is open. */
   beginPayment(reservation: LongHold): boolean;
   beginExchange(order: Order): boolean;
@@ -102,11 +106,17 @@ function toPayStep(
   return { is: "pay", hold: name, buyerId, seats, untilMs: toMs(expireTime), isApart, isReservation };
 }
 
+/** The holds that wait for payment in this tab, on all dates. */
+export const listCounterHolds = (): PayStep[] =>
+  [...new Set(Object.keys(sessionStorage).flatMap(name => name.match(/counter performances\/\S+$/) ?? []))]
+    .map(key => readDraft<{ edits: Partial<Values> }>("tab", key)?.edits.step)
+    .filter(step => step?.is === "pay");
+
 export function useCounter(date: ShowingDate, live: LiveSale): Counter {
   const { name } = date.performance;
   const form = useForm(`counter ${name}`, BLANK);
   const [receipt, setReceipt] = useState<Receipt | null>(null);
-  const [notice, tell] = useState("");
+  const [notice, tell] = useState<string | PayStep>("");
 
   function startOver(values: Partial<Values> = {}): void {
     form.reset();
@@ -115,16 +125,18 @@ export function useCounter(date: ShowingDate, live: LiveSale): Counter {
     tell("");
   }
 
-  function dropHold(notice: string): void {
-    const { step } = form.values;
-    if (step.is === "pay" && step.isReservation) startOver();
-    form.set({ step: BLANK.step, types: {}, coupon: "", code: "" });
-    tell(notice);
+  function dropHold(): void {
+    const { step, types, coupon } = form.values;
+    if (step.is !== "pay") return;
+    const hasLostChoices = !!coupon || Object.values(types).some(Boolean);
+    if (step.isReservation) startOver();
+    else form.set({ step: BLANK.step, types: {}, coupon: "", code: "", reference: "", hasLostChoices });
+    tell(step);
   }
 
   const till = useTill(name, {
     answered(request: TillRequest, answer: Answer): void {
-      if (request.does === "release") dropHold("");
+      if (request.does === "release") startOver();
       else if (request.does === "hold" && answer.$typeName === "earlybird.v1.Hold")
         startOver({ ...form.edits, coupon: "", step: toPayStep(answer, false) });
       else {
@@ -132,8 +144,9 @@ export function useCounter(date: ShowingDate, live: LiveSale): Counter {
         setReceipt({ request, answer });
       }
     },
-    refused(error: unknown, isLate: boolean): void {
-      if (form.values.step.is === "pay" && isHoldGone(error)) dropHold(words.holdOver);
+    refused(request: TillRequest, error: unknown, isLate: boolean): void {
+      if (request.does === "release" && isHoldGone(error)) startOver();
+      else if (form.values.step.is === "pay" && isHoldGone(error)) dropHold();
       else if (isLate) tell(readProblem(error).message);
     },
   });

@@ -6,6 +6,7 @@ import { clock, money, nameChannel, shorten } from "../text/format";
 import type { Counter, Receipt } from "./counter-state";
 import { Exchange } from "./exchange";
 import { ignoreHeldEnter } from "./focus";
+import { HoldEnded } from "./hold-ended";
 import { NewSale } from "./new-sale";
 import { Payment } from "./payment";
 import { Unanswered } from "./unanswered";
@@ -71,10 +72,14 @@ export function CounterPanel({ counter }: { counter: Counter }): JSX.Element {
           </fieldset>
         )
       )}
-      {notice && (
-        <p class="danger" role="alert">
-          {notice}
-        </p>
+      {typeof notice !== "string" ? (
+        <HoldEnded parent={counter.date.performance.name} step={notice} />
+      ) : (
+        notice && (
+          <p class="danger" role="alert">
+            {notice}
+          </p>
+        )
       )}
     </div>
   );

@@ -51,6 +51,7 @@ async function findCustomers(text: string, signal: AbortSignal): Promise<Custome
   return member ? [{ buyerId: member.memberId, name: "", phone: "", email: "" }] : [];
 }
 
+/** Where the fields of the contact are not shown, it shows what they have kept, so that this never passes unseen to the next customer. */
 export function KnownCustomer({ form }: { form: Form<Values> }): JSX.Element {
   const root = useRef<HTMLDivElement>(null);
   const text = form.text("search");
@@ -64,12 +65,16 @@ export function KnownCustomer({ form }: { form: Form<Values> }): JSX.Element {
   const choose = (customer: Customer | null): void => {
     const { buyerId, name, phone, email } = customer ?? BLANK;
     form.set({ buyerId, name, phone, email, search: "", known: customer ? nameOf(customer) : "" });
+    if (!customer) form.set({ note: "", hasLostChoices: false });
     focusMain();
   };
-  if (form.values.known)
+  const shown = (form.values.step.is === "choose" && describe(form.values)) || form.values.known;
+  if (shown)
     return (
       <p class="acts">
-        <b dir="auto">{form.values.known}</b>
+        <span>
+          {words.customer}: <b dir="auto">{shown}</b>
+        </span>
         <Button kind="quiet" onPress={() => choose(null)}>
           {words.otherCustomer}
         </Button>

@@ -3,7 +3,7 @@
 import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import type { PriceQuote } from "../../../api/earlybird/v1/coupons_pb.js";
 import { SalesChannel } from "../../../api/earlybird/v1/orders_pb.js";
 import { api } from "../api/client";
@@ -12,6 +12,7 @@ import { clock } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Field } from "../ui/fields";
+import { useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
 import { type Counter, isHoldGone, type PayStep, readCustomer } from "./counter-state";
 import { ContactFields } from "./customer-fields";
@@ -38,10 +39,12 @@ export function Payment({ counter, step }: { counter: Counter; step: PayStep }):
   const shown = useRef<PriceQuote | undefined>(undefined);
   shown.current = quote ?? shown.current;
   const isCard = useRef(false);
+  const typed = useForm(`promo code ${hold}`, { code: "" });
+  const [isCodeMissed, setCodeMissed] = useState(false);
   const root = useFirstFocus(!!shown.current || !!error);
   // A sale that is under way has ended the hold itself.
   const isOver = !!error && isHoldGone(error) && !till.isLocked;
-  useEffect(() => void (isOver && counter.dropHold(words.holdOver)), [isOver]);
+  useEffect(() => void (isOver && counter.dropHold()), [isOver]);
 
   const review = (): TillRequest => {
     if (!quote) throw new Refusal(words.noTotal);
@@ -49,8 +52,13 @@ export function Payment({ counter, step }: { counter: Counter; step: PayStep }):
     const money = { amountMinor: String(quote.payableMinor), channel, reference: form.text("reference") };
     return { does: "sell", ...readCustomer(form), buyerId, hold, tickets, coupon, ...money };
   };
-  const noteWay = ({ submitter }: SubmitEvent): void => {
-    isCard.current = submitter?.getAttribute("name") === "card";
+  const beforePayment = (event: SubmitEvent): void => {
+    isCard.current = event.submitter?.getAttribute("name") === "card";
+    if (["", form.values.code].includes(typed.text("code"))) return;
+    event.preventDefault();
+    event.stopPropagation();
+    setCodeMissed(true);
+    root.current?.querySelector<HTMLElement>("[name=code]")?.focus();
   };
   // Enter in a field never takes money: it leads to the button that does.
   const toPayment = onEnter(focusMain);
@@ -62,14 +70,17 @@ export function Payment({ counter, step }: { counter: Counter; step: PayStep }):
         </h2>
         <p class="hint">{words.heldUntil(clock(timestampFromMs(step.untilMs), date.timeZone))}</p>
         {step.isApart && <p class="danger">{words.apart}</p>}
+        {form.values.hasLostChoices && !tickets.length && !coupon && <p class="danger">{words.lostChoices}</p>}
       </div>
       <div class="stack" onKeyDownCapture={toPayment}>
         <Loaded query={{ data: shown.current, error: isOver ? null : error }}>
           {last => <Price counter={counter} quote={last} isStale={!quote} />}
         </Loaded>
       </div>
-      <PromoCode {...{ counter, step, tickets }} />
-      <div onKeyDownCapture={toPayment} onSubmitCapture={noteWay}>
+      <div onInput={() => setCodeMissed(false)} onSubmitCapture={() => setCodeMissed(false)}>
+        <PromoCode {...{ counter, step, tickets, typed }} isMissed={isCodeMissed} />
+      </div>
+      <div onKeyDownCapture={toPayment} onSubmitCapture={beforePayment}>
         <Action
           label={words.cash}
           review={review}

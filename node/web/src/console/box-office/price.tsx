@@ -4,13 +4,15 @@ import type { JSX } from "preact";
 import type { PriceQuote } from "../../../api/earlybird/v1/coupons_pb.js";
 import type { SeatCharge } from "../../../api/earlybird/v1/orders_pb.js";
 import { api } from "../api/client";
+import { Refusal, unless } from "../api/problem";
 import { money } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Field } from "../ui/fields";
-import { useForm } from "../ui/form";
+import type { RootForm } from "../ui/form";
 import type { Counter, PayStep } from "./counter-state";
 import { focusMain } from "./focus";
+import { OwnError } from "./own-error";
 import type { Ticket } from "./requests";
 import { words } from "./words";
 
@@ -108,17 +110,22 @@ export function PromoCode({
   counter: { form, date },
   step,
   tickets,
+  typed,
+  isMissed,
 }: {
   counter: Counter;
   step: PayStep;
   tickets: Ticket[];
+  typed: RootForm<{ code: string }>;
+  /** The cashier wanted to take money while the typed code was not applied. */
+  isMissed: boolean;
 }): JSX.Element {
   const { hold, buyerId } = step;
-  const typed = useForm(`promo code ${hold}`, { code: "" });
   const apply = async (requestId: string): Promise<void> => {
     const code = typed.text("code");
     const claim = { promoCode: code, performance: date.performance.name, memberId: buyerId, requestId };
-    const { name: coupon } = await api.coupons.claimCoupon(claim);
+    const coupon = (await unless(api.coupons.claimCoupon(claim), "PROMO_CODE_INVALID"))?.name;
+    if (!coupon) throw new Refusal(words.noSuchCode, "code");
     // A valid code may still not fit these seats.
     await api.coupons.quotePrice({ hold, buyerId, tickets, coupon });
     form.set({ coupon, code });
@@ -136,15 +143,17 @@ export function PromoCode({
     );
   return (
     <Action opener={words.addCode} label={words.applyCode} kind="quiet" form={typed} run={apply}>
-      <Field
-        form={typed}
-        name="code"
-        label={words.promoCode}
-        required
-        maxLength={64}
-        spellcheck={false}
-        refusals="promo_code PROMO_CODE_INVALID CAMPAIGN_ENDED CAMPAIGN_NOT_OPEN CAMPAIGN_OUT_OF_STOCK COUPON_NOT_APPLICABLE MINIMUM_SPEND LIMIT_REACHED"
-      />
+      <OwnError path="code" choose={error => (isMissed && typed.text("code") ? words.notApplied : error)}>
+        <Field
+          form={typed}
+          name="code"
+          label={words.promoCode}
+          required
+          maxLength={64}
+          spellcheck={false}
+          refusals="promo_code CAMPAIGN_ENDED CAMPAIGN_NOT_OPEN CAMPAIGN_OUT_OF_STOCK COUPON_NOT_APPLICABLE MINIMUM_SPEND LIMIT_REACHED"
+        />
+      </OwnError>
     </Action>
   );
 }

@@ -5,6 +5,7 @@ import type { Order, SalesChannel } from "../../../api/earlybird/v1/orders_pb.js
 import type { Hold } from "../../../api/earlybird/v1/seating_pb.js";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
+import { words } from "./words";
 
 /** Named seats, or else the best `count`. */
 export interface Wanted {
@@ -36,6 +37,9 @@ export type TillRequest = { buyerId: string; contact: Contact } & (
 );
 
 export type Answer = Hold | Order;
+
+export const describeRequest = ({ does, contact }: TillRequest): string =>
+  [words.requests[does], contact.name].filter(Boolean).join(" · ");
 
 function call(performance: string, request: TillRequest, requestId: string): Promise<Answer> {
   const { buyerId, contact } = request;

@@ -1,12 +1,14 @@
 // The fields that choose seats.
 
 import type { JSX } from "preact";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { count, money } from "../text/format";
 import { Button } from "../ui/button";
 import { Choice, Field, type Option } from "../ui/fields";
 import { addSeats, ORDER_SEATS_MAX, removeSeats } from "./choice";
 import type { Counter } from "./counter-state";
 import { focusMain, onEnter } from "./focus";
+import { OwnError } from "./own-error";
 import { words } from "./words";
 
 export function BestSeats({ counter: { form, live } }: { counter: Counter }): JSX.Element {
@@ -60,10 +62,13 @@ export function NamedSeats({ counter }: { counter: Counter }): JSX.Element {
   const { sale } = live;
   const { names } = live.hallData;
   const typed = form.text("typedSeats");
+  const [problem, setProblem] = useState("");
+  useLayoutEffect(() => setProblem(""), [typed, form.values.chosen]);
   const add = (): void => {
     const seats = names.find(typed);
-    if (!seats.length) counter.tell(words.noSuchSeat(names.name(0)));
-    else if (addSeats(counter, seats)) form.set({ typedSeats: "" });
+    const cause = seats.length ? addSeats(counter, seats) : words.noSuchSeat(names.name(0));
+    setProblem(cause);
+    if (!cause) form.set({ typedSeats: "" });
   };
   const remove = (seat: number): void => {
     removeSeats(counter, [seat]);
@@ -72,14 +77,16 @@ export function NamedSeats({ counter }: { counter: Counter }): JSX.Element {
   return (
     <>
       <div class="counter-typed">
-        <Field
-          form={form}
-          name="typedSeats"
-          label={words.seatNames}
-          placeholder={names.name(0)}
-          spellcheck={false}
-          onKeyDown={typed ? onEnter(add) : undefined}
-        />
+        <OwnError path="typedSeats" choose={error => problem || (error === words.notAdded && !typed ? "" : error)}>
+          <Field
+            form={form}
+            name="typedSeats"
+            label={words.seatNames}
+            placeholder={names.name(0)}
+            spellcheck={false}
+            onKeyDown={typed ? onEnter(add) : undefined}
+          />
+        </OwnError>
         <Button onPress={add}>{words.add}</Button>
       </div>
       {form.values.chosen.length > 0 && (

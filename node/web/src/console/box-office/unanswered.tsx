@@ -2,17 +2,23 @@
 
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
+import { caller } from "../api/caller";
+import { shorten } from "../text/format";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import type { Counter } from "./counter-state";
+import { describeRequest } from "./requests";
 import { words } from "./words";
 
 export function Unanswered({ counter: { till, startOver } }: { counter: Counter }): JSX.Element {
   const root = useRef<HTMLDivElement>(null);
-  const { request, isTooOld = false } = till.unanswered ?? {};
+  const { request, sender = "", isTooOld = false } = till.unanswered ?? {};
+  const isOwn = sender === caller.subject;
   // The first repetitions need no press.
-  useEffect(() => root.current?.querySelector("button")?.[isTooOld ? "focus" : "click"](), [isTooOld]);
+  useEffect(() => {
+    if (isOwn) root.current?.querySelector("button")?.[isTooOld ? "focus" : "click"]();
+  }, [isTooOld, isOwn]);
   const dismiss = (): void => {
     till.forget();
     startOver();
@@ -20,7 +26,8 @@ export function Unanswered({ counter: { till, startOver } }: { counter: Counter 
   return (
     <div class="stack" ref={root}>
       <h2>{words.unanswered}</h2>
-      {request && <p dir="auto">{[words.requests[request.does], request.contact.name].filter(Boolean).join(" · ")}</p>}
+      {request && <p dir="auto">{describeRequest(request)}</p>}
+      {!isOwn && <p>{words.begunBy(shorten(sender))}</p>}
       {isTooOld ? (
         <>
           <p class="danger" role="alert">
@@ -28,8 +35,16 @@ export function Unanswered({ counter: { till, startOver } }: { counter: Counter 
           </p>
           <Button onPress={dismiss}>{words.dismiss}</Button>
         </>
-      ) : (
+      ) : isOwn ? (
         <Action label={shared.retry} kind="main" run={till.resend} />
+      ) : (
+        <>
+          <p>{words.askAdopt}</p>
+          <div class="acts">
+            <Button onPress={till.adopt}>{words.adopt}</Button>
+            <Button onPress={dismiss}>{words.discard}</Button>
+          </div>
+        </>
       )}
     </div>
   );

@@ -8,12 +8,18 @@ import { caller, readCaller } from "../api/caller";
 import { readProblem } from "../api/problem";
 import { queryClient } from "../api/queries";
 import { askOpenTabs, readToken, watchToken } from "../api/token";
+import { clearPending } from "../box-office/till";
 import { words } from "../text/words";
 import { clearDrafts } from "../ui/drafts";
 import { Shell } from "./shell";
 import { SignIn } from "./sign-in";
 
 const RETRY_MS = 2_000;
+
+function forgetPerson(): void {
+  clearDrafts();
+  clearPending();
+}
 
 export function App(): JSX.Element {
   /** Tells callers apart; empty before the first. */
@@ -45,7 +51,9 @@ export function App(): JSX.Element {
       if (event === "changed") void identify();
       if (event === "refused") setNotice(shown => (hadToken ? words.signedOut : (shown ?? "")));
       if (event === "signed-out") {
-        clearDrafts();
+        forgetPerson();
+        // A late answer may still write a draft before the page is gone.
+        addEventListener("pagehide", forgetPerson);
         location.reload();
       }
     });

@@ -4,10 +4,9 @@ import type { JSX } from "preact";
 import { useEffect, useErrorBoundary, useRef } from "preact/hooks";
 import { matchRoute, useRouter } from "wouter-preact";
 import { caller } from "../api/caller";
-import { signOut } from "../api/token";
+import { SignOut } from "../box-office/sign-out";
 import { SearchBox } from "../customers/search-box";
 import { words } from "../text/words";
-import { Button } from "../ui/button";
 import { Page, Tabs } from "../ui/page";
 import { LanguageLink } from "./language-link";
 import { navigate, type PageProps, type Route, type SectionName, useAddress } from "./route";
@@ -69,11 +68,7 @@ export function Shell(): JSX.Element {
         <Tabs label={words.pages} tabs={sections} />
         {caller.isCashier && <SearchBox />}
         <LanguageLink />
-        {caller.subject && (
-          <Button kind="quiet" onPress={signOut}>
-            {words.signOut}
-          </Button>
-        )}
+        {caller.subject && <SignOut />}
       </header>
       <main ref={main} tabIndex={-1}>
         {open?.route.tab && tabs.length > 1 && (
