@@ -43,6 +43,9 @@ const searchBox = page => page.getByRole("combobox", { name: "Find a customer" }
 const showsState = (page, state) => page.locator(".badge").getByText(state, { exact: true }).first().waitFor();
 const showsCustomer = (page, name) => page.getByRole("heading", { name, level: 1 }).waitFor();
 
+/** A hidden page does not poll, so it stays behind. */
+const stopPolling = page => page.evaluate(() => Object.defineProperty(document, "visibilityState", { value: "hidden" }));
+
 /** The two steps that find a caller. */
 async function find(page, text, result) {
   await searchBox(page).fill(text);
@@ -151,6 +154,79 @@ test("a seat is refunded once, and a cashier hands the money back without a forb
   assert.deepEqual(await till.getByRole("main").getByRole("button").allTextContents(), ["Print tickets", "Correct the address"]);
   assert.deepEqual((await house.api.orders.getOrder({ name: order.name })).refunds.map(refund => refund.seats), [[1]]);
   assert.deepEqual(till.faults, []);
+});
+
+test("the second person to hand money back is told, but not one whose reply was lost", async () => {
+  const order = await sellAtCounter(await open(house, "twice", "Twice"), [0]);
+  await house.api.orders.refundOrder({ name: order.name, requestId: randomUUID() });
+  const [first, second] = [await openAs(house, `#/${order.name}`), await openAs(house, `#/${order.name}`)];
+  await second.getByText("Hand back ₩198,000").waitFor();
+  await stopPolling(second);
+  await first.route("**/SettleRefund", route => route.fetch().then(() => route.abort()), { times: 1 });
+  await press(first, "Money handed back");
+  await showsState(first, "Refunded");
+  await press(second, "Money handed back");
+  await showsState(second, "Refunded");
+  await second.getByRole("alert").getByText("₩198,000 had already been handed back").waitFor();
+  assert.equal(await first.getByRole("alert").count(), 0);
+});
+
+test("a refund at the counter is cancelled, and listed seats are withdrawn", async () => {
+  const order = await sellAtCounter(await open(house, "undo", "Undo"), [0]);
+  await house.api.orders.refundOrder({ name: order.name, requestId: randomUUID() });
+  const page = await openAs(house, `#/${order.name}`);
+  await press(page, "Cancel refund");
+  await showsState(page, "Paid");
+  assert.equal(await page.getByText(/Hand back|has failed/).count(), 0);
+
+  const { name } = await buy(await open(toss, "resale", "Resale", { resalePolicy: {} }), "rex", [0]);
+  await toss.api.orders.listForResale({ name, buyerId: "rex", seats: [0], requestId: randomUUID() });
+  const listed = await openToss(name);
+  await press(listed, "Withdraw from resale");
+  await press(listed, "Return the seats to the seller");
+  await listed.getByText("Listed for resale").waitFor({ state: "detached" });
+  assert.deepEqual((await toss.api.orders.getOrder({ name })).resales, []);
+  assert.deepEqual([...page.faults, ...listed.faults], []);
+});
+
+test("a refund of a seat that was refunded meanwhile says so", async () => {
+  const { name } = await buy(await open(toss, "meanwhile", "Meanwhile"), "gus", [0, 1, 2]);
+  const page = await openToss(name);
+  for (const seat of [1, 2]) await page.getByRole("checkbox", { name: `Stalls, row A, seat ${seat}` }).check();
+  await stopPolling(page);
+  await press(page, "Refund 2 seats");
+  await page.getByText("The tickets become void.").waitFor();
+  await toss.api.orders.refundOrder({ name, seats: [0], requestId: randomUUID() });
+  await press(page, "Refund ₩396,000");
+  await page.getByRole("button", { name: "Refund seat" }).waitFor();
+  await page.getByRole("alert").getByText("refunded or exchanged in the meantime").waitFor();
+});
+
+test("the mail of a gift names its recipients", async () => {
+  await house.api.contacts.updateContact({ contact: { buyerId: "ann", name: "Ann", email: "ann@example.com" } });
+  const { name, amountMinor } = await hold(house, await open(house, "gift", "Gift"), "ann", [0]);
+  await house.api.orderContacts.setOrderContact({ name, visitor: { accountId: "ann", verifiedEmail: "ann@example.com" }, contact: { name: "Bob", email: "bob@example.com" } });
+  const order = await house.api.orders.payHold({ hold: name, buyerId: "ann", amountMinor, paymentKey: "ctoken_sim.card.0", requestId: randomUUID() });
+  const page = await openAs(house, `#/${order.name}`);
+  const rows = page.getByRole("list", { name: "Mail" }).getByRole("listitem");
+  await rows.nth(1).waitFor();
+  await rows.first().getByText("Copy to the payer, ann@example.com").waitFor();
+  await rows.last().getByText("To bob@example.com").waitFor();
+  assert.deepEqual(page.faults, []);
+});
+
+test("an erased customer is called so, and cannot be changed", async () => {
+  const { name } = await buy(await open(toss, "erased", "Erased"), "eve", [0]);
+  await toss.api.orders.refundOrder({ name, requestId: randomUUID() });
+  await toss.api.jobs.startJob({ kind: "buyer-erasure", arguments: { buyer: "eve" }, requestId: randomUUID() });
+  const readBuyer = async () => (await toss.api.orders.getOrder({ name }).catch(() => ({ buyerId: "eve" }))).buyerId;
+  await eventually("erasure", async () => (await readBuyer()) !== "eve");
+  for (const address of [name, `customers/${await readBuyer()}`]) {
+    const page = await openToss(address);
+    await page.getByText("The customer's data was erased.").waitFor();
+    assert.doesNotMatch(await page.getByRole("main").innerText(), /All orders of|Correct the|Edit contact|Change grade|Erase$|erased-/m);
+    assert.deepEqual(page.faults, []);
+  }
 });
 
 test("an organiser's administrator finds only that organiser's customers", async () => {

@@ -11,6 +11,7 @@ import { PNG } from "pngjs";
 import { BoxOffice } from "../api/earlybird/v1/box_office_pb.js";
 import { Catalog } from "../api/earlybird/v1/catalog_pb.js";
 import { CheckIns, Scan_Direction, Scan_Verdict } from "../api/earlybird/v1/check_ins_pb.js";
+import { Orders } from "../api/earlybird/v1/orders_pb.js";
 import { Tickets } from "../api/earlybird/v1/tickets_pb.js";
 import { openBrowser, openPage } from "./browser.mjs";
 import { review } from "./console.mjs";
@@ -35,10 +36,10 @@ afterEach(async () => {
 });
 
 /** Order 1 has Stalls A 1 and A 2, order 2 has Stalls B 1, and order 3 has Floor 1. */
-async function open({ path = "door", capacity, ...options } = {}) {
+async function open({ path = "door", capacity, transferPolicy, ...options } = {}) {
   const address = `127.0.0.1:${await findFreePort()}`;
   house = await openHouse({ settings: { EARLYBIRD_CONSOLE__LISTEN: address } });
-  await sellInventory(house, { capacity });
+  await sellInventory(house, { capacity, transferPolicy });
   await sell("<b>Kim</b>", [0, 1], "R-100", { name: "<i>Mina</i> Park" });
   await sell("김하은", [10]);
   await sell("Zoë", [FLOOR]);
@@ -100,6 +101,17 @@ test("tickets are found by buyer id, order, reference or seat", async () => {
   await shows(/^<i>Mina<\/i> Park · \w{4}-1 · R-100/);
   await review(page, "door");
   assert.deepEqual(page.faults, []);
+});
+
+test("a gift is found without the other tickets of its payer, and a transfer by its recipient", async () => {
+  await open({ transferPolicy: {} });
+  await sell("ann", [2], "", { name: "Ann Lee", email: "ann@example.com" });
+  await sell("ann", [3], "", { name: "Bob Gift", email: "bob@example.com" });
+  const { token } = await house.client(Tickets).transferTicket({ order: `${performance}/orders/1`, buyerId: "<b>Kim</b>", seats: [1], requestId: randomUUID() });
+  await house.client(Tickets).acceptTransfer({ performance, token, buyerId: "ann", contact: { name: "Annie Friend", email: "annie@example.com" }, requestId: randomUUID() });
+  const { bookingReference } = await house.client(Orders).getOrder({ name: `${performance}/orders/5` });
+  for (const typed of [bookingReference, "Bob Gift", "bob@example.com"]) assert.deepEqual(await find(typed), ["Stalls A 4"], typed);
+  assert.deepEqual(await find("Friend"), ["Stalls A 1", "Stalls A 2"], "the order that the ticket is part of");
 });
 
 test("a buyer is checked in once despite a double click, checked out, and both are undone", async () => {
@@ -250,6 +262,7 @@ test("the door list has a byte order mark, no codes and no formulas", async () =
   assert.deepEqual([...bytes.subarray(0, 3)], [0xef, 0xbb, 0xbf]);
   const rows = Papa.parse(bytes.subarray(3).toString(), { skipEmptyLines: true }).data;
   assert.deepEqual(rows[0].slice(9), ["Name", "Booking reference"]);
+  assert.equal(rows[1][9], "<i>Mina</i> Park");
   assert.match(rows[1][10], /^\w{4}-1$/);
   assert.deepEqual(rows.map(row => row.slice(0, 9)), [
     ["Block", "Row", "Seat", "Entry number", "Ticket type", "Buyer", "Order", "Reference", "Status"],

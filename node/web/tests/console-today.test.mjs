@@ -10,6 +10,8 @@ import { eventually } from "./house.mjs";
 import { fromNow, PERFORMANCE as performance, sellInventory } from "./inventory.mjs";
 
 const [CASH, CARD] = [1, 2];
+/** Of `Job.State`. */
+const RUNNING = 2;
 const DAY_S = 86_400;
 
 let house;
@@ -71,7 +73,8 @@ test("each role sees its own tasks, and failed mail goes when its address is cor
   await api.admin.pauseSale({ performance: "performances/run-2", requestId: randomUUID() });
   for (const day of [20, 21]) await createDate(`draft-${day}`, { displayName: "Carmen", startTime: fromNow(day * DAY_S), draft: true });
   await eventually("failed mail", async () => (await api.mail.listMail({ state: 3 })).messages.length);
-  const [handBack, failed] = ["Order 1: hand back ₩50,000 in cash", "Mail did not reach gone@example.com"];
+  const { bookingReference } = await api.orders.getOrder({ name: first });
+  const [handBack, failed] = [`Order ${bookingReference}: hand back ₩50,000 in cash`, "Mail did not reach gone@example.com"];
 
   for (const [key, tasks] of [[await createKey("till", "cashier"), [handBack]], [await createKey("blue", "admin", "blue"), []]]) {
     const page = await openAs(house, "", key);
@@ -93,7 +96,7 @@ test("each role sees its own tasks, and failed mail goes when its address is cor
   await api.orderContacts.correctOrderContact({ name: second, contact: { email: "bo@example.com" }, requestId: randomUUID() });
   await page.goto(`${house.url}/?language=ko`);
   await review(page, "today-ko");
-  await expectTasks(page, ["판매 일시 중지", "공개 전: Carmen", "주문 1: 현금 50,000원 지급"]);
+  await expectTasks(page, ["판매 일시 중지", "공개 전: Carmen", `주문 ${bookingReference}: 현금 50,000원 지급`]);
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });
@@ -130,20 +133,47 @@ test("a fault in the provider's set-up is reported until a payment succeeds", as
   await fault.waitFor();
   await pay(6, "card");
   await page.reload();
-  await page.getByText("Order 1: hand back").waitFor();
+  await page.getByText("hand back ₩50,000").waitFor();
   await page.locator(".loading").first().waitFor({ state: "hidden" });
   assert.equal(await fault.count(), 0);
   await page.context().close();
 });
 
+test("a failed erasure names its customer and the date in the way, until that customer is erased", async () => {
+  async function erase(buyer) {
+    const { name } = await api.jobs.startJob({ kind: "buyer-erasure", arguments: { buyer }, requestId: randomUUID() });
+    await eventually("erasure", async () => (await api.jobs.getJob({ name })).state > RUNNING);
+  }
+  await api.contacts.updateContact({ contact: { buyerId: "dee", name: "Dee Ray" } });
+  const hold = await api.seating.holdSeats({ performance, buyerId: "dee", seats: [8], requestId: randomUUID() });
+  await erase("dee");
+  await erase("another");
+  const page = await openAs(house, "#/activity");
+  await page.getByText(/has a ticket.* for Neon Tide, /).waitFor();
+  await follow(page, "Today");
+  await follow(page, "Not finished: Erase the data of Dee Ray");
+  await page.getByRole("heading", { name: "Dee Ray", level: 1 }).waitFor();
+
+  await api.seating.releaseHold({ name: hold.name, buyerId: "dee", requestId: randomUUID() });
+  await erase("dee");
+  await page.goto(house.url);
+  await page.getByText("hand back ₩50,000").waitFor();
+  await page.locator(".loading").first().waitFor({ state: "hidden" });
+  assert.equal(await page.getByText("Not finished").count(), 0);
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
 test("mail that has waited long for the mail server is reported", async () => {
   house.inbox.close();
-  await sell(2, CASH, { email: "cy@example.com" });
+  const order = await sell(2, CASH, { email: "cy@example.com" });
   await eventually("a try", async () => (await api.mail.listMail({ state: 1 })).messages.some(({ answer }) => answer));
   const page = await openAs(house, "#/door");
   await page.clock.setFixedTime(Date.now() + 3_600_000);
   await follow(page, "Today");
   await page.getByText("Mail is waiting for the mail server").waitFor();
   await page.getByText(/Last answer: ./).waitFor();
+  await page.goto(`${house.url}/#/${order.name}`);
+  await page.getByRole("listitem").filter({ hasText: /The mail server has not taken it yet.*Cannot use/ }).waitFor();
   await page.context().close();
 });

@@ -9,6 +9,8 @@ import { suggestId } from "../api/ids";
 import { Refusal, unless } from "../api/problem";
 import type { PageProps } from "../frame/route";
 import { ContactFields, pickDetails, readDetails } from "../orders/order-contact";
+import { isErased } from "../orders/order-state";
+import { words as orderWords } from "../orders/words";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { download } from "../ui/download";
@@ -92,6 +94,7 @@ export function CustomerPage({ params, query }: PageProps): JSX.Element {
   const [customer, { data: member }] = [useCustomer(buyerId, hold), useMember(buyerId)];
   const { title = words.customer, details } = customer.data?.person ?? {};
   const facts = [
+    isErased(buyerId) && orderWords.erased,
     details?.email !== title && details?.email,
     details?.phone,
     member?.grade && words.hasGrade(member.grade),
@@ -103,8 +106,8 @@ export function CustomerPage({ params, query }: PageProps): JSX.Element {
           <>
             <CustomerOrders key={hold} orders={orders} hold={hold} />
             <Claims claims={person.claims} />
-            <Account person={person} />
-            {caller.isAdmin && <PersonalData person={person} orders={orders} />}
+            {!isErased(buyerId) && <Account person={person} />}
+            {caller.isAdmin && !isErased(buyerId) && <PersonalData person={person} orders={orders} />}
           </>
         )}
       </Loaded>

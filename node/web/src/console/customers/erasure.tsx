@@ -24,7 +24,7 @@ const PATIENCE_MS = 30_000;
 const PAGE_SIZE = 10;
 
 /** A job has no reason for its failure, only a text that begins with the ids of the dates or the ballot in the way. */
-async function explainFailure(error: string): Promise<string> {
+export async function explainFailure(error: string): Promise<string> {
   if (error.startsWith("ballots/")) return words.blockedByBallot;
   const ids = /^(.+): the buyer has a ticket/.exec(error)?.[1].split(", ");
   if (!ids) return error ? shared.refused(toSentence(error)) : words.erasureStopped;

@@ -1,5 +1,6 @@
 // Finds valid tickets by seat or order number, or by the node's search for orders.
 
+import type { Contact } from "../../../api/earlybird/v1/contacts_pb.js";
 import type { IssuedTicket } from "../../../api/earlybird/v1/tickets_pb.js";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
@@ -67,10 +68,17 @@ async function findOfOrders(door: Door, filter: { reference: string } | { text: 
 async function findOfRecipients({ performance }: Door, text: string): Promise<Matches> {
   if (!performance.transferPolicy) return { tickets: [], hasMore: false };
   const { contacts, nextPageToken } = await api.contacts.searchContacts({ text, pageSize: ORDERS_MAX });
-  const pages = await Promise.all(
-    contacts.map(({ buyerId }) => api.tickets.listTickets({ parent: performance.name, buyerId, ...LISTED })),
-  );
-  return { tickets: pages.flatMap(page => page.tickets), hasMore: nextPageToken !== "" };
+  const pages = await Promise.all(contacts.map(contact => readReceived(performance.name, contact)));
+  return { tickets: pages.flat(), hasMore: nextPageToken !== "" };
+}
+
+/** The contact of one order, such as a gift, does not stand for its buyer's other tickets. */
+async function readReceived(parent: string, { buyerId, orderContact }: Contact): Promise<IssuedTicket[]> {
+  const { tickets } = await api.tickets.listTickets({ parent, buyerId, ...LISTED });
+  const received = tickets.filter(ticket => ticket.transferred);
+  if (!orderContact) return received;
+  const orders = await Promise.all(received.map(({ order }) => api.orders.getOrder({ name: order })));
+  return received.filter((_, index) => orders[index].hold === orderContact);
 }
 
 /** `ListTickets` is sorted by seat, so reading stops after the last wanted one. */

@@ -5,6 +5,7 @@ import { t } from "../text/language";
 export const words = {
   refundsOf: (date: string): string => t(`Refund orders for ${date}`, `${date} 주문 일괄 환불`),
   couponsOf: (campaign: string): string => t(`Issue coupons for ${campaign}`, `${campaign} 쿠폰 발급`),
+  erasureOf: (name: string): string => t(`Erase the data of ${name}`, `${name} 개인정보 삭제`),
   birthdayOf: (date: string): string => t(`Issue birthday coupons for ${date}`, `${date} 생일 쿠폰 발급`),
   kinds: {
     "performance-cancellation": t("Refund the orders of a cancelled date", "취소된 회차의 주문 일괄 환불"),

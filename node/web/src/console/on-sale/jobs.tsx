@@ -6,12 +6,20 @@ import { type Job, Job_State as State } from "../../../api/earlybird/v1/jobs_pb.
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { readDate, type ShowingDate, useTimeZones } from "../api/queries";
+import { readPerson } from "../customers/customer";
+import { explainFailure } from "../customers/erasure";
+import { customerPath } from "../customers/matches";
+import { isErased } from "../orders/order-state";
 import { clock, count, shorten } from "../text/format";
 import { Action } from "../ui/action";
 import { nameStart } from "../ui/date-page";
 import { words } from "./job-words";
 
 const REFUNDS = "performance-cancellation";
+const ERASURE = "buyer-erasure";
+
+/** Whose erasure it is. Empty for other jobs, and once the buyer is erased. */
+export const buyerOf = ({ arguments: { buyer = "" } }: Job): string => (isErased(buyer) ? "" : buyer);
 
 export const isOver = (job: Job): boolean => job.state > State.RUNNING;
 
@@ -25,16 +33,18 @@ export function nameJob(job: Job, date?: ShowingDate): string {
   return job.kind === "birthday" ? words.birthdayOf(job.arguments.date) : (words.kinds[job.kind] ?? job.kind);
 }
 
-/** Names a job with its show and date, or with its promotion. */
+/** Names a job with its show and date, its promotion or its customer. */
 export function JobName({ job }: { job: Job }): JSX.Element {
   const { performance, campaign } = job.arguments;
-  const readName = async (): Promise<string> =>
-    performance
-      ? nameJob(job, await readDate(`performances/${performance}`))
-      : words.couponsOf((await api.coupons.getCampaign({ name: `campaigns/${campaign}` })).displayName);
+  const buyer = buyerOf(job);
+  const readName = async (): Promise<string> => {
+    if (buyer) return words.erasureOf((await readPerson(buyer)).title);
+    if (performance) return nameJob(job, await readDate(`performances/${performance}`));
+    return words.couponsOf((await api.coupons.getCampaign({ name: `campaigns/${campaign}` })).displayName);
+  };
   const { data } = useQuery({
-    queryKey: ["job-name", job.name],
-    queryFn: performance || job.kind === "issue-coupons" ? readName : skipToken,
+    queryKey: ["job-name", job.name, buyer],
+    queryFn: buyer || performance || job.kind === "issue-coupons" ? readName : skipToken,
     staleTime: 60_000,
   });
   return <>{data ?? nameJob(job)}</>;
@@ -62,6 +72,15 @@ function explainError({ kind, error }: Job): string {
   return causes.length ? [...causes, words.settleFirst].join(" ") : error;
 }
 
+function ErasureError({ error }: { error: string }): JSX.Element {
+  const query = useQuery({
+    queryKey: ["erasure-error", error],
+    queryFn: () => explainFailure(error),
+    staleTime: 60_000,
+  });
+  return <>{query.data ?? (query.isError && error)}</>;
+}
+
 function JobRow({ job, isLastTry }: { job: Job; isLastTry: boolean }): JSX.Element {
   const { name, kind, state, done, total } = job;
   const [timeZone = ""] = useTimeZones();
@@ -69,7 +88,13 @@ function JobRow({ job, isLastTry }: { job: Job; isLastTry: boolean }): JSX.Eleme
     <li>
       <p>
         <b>
-          <JobName job={job} />
+          {buyerOf(job) ? (
+            <a href={`#${customerPath(buyerOf(job))}`}>
+              <JobName job={job} />
+            </a>
+          ) : (
+            <JobName job={job} />
+          )}
         </b>{" "}
         <span>{clock(job.createTime, timeZone)}</span>
       </p>
@@ -94,7 +119,11 @@ function JobRow({ job, isLastTry }: { job: Job; isLastTry: boolean }): JSX.Eleme
         )}
       </div>
       {!isOver(job) && !!total && <progress max={Number(total)} value={Number(done)} aria-label={nameJob(job)} />}
-      {job.error && <p class={state === State.FAILED ? "wide danger" : "wide"}>{explainError(job)}</p>}
+      {job.error && (
+        <p class={state === State.FAILED ? "wide danger" : "wide"}>
+          {kind === ERASURE && state === State.FAILED ? <ErasureError error={job.error} /> : explainError(job)}
+        </p>
+      )}
     </li>
   );
 }

@@ -1,6 +1,7 @@
 // The money of an order that is still under way, and how staff bring it to an end.
 
 import type { JSX } from "preact";
+import { useState } from "preact/hooks";
 import {
   MoneyOutcome,
   type Order,
@@ -24,10 +25,25 @@ interface Props {
   date: ShowingDate;
 }
 
-function HandBack({ order, date, refund }: Props & { refund: Refund }): JSX.Element {
+interface HandBackProps extends Props {
+  refund: Refund;
+  /** Gets the refund if another person has handed it back. */
+  onLate: (refund?: Refund) => void;
+}
+
+function HandBack({ order, date, refund, onLate }: HandBackProps): JSX.Element {
   const ask = order.channel === SalesChannel.BOX_OFFICE_CASH ? words.handBackCash : words.handBackCard;
-  const settle = (outcome: MoneyOutcome, reason: string): Promise<Order> =>
-    api.orders.settleRefund({ name: order.name, refund: refund.number, outcome, reason });
+  // The node accepts a second confirmation silently. A review is not repeated after a lost reply, so it tells the two apart.
+  const review = async (): Promise<Refund | undefined> =>
+    (await api.orders.getOrder({ name: order.name })).refunds.find(
+      ({ number, state }) => number === refund.number && state === Refund_State.COMPLETED,
+    );
+  const settle =
+    (outcome: MoneyOutcome, reason: string) =>
+    async (_: string, completed?: Refund): Promise<void> => {
+      onLate(completed);
+      if (!completed) await api.orders.settleRefund({ name: order.name, refund: refund.number, outcome, reason });
+    };
   return (
     <div class="asked">
       <p>
@@ -35,10 +51,10 @@ function HandBack({ order, date, refund }: Props & { refund: Refund }): JSX.Elem
         {refund.reason !== Refund_Reason.RESALE && words.seatsStaySold}
       </p>
       <div class="acts">
-        <Action kind="main" label={words.handedBack} run={() => settle(MoneyOutcome.MOVED, "")} />
+        <Action kind="main" label={words.handedBack} review={review} run={settle(MoneyOutcome.MOVED, "")} />
         {/* The money of a cancelled date stays owed. */}
         {!date.performance.cancellation && (
-          <Action label={words.cancelRefund} run={() => settle(MoneyOutcome.REFUSED, NOTE)} />
+          <Action label={words.cancelRefund} review={review} run={settle(MoneyOutcome.REFUSED, NOTE)} />
         )}
       </div>
     </div>
@@ -47,9 +63,15 @@ function HandBack({ order, date, refund }: Props & { refund: Refund }): JSX.Elem
 
 export function OpenMoney({ order, date }: Props): JSX.Element {
   const [owed, last] = [findOwedRefund(order), order.refunds.at(-1)];
+  const [late, setLate] = useState<Refund>();
   return (
     <>
-      {owed && <HandBack key={String(owed.number)} order={order} date={date} refund={owed} />}
+      {late && (
+        <p class="danger" role="alert">
+          {words.handedBackBefore(money(late.amountMinor, order.currencyCode))}
+        </p>
+      )}
+      {owed && <HandBack key={String(owed.number)} order={order} date={date} refund={owed} onLate={setLate} />}
       {order.state === Order_State.AWAITING_DEPOSIT && (
         <p>{words.depositDue(day(order.depositDeadline, date.timeZone))}</p>
       )}

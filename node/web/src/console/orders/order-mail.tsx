@@ -2,10 +2,12 @@
 
 import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
+import type { OrderContact } from "../../../api/earlybird/v1/contact_details_pb.js";
 import { type MailMessage, MailMessage_Kind, MailMessage_State } from "../../../api/earlybird/v1/mail_pb.js";
 import type { Order } from "../../../api/earlybird/v1/orders_pb.js";
+import { toMs } from "../../time";
 import { api } from "../api/client";
-import { toSentence } from "../api/problem";
+import { toSentence, unless } from "../api/problem";
 import { PAGE, type ShowingDate } from "../api/queries";
 import { clock } from "../text/format";
 import { Action } from "../ui/action";
@@ -16,21 +18,47 @@ import { MAIL_KINDS, MAIL_STATES, words } from "./words";
 const REFRESH_MS = 3_000;
 const TONES: Record<string, "danger" | "amber" | undefined> = { FAILED: "danger", WAITING: "amber" };
 
-function MailLine({ message, timeZone }: { message: MailMessage; timeZone: string }): JSX.Element {
-  const { name, kind, state, answer, createTime } = message;
+/** The payer of a gift gets a copy of these. */
+const COPIED = [
+  MailMessage_Kind.CONFIRMATION,
+  MailMessage_Kind.DEPOSIT,
+  MailMessage_Kind.DEPOSIT_EXPIRED,
+  MailMessage_Kind.REFUND,
+  MailMessage_Kind.REFUND_OWED,
+  MailMessage_Kind.LISTED,
+];
+
+/**
+ * The API names no address, but a copy follows the first message of its kind. Later messages, and those of an order
+ * whose address was corrected, may have gone to either, and get no name. `all` is newest first.
+ */
+function nameRecipient(message: MailMessage, all: MailMessage[], contact: OrderContact, payer: string): string {
+  const email = contact.details?.email;
+  const isGift = email && payer && email.toLowerCase() !== payer.toLowerCase();
+  const alike = all.filter(({ kind }) => kind === message.kind).toReversed();
+  if (!isGift || !COPIED.includes(message.kind) || toMs(contact.updateTime) > toMs(alike[0].createTime)) return "";
+  return [words.mailTo(email), words.copyTo(payer)][alike.indexOf(message)] ?? "";
+}
+
+function MailLine({ message, to, timeZone }: { message: MailMessage; to: string; timeZone: string }): JSX.Element {
+  const { name, kind, state, tries, answer, createTime } = message;
   const title = MAIL_KINDS[MailMessage_Kind[kind]] ?? words.otherMail;
   const cause = state !== MailMessage_State.SENT && toSentence(answer);
+  const waitsForServer = state === MailMessage_State.WAITING && (tries > 0 || answer.startsWith("cannot use"));
   return (
     <li>
       <p>
         {title} <Badge tone={TONES[MailMessage_State[state]]}>{MAIL_STATES[MailMessage_State[state]]}</Badge>
-        <span>{[clock(createTime, timeZone), cause].filter(Boolean).join(" · ")}</span>
+        <span>
+          {[clock(createTime, timeZone), to, waitsForServer ? words.mailWaits : cause].filter(Boolean).join(" · ")}
+        </span>
+        {waitsForServer && <span>{cause}</span>}
       </p>
       {state !== MailMessage_State.WAITING && kind !== MailMessage_Kind.ADDRESS_CHANGED && (
         <Action
           kind="quiet"
           label={words.resend}
-          ariaLabel={`${words.resend}: ${title}`}
+          ariaLabel={`${words.resend}: ${[title, to].filter(Boolean).join(", ")}`}
           run={requestId => api.mail.resendMail({ name, requestId })}
         />
       )}
@@ -38,12 +66,24 @@ function MailLine({ message, timeZone }: { message: MailMessage; timeZone: strin
   );
 }
 
-export function OrderMail({ order, date }: { order: Order; date: ShowingDate }): JSX.Element {
+export function OrderMail({
+  order,
+  date,
+  contact,
+}: {
+  order: Order;
+  date: ShowingDate;
+  contact: OrderContact;
+}): JSX.Element {
   const filter = { buyerId: order.buyerId, performance: date.performance.name };
   const query = useQuery({
     queryKey: ["mail-of-buyer", filter],
     queryFn: () => api.mail.listMail({ ...filter, pageSize: PAGE }),
     refetchInterval: ({ state }) => !state.data?.mailOff && REFRESH_MS,
+  });
+  const { data: payer } = useQuery({
+    queryKey: ["payer", order.buyerId],
+    queryFn: () => unless(api.contacts.getContact({ buyerId: order.buyerId }), "CONTACT_NOT_FOUND"),
   });
   return (
     <Loaded query={query}>
@@ -54,7 +94,12 @@ export function OrderMail({ order, date }: { order: Order; date: ShowingDate }):
           own.length > 0 && (
             <ul class="rows order-mail" aria-label={words.mail}>
               {own.map(message => (
-                <MailLine key={message.name} message={message} timeZone={date.timeZone} />
+                <MailLine
+                  key={message.name}
+                  message={message}
+                  to={nameRecipient(message, own, contact, payer?.email ?? "")}
+                  timeZone={date.timeZone}
+                />
               ))}
             </ul>
           )

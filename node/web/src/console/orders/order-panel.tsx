@@ -18,7 +18,7 @@ import { OpenMoney, OpenMoneyActions } from "./open-money";
 import { OrderAddress, useOrderContact } from "./order-contact";
 import { OrderLines } from "./order-lines";
 import { OrderMail } from "./order-mail";
-import { isPaid, isPassing, OrderBadge } from "./order-state";
+import { isErased, isPaid, isPassing, OrderBadge } from "./order-state";
 import { RefundAction } from "./refund";
 import { words } from "./words";
 import "./orders.css";
@@ -136,11 +136,23 @@ export function OrderPanel(props: Props): JSX.Element {
             <div class="order-parts">
               <SeatsAndMoney key={props.seats?.join()} {...props} order={order} nameSeats={nameSeats} />
               <div class="stack">
-                <Loaded query={contact}>{contact => <OrderAddress name={name} contact={contact} />}</Loaded>
-                {caller.isAdmin && <OrderMail order={order} date={date} />}
+                {!isErased(order.buyerId) && (
+                  <Loaded query={contact}>
+                    {contact => (
+                      <>
+                        <OrderAddress name={name} contact={contact} />
+                        {caller.isAdmin && <OrderMail order={order} date={date} contact={contact} />}
+                      </>
+                    )}
+                  </Loaded>
+                )}
                 {!isHeadless && (
                   <p>
-                    <a href={`#${customerPath(order.buyerId, order.hold)}`}>{words.customer}</a>
+                    {isErased(order.buyerId) ? (
+                      words.erased
+                    ) : (
+                      <a href={`#${customerPath(order.buyerId, order.hold)}`}>{words.customer}</a>
+                    )}
                   </p>
                 )}
                 {caller.isAdmin && <FoldedHistory name={name} date={date} />}

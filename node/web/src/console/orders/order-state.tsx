@@ -26,6 +26,9 @@ export const findOwedRefund = ({ channel, refunds }: Order): Refund | undefined 
 export const needsRefundAccount = ({ refunds }: Order): boolean =>
   refunds.some(refund => refund.state === Refund_State.AWAITING_ACCOUNT);
 
+/** An erasure puts an alias in the place of the buyer id. */
+export const isErased = (buyerId: string): boolean => /^erased-[0-9a-f]{64}$/.test(buyerId);
+
 export const performanceOf = (name: string): string => name.split("/").slice(0, 2).join("/");
 
 export function OrderBadge({ order }: { order: Order }): JSX.Element {

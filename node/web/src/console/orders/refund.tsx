@@ -2,9 +2,10 @@
 
 import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
+import { useState } from "preact/hooks";
 import type { Order, QuoteRefundResponse } from "../../../api/earlybird/v1/orders_pb.js";
 import { api } from "../api/client";
-import { readProblem } from "../api/problem";
+import { readProblem, unless } from "../api/problem";
 import { money } from "../text/format";
 import { Action } from "../ui/action";
 import { Field } from "../ui/fields";
@@ -53,6 +54,7 @@ export function RefundAction({ order, seats, nameSeats, isByTerms }: Props): JSX
     queryFn: () => api.orders.quoteRefund(request),
     placeholderData: previous => previous,
   });
+  const [wasLate, setLate] = useState(false);
   const quote = query.data;
   if (isByTerms && !quote?.feeMinor) return null;
   if (!quote) return query.error && <p class="hint">{readProblem(query.error).message}</p>;
@@ -66,23 +68,36 @@ export function RefundAction({ order, seats, nameSeats, isByTerms }: Props): JSX
     </p>
   );
   const review = async (): Promise<QuoteRefundResponse> => (await query.refetch({ throwOnError: true })).data ?? quote;
-  const run = (requestId: string, { seats, refundAccountRequired }: QuoteRefundResponse): Promise<Order> =>
-    api.orders.refundOrder({
+  const run = async (requestId: string, { seats, refundAccountRequired }: QuoteRefundResponse): Promise<void> => {
+    setLate(false);
+    const call = api.orders.refundOrder({
       ...request,
       seats,
       reason: NOTE,
       refundAccount: refundAccountRequired ? readAccount(form) : undefined,
       requestId,
     });
+    setLate(!(await unless(call, "INVALID_SEATS")));
+  };
   // A question is about the seats that were ticked when it was asked.
   const key = seats.join();
-  return quote.refundAccountRequired ? (
+  const action = quote.refundAccountRequired ? (
     <Action key={key} kind="danger" disabled={query.isPlaceholderData} {...{ opener, label, form, review, run }}>
       {ask(quote)}
       <AccountFields form={form} />
     </Action>
   ) : (
     <Action key={key} kind="danger" label={opener} confirm={ask} confirmLabel={label} {...{ review, run }} />
+  );
+  return (
+    <>
+      {wasLate && (
+        <p class="danger" role="alert">
+          {words.seatsChanged}
+        </p>
+      )}
+      {action}
+    </>
   );
 }
 

@@ -14,6 +14,7 @@ export const words = {
   seats: (count: number): string => t(count === 1 ? "1 seat" : `${count} seats`, `${count}석`),
   ordered: (time: string): string => t(`Ordered ${time}`, `${time} 주문`),
   customer: t("All orders of this customer", "이 고객의 모든 주문"),
+  erased: t("The customer's data was erased.", "개인정보가 삭제된 고객입니다."),
   history: t("Order history", "주문 이력"),
 
   total: t("Total", "합계"),
@@ -34,6 +35,10 @@ export const words = {
   refund: (sum: string): string => t(`Refund ${sum}`, `${sum} 환불`),
   askRefund: (sum: string, seats: string): string =>
     t(`Refund ${sum} for ${seats}? The tickets become void.`, `${seats}: ${sum}을 환불할까요? 티켓은 무효가 됩니다.`),
+  seatsChanged: t(
+    "Your refund was not made: one of its seats was refunded or exchanged in the meantime. Check the order, and try again.",
+    "환불하지 못했습니다. 그사이 일부 좌석이 환불되거나 변경되었습니다. 주문을 확인한 뒤 다시 시도하세요.",
+  ),
   keepsFee: (sum: string): string => t(`You keep a fee of ${sum}.`, `수수료 ${sum}은 차감됩니다.`),
   tickSeats: t("Tick seats to refund only those.", "일부만 환불하려면 좌석을 선택하세요."),
   mayRefund: t("The terms allow the customer a refund.", "규정상 고객이 환불할 수 있습니다."),
@@ -54,6 +59,11 @@ export const words = {
     t(`Refund ${sum} on the card terminal.`, `카드 단말기에서 ${sum}을 취소하세요.`),
   seatsStaySold: t("The seats stay sold until you confirm.", "확인할 때까지 좌석은 판매 완료 상태로 유지됩니다."),
   handedBack: t("Money handed back", "환불금 지급 완료"),
+  handedBackBefore: (sum: string): string =>
+    t(
+      `${sum} had already been handed back. Do not pay it out again.`,
+      `${sum}은 이미 지급되었습니다. 다시 지급하지 마세요.`,
+    ),
   cancelRefund: t("Cancel refund", "환불 철회"),
   endRefund: t("Stop waiting for the refund", "환불 대기 종료"),
   askEndRefund: t(
@@ -82,6 +92,12 @@ export const words = {
   saveAndResend: t("Save and resend", "저장 후 재발송"),
   resent: t("Saved. The mail is on its way.", "저장했습니다. 메일을 다시 발송합니다."),
   mail: t("Mail", "메일"),
+  mailTo: (address: string): string => t(`To ${address}`, `받는 사람: ${address}`),
+  copyTo: (address: string): string => t(`Copy to the payer, ${address}`, `결제자에게 보내는 사본: ${address}`),
+  mailWaits: t(
+    "The mail server has not taken it yet. It is tried again automatically.",
+    "메일 서버가 아직 받지 않았습니다. 자동으로 다시 시도합니다.",
+  ),
   resend: t("Resend", "재발송"),
   otherMail: t("Notice", "안내"),
 };

@@ -7,7 +7,8 @@ import { Job_State } from "../../../api/earlybird/v1/jobs_pb.js";
 import { caller, type Right } from "../api/caller";
 import { api } from "../api/client";
 import { PAGE, readDate, type ShowingDate } from "../api/queries";
-import { JobName } from "../on-sale/jobs";
+import { customerPath } from "../customers/matches";
+import { buyerOf, JobName } from "../on-sale/jobs";
 import { performanceOf } from "../orders/order-state";
 import { words } from "../text/words";
 import { Action } from "../ui/action";
@@ -37,7 +38,10 @@ const READS: [name: string, Right, () => Promise<Task[]>][] = [
 async function findFailedJobs(): Promise<Task[]> {
   const { jobs } = await api.jobs.listJobs({ pageSize: PAGE });
   // Jobs are listed newest first, and only the last try at the same work counts.
-  const tries = groupBy(jobs, job => `${job.kind} ${job.arguments.performance ?? job.arguments.campaign ?? ""}`);
+  const tries = groupBy(
+    jobs,
+    job => `${job.kind} ${job.arguments.performance ?? job.arguments.campaign ?? buyerOf(job)}`,
+  );
   return tries
     .filter(([job]) => job.state === Job_State.FAILED)
     .map(([job]) => ({
@@ -47,7 +51,7 @@ async function findFailedJobs(): Promise<Task[]> {
           {text.jobFailed} <JobName job={job} />
         </>
       ),
-      path: "/activity",
+      path: buyerOf(job) ? customerPath(buyerOf(job)) : "/activity",
     }));
 }
 

@@ -64,14 +64,17 @@ function waitsForProvider({ channel, state, createTime, refunds }: Order): boole
 function toRefundTask(order: Order): Task[] {
   const { name, channel, owedMinor, currencyCode, buyerName, bookingReference } = order;
   const [date, number] = name.split("/orders/");
-  const task = { key: name, about: buyerName || bookingReference, date };
+  const task = { key: name, about: buyerName, date };
   const isCash = channel === SalesChannel.BOX_OFFICE_CASH;
   if (findOwedRefund(order)) {
-    const title = text.order(number, (isCash ? text.handBackCash : text.handBackCard)(money(owedMinor, currencyCode)));
+    const title = text.order(
+      bookingReference,
+      (isCash ? text.handBackCash : text.handBackCard)(money(owedMinor, currencyCode)),
+    );
     return [{ ...task, title, path: `/${date}/box-office?order=${number}` }];
   }
   const needsAccount = caller.isAdmin && needsRefundAccount(order);
-  return needsAccount ? [{ ...task, title: text.order(number, text.askForAccount), path: `/${name}` }] : [];
+  return needsAccount ? [{ ...task, title: text.order(bookingReference, text.askForAccount), path: `/${name}` }] : [];
 }
 
 /** The API does not report the provider's health, so the latest payments stand for it. One that was paid ends the fault. */

@@ -37,7 +37,7 @@ export const todayWords = {
   noTasks: t("Nothing needs attention.", "처리할 일이 없습니다."),
   andMore: (tasks: number): string =>
     t(`Show ${count(tasks)} more of this kind`, `같은 종류 ${count(tasks)}건 더 보기`),
-  order: (number: string, task: string): string => t(`Order ${number}: ${task}`, `주문 ${number}: ${task}`),
+  order: (reference: string, task: string): string => t(`Order ${reference}: ${task}`, `주문 ${reference}: ${task}`),
   handBackCash: (sum: string): string => t(`hand back ${sum} in cash`, `현금 ${sum} 지급`),
   handBackCard: (sum: string): string => t(`refund ${sum} on the card terminal`, `카드 단말기에서 ${sum} 취소`),
   askForAccount: t("ask the buyer for a bank account", "구매자에게 환불 계좌 확인"),
