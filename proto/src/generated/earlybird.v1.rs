@@ -5492,7 +5492,7 @@ pub struct Campaign {
     /// Names of the seat categories that it is good for, at most 100; empty for all.
     #[prost(string, repeated, tag = "13")]
     pub categories: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// `performances/{performance}` that it is good for, at most 100; empty for all. `performances/blue--` stands for all performances of the
+    /// `performances/{performance}` that it is good for, at most 1,000; empty for all. `performances/blue--` stands for all performances of the
     /// organiser `blue`. A campaign of an organiser, as `campaigns/blue--summer`, is good for that one's performances alone, whoever creates it:
     /// no others can be named, and empty stands for them.
     #[prost(string, repeated, tag = "14")]
@@ -10183,7 +10183,7 @@ pub struct CreateAccessCodesRequest {
     /// The grade that the codes stand for.
     #[prost(string, tag = "2")]
     pub grade: ::prost::alloc::string::String,
-    /// `performances/{performance}` that they are valid for, at most 100; empty for all of the set's organiser.
+    /// `performances/{performance}` that they are valid for, at most 1,000; empty for all of the set's organiser.
     #[prost(string, repeated, tag = "3")]
     pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// The most buyers who may redeem each code: 1 for personal codes, which is the default, or more for shared ones.
