@@ -50,6 +50,10 @@ async function save(page) {
   await press(page, "Save");
   await page.getByRole("status").getByText(/^Saved/).waitFor();
 }
+async function discard(page) {
+  await page.reload();
+  await press(page, "Discard them");
+}
 async function close(page) {
   assert.deepEqual(page.faults, []);
   await page.context().close();
@@ -370,5 +374,109 @@ test("an interrupted edit of a run is repeated, and adds nothing twice", async (
   const summarize = date => [amounts(date), date.ticketTypes.length, date.allotments.map(each => each.id), date.startTime.seconds - date.phases[0].closeTime.seconds];
   assert.deepEqual((await readDates("broken")).map(summarize), Array(6).fill([[3100n, 2000n], 1, ["press"], 1800n]));
   await follow(page, "Back to the show");
+  await close(page);
+});
+
+const ALLOTMENTS = [{ id: "fans", displayName: "Fans", seats: [0, 1, 2, 3] }, { id: "press", displayName: "Press", seats: [8, 9] }];
+
+test("an edit cannot take a ballot's seats, and its review names the seats that go on public sale", async () => {
+  const [name] = await addRun("drawn", 1, () => ({ allotments: ALLOTMENTS }));
+  const closeTime = { seconds: BigInt(Math.floor(Date.now() / 1000)) + 24n * HOUR_S };
+  await api.ballots.createBallot({ name: "ballots/club", ballot: { displayName: "Club draw", performances: [name], allotment: "fans", closeTime } });
+  const page = await openAs(house, `#/${name}/edit`);
+  const rows = part(page, "Allotments").locator(".row");
+  const expectRefusal = async field => {
+    await press(page, "Review changes");
+    await expectError(field, /ballot “Club draw”/);
+    await discard(page);
+  };
+  await press(rows.first(), "Remove this line");
+  await expectRefusal(rows.first().getByLabel("Allotment"));
+  await rows.first().getByLabel("Release").selectOption("start");
+  await expectRefusal(rows.first().getByLabel("Release"));
+  for (const [label, text] of [["Seats", "Stalls A 1-2"], ["Member grades", "vip"]]) {
+    await rows.first().getByLabel(label).fill(text);
+    await expectRefusal(rows.first().getByLabel(label));
+  }
+
+  await rows.first().getByLabel("Seats").fill("Stalls A 1-4; Stalls B 1");
+  await press(rows.last(), "Remove this line");
+  await press(page, "Review changes");
+  await page.getByText("These seats of “Press” go on public sale: Stalls B 2.").waitFor();
+  await review(page, "edit-allotment");
+  await press(page, "Go back");
+  await api.ballots.cancelBallot({ name: "ballots/club" });
+  await press(rows.first(), "Remove this line");
+  await press(page, "Review changes");
+  await page.getByText("These seats of “Fans” go on public sale: Stalls A 1-4.").waitFor();
+  await close(page);
+});
+
+test("a released allotment is shown as such, and a change of it names the dates where it sets nothing aside", async () => {
+  const [name] = await addRun("freed", 3, () => ({ allotments: ALLOTMENTS }));
+  await api.allotments.releaseAllotment({ performance: name, allotment: "fans" });
+  const page = await openAs(house, "#/shows/freed/edit");
+  const seats = page.getByLabel("Seats", { exact: true }).first();
+  const day = /\w+,? \d+ \w+ 20\d\d, \d\d:\d\d/.source;
+  await page.getByText(new RegExp(`^Already released for these dates: ${day}$`)).waitFor();
+  await seats.fill("Stalls A");
+  await press(page, "Review changes");
+  await page.getByRole("listitem").filter({ hasText: new RegExp(`^“Fans” is already released.*[a-z]\\.${day}$`) }).waitFor();
+  await review(page, "edit-released");
+  await page.goto(`${house.url}/#/${name}/edit`);
+  await page.getByText("Already released", { exact: true }).waitFor();
+  await seats.fill("Stalls A");
+  await press(page, "Review changes");
+  await expectError(seats, /already released/);
+
+  await press(part(page, "Allotments").locator(".row").first(), "Remove this line");
+  await save(page);
+  await press(page, "Add an allotment");
+  await fill(part(page, "Allotments").locator(".row").last(), { Allotment: "Fans", Seats: "Stalls A" });
+  await press(page, "Review changes");
+  await press(page, "Save");
+  await eventually("seats set aside", async () => (await api.allotments.listAllotments({ parent: name })).allotments[1]?.freeSeats.length === 8);
+  await close(page);
+});
+
+test("an edit of phases and limits is refused and reviewed in the form's words", async () => {
+  await addRun("early", 2, (_, closeTime) => {
+    const [first, second] = [{ seconds: 1_700_000_000n }, { seconds: 1_700_090_000n }];
+    return { phases: [{ kind: PRESALE, grades: ["vip"], openTime: first, closeTime: second }, { kind: GENERAL, openTime: second, closeTime }] };
+  });
+  const page = await openAs(house, "#/shows/early/edit");
+  await page.getByLabel("General sale opens at").fill("2023-11-15T12:00");
+  await press(page, "Review changes");
+  await expectError(page.getByLabel("General sale opens", { exact: true }), "Change “Presale closes” or “General sale opens”");
+  await discard(page);
+  await unfold(page, "Limits");
+  await page.getByLabel("Minutes to pay", { exact: true }).fill("30");
+  await press(page, "Review changes");
+  await expectError(page.getByLabel("Minutes to pay, with"), "at least as much as “Minutes to pay”");
+  await page.getByLabel("Minutes to pay, with").fill("");
+  await part(page, "Sale").getByLabel("Only for member grades").first().fill("");
+  await press(page, "Review changes");
+  await page.getByText("Presale: Only for member grades").waitFor();
+  await page.getByText(/The presale opens to everyone/).waitFor();
+  await close(page);
+});
+
+test("a new show tells halls of one name apart, and says what to do about a refused code", async () => {
+  for (const organiser of ["red", "green"]) await addHall(`${organiser}--main`, "Main Hall");
+  await api.accessCodes.createAccessCodes({ parent: "accessCodeSets/red--old", grade: "old", codes: ["TAKEN"] });
+  const page = await openAs(house, "#/new-show");
+  await page.getByLabel("Hall", { exact: true }).selectOption({ label: "Main Hall (red)" });
+  await fill(page, { Title: "Codes", "Start time": "2036-01-01T19:30", "Presale opens": evening(5), "Access code for the presale": "FAN-CLUB", "Premium price": "12", "Standard price": "9" });
+  await page.getByLabel("Currency").selectOption("GBP");
+  await page.getByLabel(/^Sale opens/).fill(evening(10));
+  await unfold(page, "Promo codes");
+  await press(page, "Add a promo code");
+  await fill(part(page, "Promo codes"), { "Promo code": "fan club", "Percent off": "10" });
+  const promo = part(page, "Promo codes").getByLabel("Promo code");
+  await press(page, "Save as draft");
+  await expectError(promo, /also an access code/);
+  await fill(page, { "Access code for the presale": "taken" });
+  await press(page, "Save as draft");
+  await expectError(page.getByLabel("Access code for the presale"), "This code is in use. Choose another.");
   await close(page);
 });

@@ -13,9 +13,12 @@ import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { findRefused } from "../ui/field-errors";
 import { Field, Tick, TimeField } from "../ui/fields";
+import { checkAllotments, readReleases } from "./allotment-check";
 import { callForEach } from "./batches";
-import { type DatePlan, type Finding, findUsualTerms, planDate } from "./edit-plan";
+import { type DatePlan, type Finding, findUsualTerms, listOpenedPresales, planDate, type Warning } from "./edit-plan";
 import { EditReview } from "./edit-review";
+import { listDates } from "./edit-texts";
+import { rewordTerms } from "./node-refusals";
 import { PhaseFields } from "./phase-fields";
 import { PriceFields } from "./price-fields";
 import { RuleFields } from "./rule-fields";
@@ -31,6 +34,11 @@ interface Props {
   place: Place;
   /** Reads the dates afresh. */
   read: () => Promise<Performance[]>;
+}
+
+interface Review {
+  plans: DatePlan[];
+  warnings: Warning[];
 }
 
 /** Says which date of a run the node has refused. */
@@ -59,9 +67,19 @@ export function EditForm({ subject, dates, place, read }: Props): JSX.Element {
       ),
   });
 
-  async function review(): Promise<DatePlan[]> {
+  const { data: releases } = useQuery({
+    queryKey: ["releases-of-terms", dates.map(date => date.name)],
+    queryFn: () => readReleases(dates),
+  });
+  const noteRelease = (id: string): string | undefined => {
+    const released = releases?.get(id);
+    return released && (isRun ? words.releasedFor(listDates(released, timeZone)) : words.released);
+  };
+
+  async function review(): Promise<Review> {
     if (!edits.length) throw new Refusal(words.untouched);
     const plans = (await read()).map(date => planDate(date, place, form.values, edits, stored.values.overwrites));
+    const warnings = [...(await checkAllotments(plans, form, seen, place)), ...listOpenedPresales(plans)];
     const { categories, capacity } = venue;
     await callForEach(
       plans.filter(plan => plan.paths.length),
@@ -72,13 +90,14 @@ export function EditForm({ subject, dates, place, read }: Props): JSX.Element {
             updateMask: { paths },
             venue: { categories, capacity, timeZone: venue.timeZone },
           })
+          .catch(error => Promise.reject(rewordTerms(error, performance)))
           .catch(error => Promise.reject(isRun ? nameRefusedDate(error, performance, timeZone) : error)),
     );
     setHasOthers(plans.some(plan => plan.kept.length));
-    return plans;
+    return { plans, warnings };
   }
 
-  async function save(_requestId: string, plans: DatePlan[]): Promise<number> {
+  async function save(_requestId: string, { plans }: Review): Promise<number> {
     const changing = plans.filter(plan => plan.paths.length);
 
     let done = 0;
@@ -109,7 +128,7 @@ export function EditForm({ subject, dates, place, read }: Props): JSX.Element {
         label={words.review}
         form={stored}
         review={review}
-        confirm={plans => <EditReview {...{ plans, place, rooms }} versions={[form.values, seen]} />}
+        confirm={reviewed => <EditReview {...{ ...reviewed, place, rooms }} versions={[form.values, seen]} />}
         confirmLabel={shared.save}
         run={save}
         done={done}
@@ -135,7 +154,7 @@ export function EditForm({ subject, dates, place, read }: Props): JSX.Element {
         )}
         <PriceFields form={form} categories={venue.categories} />
         <PhaseFields form={form} rooms={rooms} />
-        <RuleFields form={form} hall={hall} />
+        <RuleFields form={form} hall={hall} noteRelease={noteRelease} />
         {(hasOthers || stored.values.overwrites) && <Tick form={stored} name="overwrites" label={words.overwrite} />}
       </Action>
       {progress !== null && <progress aria-label={words.progress} value={progress} />}

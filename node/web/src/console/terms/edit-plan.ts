@@ -7,14 +7,22 @@ import { Refusal } from "../api/problem";
 import { Form } from "../ui/form";
 import { applyEdit, type Edit, isSame, readAt } from "./edits";
 import { type Place, showTerms, type Terms } from "./values";
-import { writeTerms } from "./write-terms";
+import { words } from "./words";
+import { readGrades, writeTerms } from "./write-terms";
 
 /** An edit with the value that one date has in place of its `from`. */
 export interface Finding extends Edit {
   date: Performance;
 }
 
+/** A consequence for one date, which the review states in plain words. */
+export interface Warning {
+  text: string;
+  date: Performance;
+}
+
 export interface DatePlan {
+  before: Performance;
   /** With its new values, and the etag that was read. */
   performance: Performance;
   /** Empty if the date stays as it is. */
@@ -23,6 +31,15 @@ export interface DatePlan {
   changed: Finding[];
   kept: Finding[];
 }
+
+/** A presale that loses its last grade is a general sale. */
+export const listOpenedPresales = (plans: DatePlan[]): Warning[] =>
+  plans
+    .flatMap(plan => plan.changed)
+    .filter(
+      ({ path, from, to }) => path[0] === "phases" && path[2] === "grades" && from && !readGrades(String(to)).length,
+    )
+    .map(({ date }) => ({ text: words.presaleOpened, date }));
 
 /** The value of each term that most dates have. */
 export function findUsualTerms(all: Terms[]): Terms {
@@ -90,5 +107,5 @@ export function planDate(date: Performance, place: Place, typed: Terms, edits: E
   }
   const performance = write(changed);
   const paths = listChangedFields(date, performance);
-  return { performance, paths, requestId: createUuid(), changed: paths.length ? changed : [], kept };
+  return { before: date, performance, paths, requestId: createUuid(), changed: paths.length ? changed : [], kept };
 }

@@ -2,17 +2,14 @@
 
 import type { JSX } from "preact";
 import type { WaitingRoom } from "../../../api/earlybird/v1/waiting_rooms_pb.js";
-import { day } from "../text/format";
-import { words as shared } from "../text/words";
-import type { DatePlan, Finding } from "./edit-plan";
-import { nameTerm, nameValue } from "./edit-texts";
+import type { DatePlan, Finding, Warning } from "./edit-plan";
+import { listDates, nameTerm, nameValue } from "./edit-texts";
 import type { Place, Terms } from "./values";
 import { words } from "./words";
 
-const NAMED_MAX = 12;
-
 interface Props {
   plans: DatePlan[];
+  warnings: Warning[];
   /** The form's values after and before the edits. */
   versions: Terms[];
   place: Place;
@@ -29,8 +26,10 @@ function FindingList({ kind, plans, versions, place, rooms }: Props & { kind: "c
     // Most dates need no names, but the exceptions do.
     if (group.length > 1 && (group.length === plans.length || (kind === "changed" && group.length > plans.length / 2)))
       return words.countDates(group.length);
-    const named = group.slice(0, NAMED_MAX).map(({ date }) => day(date.startTime, place.timeZone) || shared.noStart);
-    return named.join(" · ") + (group.length > NAMED_MAX ? ` ${words.andMore(group.length - NAMED_MAX)}` : "");
+    return listDates(
+      group.map(each => each.date),
+      place.timeZone,
+    );
   };
   return (
     <ul class="rows terms-changes" aria-label={kind === "changed" ? words.changes : words.kept}>
@@ -56,6 +55,28 @@ function FindingList({ kind, plans, versions, place, rooms }: Props & { kind: "c
   );
 }
 
+function WarningList({ warnings, plans, place }: Props): JSX.Element {
+  return (
+    <ul class="rows">
+      {[...new Set(warnings.map(each => each.text))].map(text => {
+        const dates = [...new Set(warnings.filter(each => each.text === text).map(each => each.date))];
+        return (
+          <li key={text}>
+            <div>
+              <p class="danger">{text}</p>
+              {plans.length > 1 && (
+                <p class="hint">
+                  {dates.length === plans.length ? words.countDates(dates.length) : listDates(dates, place.timeZone)}
+                </p>
+              )}
+            </div>
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
+
 export function EditReview(props: Props): JSX.Element {
   const { plans } = props;
   return (
@@ -66,6 +87,7 @@ export function EditReview(props: Props): JSX.Element {
       ) : (
         <p>{words.nothingChanges}</p>
       )}
+      {props.warnings.length > 0 && <WarningList {...props} />}
       {plans.some(plan => plan.paths.includes("start_time")) && <p class="hint">{words.followStart}</p>}
       {plans.some(plan => plan.kept.length) && (
         <>

@@ -1,8 +1,9 @@
 // Names an edited term and its values for the review.
 
+import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { WaitingRoom } from "../../../api/earlybird/v1/waiting_rooms_pb.js";
 import { parseAmount } from "../../money.mjs";
-import { money } from "../text/format";
+import { day, money } from "../text/format";
 import { words as shared } from "../text/words";
 import { readAt } from "./edits";
 import type { Moment } from "./moments";
@@ -11,6 +12,13 @@ import type { Refunds } from "./refunds";
 import { nameLocal } from "./starts";
 import type { Terms } from "./values";
 import { words } from "./words";
+
+const NAMED_MAX = 12;
+
+export function listDates(dates: Performance[], timeZone: string): string {
+  const named = dates.slice(0, NAMED_MAX).map(date => day(date.startTime, timeZone) || shared.noStart);
+  return named.join(" · ") + (dates.length > NAMED_MAX ? ` ${words.andMore(dates.length - NAMED_MAX)}` : "");
+}
 
 const LABELS: Record<string, unknown> = {
   ...words,
@@ -30,7 +38,9 @@ const nameField = (path: string[]): string =>
 /** `versions` are the form's values after and before the edits: a removed row is only in the second. */
 export function nameTerm(path: string[], versions: Terms[]): string {
   if (path.length === 1 || path[0] === "prices") return nameField(path);
-  const row = versions.map(terms => readAt(terms, path.slice(0, 2))).find(Boolean) as { name?: string; grades: string };
+  // A phase has no name but its kind, which changes with its grades.
+  const ordered = path[0] === "phases" ? versions.toReversed() : versions;
+  const row = ordered.map(terms => readAt(terms, path.slice(0, 2))).find(Boolean) as { name?: string; grades: string };
   const title = row.name === undefined ? words.phaseOf(row.grades) : `${LABELS[path[0]]} “${row.name}”`;
   if (path[2] === "opens" || path[2] === "closes") return words[path[2]](title);
   return path.length === 2 ? title : `${title}: ${nameField(path)}`;

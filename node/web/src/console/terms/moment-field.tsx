@@ -9,11 +9,12 @@ import { words } from "./words";
 interface Props {
   form: Form<Moment>;
   label: string;
+  hint?: string;
   refusals: string;
   isOptional?: boolean;
 }
 
-export function MomentField({ form, label, refusals, isOptional }: Props): JSX.Element {
+export function MomentField({ form, label, hint, refusals, isOptional }: Props): JSX.Element {
   const { unit } = form.values;
   const units = Object.entries(words.units).filter(([each]) => isOptional || each !== "none");
   // A number of hours must not silently become a number of days.
@@ -25,6 +26,7 @@ export function MomentField({ form, label, refusals, isOptional }: Props): JSX.E
         form={new Form(form.values, choose, prefix)}
         name="unit"
         label={label}
+        hint={hint}
         options={units}
         refusals={refusals}
       />

@@ -12,7 +12,7 @@ import type { RootForm } from "../ui/form";
 import { completeShow, reserveShow, undoShow } from "./creation";
 import { downloadSaleFile } from "./sale-file";
 import { checkShow, checkTwins } from "./show-check";
-import { ShowFields } from "./show-fields";
+import { nameHall, ShowFields } from "./show-fields";
 import { type NewShow, type Origin, planShow, type ShowPlan } from "./show-plan";
 import { nameLocal } from "./starts";
 import { Unsaved } from "./unsaved";
@@ -45,7 +45,7 @@ function Question({ plan, venue, timeZone }: { plan: Plan } & Pick<Props, "venue
   return (
     <>
       {plan.hasDraftTwin && <p class="danger">{words.draftExists}</p>}
-      {plan.ending === "sale" && <p class="caption">{words.askSale(show.title, starts.length, venue.displayName)}</p>}
+      {plan.ending === "sale" && <p class="caption">{words.askSale(show.title, starts.length, nameHall(venue))}</p>}
       <p>{[...period].join(" – ")}</p>
       <p>
         {terms.prices.map(price => `${price.category} ${money(price.amountMinor, terms.currencyCode)}`).join(" · ")}

@@ -20,9 +20,11 @@ interface Props {
   hall: HallData | undefined;
   /** The codes of an existing show are on the show's page. */
   hasCodes?: boolean;
+  /** Says that the allotment with this id is released, if it is. */
+  noteRelease?: (id: string) => string | undefined;
 }
 
-function AllotmentFields({ form, hall, hasCodes }: Props): JSX.Element {
+function AllotmentFields({ form, hall, hasCodes, noteRelease }: Props): JSX.Element {
   const release = { unit: "none", value: "" } as const;
   const blank: AllotmentRow = { key: createUuid(), name: "", seats: "", release, grades: "", code: "" };
   const hint = hall && words.allotmentsHint(hall.names.name(0));
@@ -45,6 +47,7 @@ function AllotmentFields({ form, hall, hasCodes }: Props): JSX.Element {
               <MomentField
                 form={row.group("release")}
                 label={words.release}
+                hint={noteRelease?.(row.values.key)}
                 refusals={`${path}.release_time`}
                 isOptional
               />

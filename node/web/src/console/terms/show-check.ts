@@ -15,10 +15,10 @@ import {
 } from "../api/ids";
 import { Refusal, unless } from "../api/problem";
 import { PAGE } from "../api/queries";
-import { validateCodes } from "../codes/code-requests";
 import type { Form } from "../ui/form";
 import { callForEach } from "./batches";
 import { MINUTE_MS } from "./moments";
+import { rewordCode, rewordTerms } from "./node-refusals";
 import { type NewShow, planShow, type ShowPlan } from "./show-plan";
 import { nameLocal } from "./starts";
 import type { Place } from "./values";
@@ -38,14 +38,38 @@ function listIds(form: Form<NewShow>, organiser: string): string[] {
   });
 }
 
+/** Like the node, it ignores case, spaces and hyphens. No call compares a promo code with an access code. */
+const foldCode = (code: string): string =>
+  code
+    .normalize("NFKC")
+    .replace(/[\s\p{Pd}]/gu, "")
+    .toLowerCase();
+
+async function checkCodes({ promos, accesses }: ShowPlan): Promise<void> {
+  const codes = accesses.flatMap(each => each.creation.codes);
+  for (const [index, { creation, path }] of accesses.entries())
+    await api.accessCodes
+      .validateAccessCodes({ creation, plannedCodes: codes.slice(0, index) })
+      .catch(error => Promise.reject(rewordCode(error, path)));
+  for (const [index, { campaign, path }] of promos.entries()) {
+    // The seat map has one field for both kinds, and tries an access code first.
+    if (codes.map(foldCode).includes(foldCode(campaign.promoCode))) throw new Refusal(words.promoIsAccess, path);
+    await api.coupons
+      .validateCampaign({ campaign, plannedCampaigns: promos.slice(0, index).map(each => each.campaign) })
+      .catch(error => Promise.reject(rewordCode(error, path)));
+  }
+}
+
 async function validate(plan: ShowPlan, { venue }: Place): Promise<ShowPlan> {
-  const { show, dates, promos, accesses } = plan;
+  const { show, dates } = plan;
   const { categories, capacity, timeZone } = venue;
   await api.shows.validateShow({ show, isNew: true, plannedPerformances: dates.map(date => date.name) });
   await callForEach(dates, performance =>
-    api.catalog.validatePerformance({ performance, venue: { categories, capacity, timeZone } }),
+    api.catalog
+      .validatePerformance({ performance, venue: { categories, capacity, timeZone } })
+      .catch(error => Promise.reject(rewordTerms(error, performance))),
   );
-  await validateCodes(promos, accesses);
+  await checkCodes(plan);
   return plan;
 }
 

@@ -2,6 +2,8 @@
 
 import type { JSX } from "preact";
 import type { Venue } from "../../../api/earlybird/v1/catalog_pb.js";
+import { caller } from "../api/caller";
+import { findOrganiser } from "../api/ids";
 import { DAY_MS } from "../api/queries";
 import { CodeField, PromoFields } from "../codes/code-fields";
 import { BLANK_PROMO } from "../codes/code-requests";
@@ -28,6 +30,12 @@ interface Props {
   venue: Venue;
   hall: HallData | undefined;
   timeZone: string;
+}
+
+/** Two organisers may have halls of one name. */
+export function nameHall({ name, displayName }: Venue): string {
+  const organiser = caller.organiser ? "" : findOrganiser(name);
+  return displayName && organiser ? `${displayName} (${organiser})` : displayName || shorten(name);
 }
 
 function DateFields({ form, timeZone }: Pick<Props, "form" | "timeZone">): JSX.Element {
@@ -69,7 +77,7 @@ function DateFields({ form, timeZone }: Pick<Props, "form" | "timeZone">): JSX.E
 }
 
 export function ShowFields({ form, venues, venue, hall, timeZone }: Props): JSX.Element {
-  const halls = venues.map(({ name, displayName }): Option => [name, displayName || shorten(name)]);
+  const halls = venues.map((each): Option => [each.name, nameHall(each)]);
   return (
     <>
       <Group title={words.show}>

@@ -89,6 +89,15 @@ export const words = {
   phaseOf: (grades: string): string => (grades.trim() ? t("Presale", "선예매") : t("General sale", "일반 예매")),
   opens: (phase: string): string => t(`${phase} opens`, `${phase} 오픈`),
   closes: (phase: string): string => t(`${phase} closes`, `${phase} 마감`),
+  overlap: (closes: string, opens: string): string =>
+    t(
+      `Two sale phases overlap. Change “${closes}” or “${opens}”, so that one closes before the other opens.`,
+      `판매 단계가 겹칩니다. 앞 단계가 끝난 뒤 다음 단계가 시작되도록 ‘${closes}’ 또는 ‘${opens}’ 시각을 바꾸세요.`,
+    ),
+  presaleOpened: t(
+    "The presale opens to everyone: buyers need no member grade or access code.",
+    "선예매가 모든 구매자에게 열립니다. 회원 등급이나 인증 코드 없이 예매할 수 있습니다.",
+  ),
   room: t("Waiting room", "대기실"),
   hasWaitlist: t("Buyers can join waitlists", "예매 대기 허용"),
   addPhase: t("Add a sale phase", "판매 단계 추가"),
@@ -126,6 +135,29 @@ export const words = {
   noSuchSeats: (name: string): string =>
     t(`The hall has no seats named “${name}”.`, `‘${name}’ 좌석이 공연장에 없습니다.`),
   seatTwice: (seat: string): string => t(`${seat} is in two allotments.`, `${seat} 좌석이 두 할당분에 있습니다.`),
+  usedByBallot: (ballot: string): string =>
+    t(
+      `The ballot “${ballot}” uses this allotment. Until it is finished or cancelled, you cannot remove the allotment or its seats, or add a release time or a grade.`,
+      `‘${ballot}’ 추첨이 이 할당분을 사용합니다. 추첨이 끝나거나 취소되기 전에는 할당분이나 좌석을 삭제하거나, 일반 전환 시각이나 회원 등급을 추가할 수 없습니다.`,
+    ),
+  goOnSale: (allotment: string, seats: string): string =>
+    t(
+      `These seats of “${allotment}” go on public sale: ${seats}.`,
+      `‘${allotment}’의 다음 좌석이 일반 판매됩니다: ${seats}`,
+    ),
+  released: t("Already released", "이미 일반 전환됨"),
+  releasedFor: (list: string): string =>
+    t(`Already released for these dates: ${list}`, `이미 일반 전환된 회차: ${list}`),
+  releasedForGood: (allotment: string): string =>
+    t(
+      `“${allotment}” is already released, so its seats stay on public sale. To set seats aside, remove it and add a new allotment.`,
+      `‘${allotment}’ 할당분은 이미 일반 전환되어 좌석이 계속 일반 판매됩니다. 좌석을 따로 두려면 이 할당분을 삭제하고 새로 추가하세요.`,
+    ),
+  codeTaken: t("This code is in use. Choose another.", "이미 사용 중인 코드입니다. 다른 코드를 입력하세요."),
+  promoIsAccess: t(
+    "This is also an access code, so it would give no discount. Choose another code.",
+    "인증 코드와 같아서 할인이 적용되지 않습니다. 다른 코드를 입력하세요.",
+  ),
   promoCodes: t("Promo codes", "할인 코드"),
   addPromo: t("Add a promo code", "할인 코드 추가"),
 
@@ -170,6 +202,13 @@ export const words = {
   waitlistEntries: t("Most waitlist entries for one buyer", "1인당 최대 예매 대기 수"),
   holdMinutes: t("Minutes to pay", "결제 제한 시간(분)"),
   holdTotalMinutes: t("Minutes to pay, with extensions", "연장 포함 결제 제한 시간(분)"),
+  belowHold: (label: string): string =>
+    t(`Enter at least as much as “${label}”, or leave this empty.`, `‘${label}’ 이상으로 입력하거나 비워 두세요.`),
+  belowOffer: (minutes: number): string =>
+    t(
+      `Enter at least ${minutes}, the minutes of a waitlist offer, or leave this empty.`,
+      `대기자 결제 기한인 ${minutes}분 이상으로 입력하거나 비워 두세요.`,
+    ),
   offerHours: t("Hours for an early waitlist offer", "공연이 멀 때의 대기자 결제 기한(시간)"),
   offerHint: t("Offers get shorter as the start comes near.", "공연이 가까워지면 기한이 짧아집니다."),
   needsSignIn: t("Buyers must sign in", "로그인한 구매자만 예매"),
