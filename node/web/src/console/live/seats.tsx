@@ -77,7 +77,8 @@ function BlockActions({ date, live, seats }: Props & { seats: number[] }): JSX.E
     <Action
       label={text[method === "blockSeats" ? "block" : "unblock"](some.length, seats.length)}
       run={async requestId => {
-        await api.admin[method]({ performance, seats: some, requestId });
+        const request = { performance, seats: some, requestId };
+        await (method === "blockSeats" ? api.admin.blockSeats(request) : api.admin.unblockSeats(request));
         await live.readAllotments();
       }}
     />

@@ -60,14 +60,16 @@ export function RefundAction({ order, seats, nameSeats, isByTerms }: Props): JSX
   if (!quote) return query.error && <p class="hint">{readProblem(query.error).message}</p>;
 
   const opener = isByTerms ? words.refundLessFee : seats.length ? words.refundSeats(seats.length) : words.refundOrder;
-  const label = words.refund(money(quote.amountMinor, quote.currencyCode));
+  const labelOf = ({ amountMinor, currencyCode }: QuoteRefundResponse): string =>
+    words.refund(money(amountMinor, currencyCode));
   const ask = ({ amountMinor, feeMinor, currencyCode, seats }: QuoteRefundResponse): JSX.Element => (
     <p>
       {words.askRefund(money(amountMinor, currencyCode), nameSeats(seats))}{" "}
       {feeMinor > 0 && words.keepsFee(money(feeMinor, currencyCode))}
     </p>
   );
-  const review = async (): Promise<QuoteRefundResponse> => (await query.refetch({ throwOnError: true })).data ?? quote;
+  // The query may still hold the quote from before an exchange.
+  const review = (): Promise<QuoteRefundResponse> => api.orders.quoteRefund(request);
   const run = async (requestId: string, { seats, refundAccountRequired }: QuoteRefundResponse): Promise<void> => {
     setLate(false);
     const call = api.orders.refundOrder({
@@ -82,12 +84,18 @@ export function RefundAction({ order, seats, nameSeats, isByTerms }: Props): JSX
   // A question is about the seats that were ticked when it was asked.
   const key = seats.join();
   const action = quote.refundAccountRequired ? (
-    <Action key={key} kind="danger" disabled={query.isPlaceholderData} {...{ opener, label, form, review, run }}>
+    <Action
+      key={key}
+      kind="danger"
+      disabled={query.isPlaceholderData}
+      label={labelOf(quote)}
+      {...{ opener, form, review, run }}
+    >
       {ask(quote)}
       <AccountFields form={form} />
     </Action>
   ) : (
-    <Action key={key} kind="danger" label={opener} confirm={ask} confirmLabel={label} {...{ review, run }} />
+    <Action key={key} kind="danger" label={opener} confirm={ask} confirmLabel={labelOf} {...{ review, run }} />
   );
   return (
     <>

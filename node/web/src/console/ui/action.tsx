@@ -32,7 +32,7 @@ export interface ActionProps<Plan, Result> {
   /** Asks before `run`. A function that returns null skips the question. */
   confirm?: string | ((plan: Plan) => ComponentChildren);
   /** The default is `label`. */
-  confirmLabel?: string;
+  confirmLabel?: string | ((plan: Plan) => string);
   /** After an unknown outcome it is called again with the same id, so each of its steps must be safe to repeat. */
   run: (requestId: string, plan: Plan) => Promise<Result>;
   /** What is shown after success. */
@@ -49,7 +49,7 @@ export interface ActionProps<Plan, Result> {
 type Step =
   | { is: "idle"; message?: string; errors?: FieldErrors; result?: ComponentChildren }
   | { is: "busy" }
-  | { is: "asking"; question: ComponentChildren; proceed: () => void }
+  | { is: "asking"; question: ComponentChildren; answer: string; proceed: () => void }
   | { is: "unknown"; message: string; proceed: () => void };
 
 export function Action<Plan = undefined, Result = unknown>(props: ActionProps<Plan, Result>): JSX.Element {
@@ -119,7 +119,8 @@ export function Action<Plan = undefined, Result = unknown>(props: ActionProps<Pl
         typeof props.confirm === "function" ? props.confirm(plan) : props.confirm && <p>{props.confirm}</p>;
       const proceed = (): void => void send(plan, form?.readRequestId() ?? createUuid());
       isBusy.current = false;
-      if (question) show({ is: "asking", question, proceed });
+      const answer = typeof confirmLabel === "function" ? confirmLabel(plan) : label;
+      if (question) show({ is: "asking", question, answer, proceed });
       else proceed();
     } catch (error) {
       refuse(error, readProblem(error));
@@ -148,7 +149,9 @@ export function Action<Plan = undefined, Result = unknown>(props: ActionProps<Pl
     void begin();
   };
 
-  const clearError = ({ target }: Event): void => {
+  const clearError = ({ type, target }: Event): void => {
+    // A render between the two events of a tick or a choice would undo it.
+    if (type === "input" && (target as HTMLElement).matches("select, [type=checkbox]")) return;
     const path = (target as HTMLElement).dataset.path ?? "";
     if (step.is === "idle" && step.errors?.[path]) setStep({ ...step, errors: { ...step.errors, [path]: undefined } });
   };
@@ -166,7 +169,7 @@ export function Action<Plan = undefined, Result = unknown>(props: ActionProps<Pl
           {step.question}
           <div class="acts">
             <Button kind={kind?.includes("danger") ? "main danger" : "main"} onPress={step.proceed}>
-              {confirmLabel ?? label}
+              {typeof confirmLabel === "string" ? confirmLabel : step.answer}
             </Button>
             <Button data-focus onPress={() => show({ is: "idle" })}>
               {words.back}
@@ -230,7 +233,14 @@ export function Action<Plan = undefined, Result = unknown>(props: ActionProps<Pl
         </Button>
       )}
       {!isClosed && hasFields && (
-        <form class={opener && "panel"} aria-label={opener} noValidate onSubmit={submit} onInput={clearError}>
+        <form
+          class={opener && "panel"}
+          aria-label={opener}
+          noValidate
+          onSubmit={submit}
+          onInput={clearError}
+          onChange={clearError}
+        >
           {opener && <p class="caption">{opener}</p>}
           <FieldErrorContext.Provider value={(step.is === "idle" && step.errors) || {}}>
             <fieldset disabled={step.is !== "idle"}>{children}</fieldset>
