@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 
-import { download, fill, loseReplies, review } from "./console.mjs";
+import { download, evening, fill, loseReplies, review } from "./console.mjs";
 import { checkPage, eventually, openShopHouse, PROGRAMS } from "./house.mjs";
 import { openInbox } from "./inbox.mjs";
 import { page, PHONE, visit } from "./seat-map.mjs";
@@ -67,14 +67,20 @@ test("a manager creates one ballot although replies are lost, corrects it and ca
   await fill(page, { Name: "팬클럽", Closes: "2020-01-01T10:00" });
   await click("Create ballot");
   await page.getByLabel("Closes").and(page.locator("[aria-invalid=true]")).waitFor();
-  await fill(page, { Closes: "2099-01-01T10:00" });
+  await fill(page, { Closes: evening(400) });
+  await click("Create ballot");
+  await page.getByText("Choose a time before the first date").waitFor();
+  await fill(page, { Closes: evening(5) });
   const restore = await loseReplies(page, "CreateBallot");
   await click("Create ballot");
   await page.getByRole("button", { name: "Try again" }).waitFor();
   await restore();
   await click("Try again");
   await click("Edit settings");
-  await fill(page, { Name: "Fan club", "Hours to pay": "24" });
+  await fill(page, { Name: "Fan club", "Hours to pay": "24", Draw: evening(400) });
+  await click("Save changes");
+  await page.locator("[name=drawTime][aria-invalid=true]").waitFor();
+  await fill(page, { Draw: evening(6) });
   await click("Save changes");
   await page.getByText("Winners have 24 hours to pay.").waitFor();
   await click("Cancel ballot");
@@ -89,7 +95,7 @@ test("a manager creates one ballot although replies are lost, corrects it and ca
 test("a ballot goes from the console through the shop to a paid booking and a checked draw", async () => {
   await visit(`${house.console}/#/ballots`);
   await click("New ballot");
-  for (const [label, value] of Object.entries({ Name: "Fans <b>first</b>", Closes: "2099-01-01T10:00" })) await page.getByLabel(label, { exact: true }).fill(value);
+  for (const [label, value] of Object.entries({ Name: "Fans <b>first</b>", Closes: evening(5) })) await page.getByLabel(label, { exact: true }).fill(value);
   await click("Create ballot");
   await page.getByText("Choose at least one date.").waitFor();
   await page.getByLabel(/Late set/).check();

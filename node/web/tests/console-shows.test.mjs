@@ -11,6 +11,7 @@ const [DAY_S, PAID, REFUNDED, CASH] = [86_400, 2, 6, 1];
 const PIXEL = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mP8z8DwHwAFBQIAX8jx0gAAAABJRU5ErkJggg==";
 const inDays = days => ({ seconds: BigInt(Math.floor(Date.now() / 3_600_000) * 3_600 + days * DAY_S) });
 const nameDate = (id, days) => `${id}-${evening(days).replace(/[-:]/g, "").replace("T", "-")}`;
+const presale = (grade, days) => [{ kind: 1, grades: [grade], openTime: inDays(-1), closeTime: inDays(1) }, { kind: 2, openTime: inDays(1), closeTime: inDays(days) }];
 
 let house;
 let api;
@@ -65,7 +66,7 @@ test("the list has one row for each show, and finds shows and single dates of an
 
   const page = await open(context, "#/shows");
   await page.getByRole("link", { name: /^Café Müller Sales paused: 1 Cancelled: 1 200 dates/ }).waitFor();
-  await page.getByRole("listitem").filter({ hasText: "Tour 0" }).getByText("0 of 40 seats taken").waitFor();
+  await page.getByRole("listitem").filter({ hasText: "Tour 0" }).getByText("40 of 40 available").waitFor();
   assert.equal(await page.locator(".show-rows li").count(), 24);
   assert.equal(await page.getByText("Sold out").count(), 0);
   assert.equal(await page.getByRole("link", { name: /^Called off Cancelled/ }).getAttribute("href"), "#/shows/off");
@@ -115,8 +116,7 @@ test("a corrected title reaches the dates, and another manager's change is not l
 });
 
 test("an organiser adds codes and dates, which stay drafts until they are published", async context => {
-  const phases = [{ kind: 1, grades: ["blue--lear-presale"], openTime: inDays(-1), closeTime: inDays(1) }, { kind: 2, openTime: inDays(1), closeTime: inDays(20) }];
-  await createShow("blue--lear", "King Lear", [20], { venue: "venues/blue--main", phases });
+  await createShow("blue--lear", "King Lear", [20], { venue: "venues/blue--main", phases: presale("blue--lear-presale", 20) });
   await api.accessCodes.createAccessCodes({ parent: "accessCodeSets/blue--lear-presale", grade: "blue--lear-presale", codes: ["FRIENDS"] });
   const { secret } = await api.apiKeys.createApiKey({ apiKeyId: "blue-manager", roles: ["admin"], organiser: "blue" });
   const page = await open(context, "#/shows", secret);
@@ -129,8 +129,14 @@ test("an organiser adds codes and dates, which stay drafts until they are publis
     await page.getByText(outcome).waitFor();
   }
   await page.locator("[name=code][aria-invalid=true]").waitFor();
+  await page.locator("[name=code]").fill("Fri-ends");
+  await press(page, "Add code");
+  await page.getByText("This is already an access code.").waitFor();
   await press(page, "Go back");
   await press(page, "Add an access code");
+  await page.locator("[name=code]").fill("storm 10");
+  await press(page, "Add code");
+  await page.getByText("This is already a promo code.").waitFor();
   await page.locator("[name=code]").fill("PRESS");
   await press(page, "Add code");
   await page.getByRole("button", { name: "Revoke PRESS" }).waitFor();
@@ -177,8 +183,54 @@ test("an organiser adds codes and dates, which stay drafts until they are publis
   assert.deepEqual(page.faults, []);
 });
 
-test("deleting all drafts deletes their show, and frees its promo code", async context => {
-  const performances = await createShow("slip", "A slip", [30, 31], { draft: true });
+test("added dates go on sale only when all copies have succeeded", async context => {
+  await createShow("run", "A run", [25]);
+  const page = await open(context, "#/shows/run");
+  await press(page, "Add dates");
+  await fill(page, { "Start time": evening(26) });
+  await press(page, "Add another date");
+  await fill(page, { "Start time": evening(25) });
+  await page.getByLabel("Publish at once").check();
+  await press(page, "Create dates");
+  await page.locator("[name='starts.1.start'][aria-invalid=true]").waitFor();
+  const readDrafts = days => Promise.all(days.map(async day => (await readDate(`performances/${nameDate("run", day)}`)).draft));
+  assert.deepEqual(await readDrafts([26]), [true]);
+  await fill(page, { "Start time": evening(27) });
+  const restore = await loseReplies(page, "UpdatePerformance");
+  await press(page, "Create dates");
+  await page.getByRole("button", { name: "Try again" }).waitFor();
+  await restore();
+  await press(page, "Try again");
+  await page.getByRole("link", { name: /^Created/ }).nth(1).waitFor();
+  assert.deepEqual(await readDrafts([26, 27]), [false, false]);
+  assert.equal(await page.getByText("as a draft").count(), 0);
+});
+
+test("a date cannot be added before its sale opens", async context => {
+  await createShow("late", "Late opening", [28], { phases: [{ kind: 2, openTime: inDays(10), closeTime: inDays(28) }] });
+  const page = await open(context, "#/shows/late");
+  await press(page, "Add dates");
+  await fill(page, { "Start time": evening(5) });
+  await press(page, "Create date");
+  await page.getByText("would end before it opens").waitFor();
+});
+
+test("a presale is not called a sale", async context => {
+  await createShow("early", "Early birds", [29], { phases: presale("friends", 29) });
+  const page = await open(context, "#/shows/early");
+  await page.getByRole("cell", { name: /^Presale General sale from \w/ }).waitFor();
+  await review(page, "presale");
+});
+
+test("an operator sees whose hall it is", async context => {
+  const page = await open(context, "#/halls");
+  await page.getByText("Organiser: blue").waitFor();
+  assert.equal(await page.getByText("Organiser:").count(), 1);
+});
+
+test("deleting all drafts deletes their show and frees its promo code, but its access code stays taken", async context => {
+  const performances = await createShow("slip", "A slip", [30, 31], { draft: true, phases: presale("slip-presale", 30) });
+  await api.accessCodes.createAccessCodes({ parent: "accessCodeSets/slip-presale", grade: "slip-presale", codes: ["SLIP-FAN"] });
   const campaign = { displayName: "Slip", promoCode: "SLIP", claimable: true, perMemberMax: 1, validDays: 1, discount: { case: "percentBasisPoints", value: 100 }, performances };
   await api.coupons.createCampaign({ campaignId: "slip", campaign });
   const page = await open(context, `#/${performances[0]}/manage`);
@@ -186,11 +238,19 @@ test("deleting all drafts deletes their show, and frees its promo code", async c
   await review(page, "draft-date");
   await follow(page, "All dates");
   await press(page, "Delete drafts");
+  await page.getByText("no other show can use them: SLIP-FAN").waitFor();
   await press(page, "Delete for good");
   await page.getByRole("link", { name: "New show" }).waitFor();
   await assert.rejects(readDate(performances[1]), /no performance/);
   await assert.rejects(api.shows.getShow({ name: "shows/slip" }), /no show/);
   await api.coupons.createCampaign({ campaignId: "second-slip", campaign: { ...campaign, performances: [] } });
+
+  await createShow("slip-2", "A slip", [30], { phases: presale("slip-2-presale", 30) });
+  await page.goto(`${house.url}/#/shows/slip-2`);
+  await press(page, "Add an access code");
+  await page.locator("[name=code]").fill("SLIP-FAN");
+  await press(page, "Add code");
+  await page.getByText("Choose another code.").waitFor();
   assert.deepEqual(page.faults, []);
 });
 
@@ -224,6 +284,10 @@ test("ticket holders get a message once, also if its sending is repeated, and he
   await press(page, "Postpone and tell buyers");
   await page.locator("[name=start][aria-invalid=true]").waitFor();
   await review(page, "postpone");
+  await fill(page, { "New start": new Date(Number((await readDate(dates[0])).startTime.seconds) * 1_000).toLocaleString("sv", { timeZone: ZONE }).slice(0, 16).replace(" ", "T") });
+  await press(page, "Continue");
+  await page.getByText("already starts in this hall at that time.").waitFor();
+  await press(page.locator(".asked"), "Go back");
   await fill(page, { "New start": evening(80) });
   await press(page, "Continue");
   await press(page, "Postpone and tell buyers");

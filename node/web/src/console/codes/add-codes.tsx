@@ -8,7 +8,15 @@ import { nameStart } from "../ui/date-page";
 import { Choice, Field } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { CodeField, PromoFields } from "./code-fields";
-import { BLANK_PROMO, createAccess, createPromo, planAccess, readPromo } from "./code-requests";
+import {
+  BLANK_PROMO,
+  checkNotAccess,
+  checkNotPromo,
+  createAccess,
+  createPromo,
+  planAccess,
+  readPromo,
+} from "./code-requests";
 import { listGrades, listOwnSets, nameAfterShow } from "./show-codes";
 import { words } from "./words";
 
@@ -37,20 +45,13 @@ export function AddPromo({ show, dates }: ShowProps): JSX.Element | null {
   const { currencyCode } = dates[0].performance;
   // Without dates, the code would apply to every show.
   if (!names.length) return null;
+  async function add(requestId: string): Promise<void> {
+    const promo = readPromo(form, nameAfterShow(show, `promo-${requestId.slice(0, 8)}`), names, currencyCode);
+    await checkNotAccess(promo);
+    await createPromo(promo, requestId);
+  }
   return (
-    <Action
-      opener={words.addPromo}
-      label={words.addCode}
-      form={form}
-      confirm={question}
-      run={requestId =>
-        createPromo(
-          readPromo(form, nameAfterShow(show, `promo-${requestId.slice(0, 8)}`), names, currencyCode),
-          requestId,
-        )
-      }
-      done={words.added}
-    >
+    <Action opener={words.addPromo} label={words.addCode} form={form} confirm={question} run={add} done={words.added}>
       <div class="fields">
         <PromoFields form={form} currency={currencyCode} />
       </div>
@@ -65,15 +66,16 @@ export function AddAccess({ show, dates }: ShowProps): JSX.Element | null {
   const ownSets = listOwnSets(show);
   const { names, question } = chooseDates(dates);
   if (!names.length) return null;
-  const add = (): Promise<void> =>
-    createAccess(
-      planAccess(form.text("code"), "code", {
-        setId: nameAfterShow(show, "codes"),
-        grade,
-        performances: ownSets.has(grade) ? [] : names,
-        ticketsMax: form.integer("tickets") ?? 0,
-      }),
-    );
+  async function add(): Promise<void> {
+    const access = planAccess(form.text("code"), "code", {
+      setId: nameAfterShow(show, "codes"),
+      grade,
+      performances: ownSets.has(grade) ? [] : names,
+      ticketsMax: form.integer("tickets") ?? 0,
+    });
+    await checkNotPromo(access);
+    await createAccess(access);
+  }
   const fields = (
     <div class="fields">
       <CodeField form={form} name="code" label={words.accessCode} required />

@@ -17,6 +17,7 @@ import { words } from "./words";
 const CODE_BUYERS = 100_000;
 /** How long a buyer who has typed a promo code can pay with it. */
 const COUPON_DAYS = 30;
+const PROMO_TERMS = { claimable: true, perMemberMax: 1, validDays: COUPON_DAYS };
 
 export interface PromoValues {
   code: string;
@@ -52,9 +53,7 @@ export function readPromo(form: Form<PromoValues>, id: string, performances: str
     performances,
     waivesBookingFee: form.values.waivesFee,
     ordersMax: form.integer("orders") ?? 0,
-    claimable: true,
-    perMemberMax: 1,
-    validDays: COUPON_DAYS,
+    ...PROMO_TERMS,
     ...(amount && { discount: { case: "amountMinor", value: amount }, currencyCode: currency }),
     ...(points && { discount: { case: "percentBasisPoints", value: points } }),
   });
@@ -84,11 +83,35 @@ export function planAccess(
 
 /** Puts a refusal beside the code's field. `CAMPAIGN_EXISTS` stays an error of the node, because another id cures it. */
 const refuseAt =
-  (path: string) =>
+  (path: string, ifTaken?: string) =>
   (error: unknown): never => {
     const { message, reason, isUnknown } = readProblem(error);
-    throw isUnknown || reason === "CAMPAIGN_EXISTS" ? error : new Refusal(message, path);
+    throw isUnknown || reason === "CAMPAIGN_EXISTS"
+      ? error
+      : new Refusal((reason === "CODE_EXISTS" && ifTaken) || message, path);
   };
+
+/** Buyers type both kinds into one field, where an access code wins. The node compares only codes of one kind, so it is asked about the text as the other kind. */
+export async function checkNotAccess({ campaign, path }: PlannedPromo, planned: PlannedAccess[] = []): Promise<void> {
+  const { creation } = planAccess(campaign.promoCode, path, { setId: shorten(campaign.name), grade: "any" });
+  const plannedCodes = planned.flatMap(each => each.creation.codes);
+  await api.accessCodes.validateAccessCodes({ creation, plannedCodes }).catch(refuseAt(path, words.isAccess));
+}
+
+/** The reverse of `checkNotAccess`. */
+export async function checkNotPromo({ creation, path }: PlannedAccess): Promise<void> {
+  const [promoCode] = creation.codes;
+  const campaign = {
+    ...PROMO_TERMS,
+    name: `campaigns/${shorten(creation.parent)}`,
+    displayName: promoCode,
+    promoCode,
+    waivesBookingFee: true,
+  };
+  await unless(api.coupons.validateCampaign({ campaign }), "CAMPAIGN_EXISTS", "INVALID_CAMPAIGN").catch(
+    refuseAt(path, words.isPromo),
+  );
+}
 
 /** Checks the codes with each other and with the stored ones, and changes nothing. */
 export async function validateCodes(promos: PlannedPromo[], accesses: PlannedAccess[]): Promise<void> {
@@ -98,8 +121,10 @@ export async function validateCodes(promos: PlannedPromo[], accesses: PlannedAcc
   }
   for (const [index, { creation, path }] of accesses.entries()) {
     const plannedCodes = accesses.slice(0, index).flatMap(each => each.creation.codes);
-    await api.accessCodes.validateAccessCodes({ creation, plannedCodes }).catch(refuseAt(path));
+    await api.accessCodes.validateAccessCodes({ creation, plannedCodes }).catch(refuseAt(path, words.accessTaken));
+    await checkNotPromo({ creation, path });
   }
+  for (const promo of promos) await checkNotAccess(promo, accesses);
 }
 
 /** Safe to repeat, also with another request id: a campaign of this name and code counts as created. */
@@ -117,7 +142,9 @@ export async function createPromo({ campaign, path }: PlannedPromo, requestId: s
 
 /** Safe to repeat: a code that its set already has stays as it is. */
 export async function createAccess({ creation, path }: PlannedAccess): Promise<void> {
-  await api.accessCodes.createAccessCodes({ ...creation, requestId: createUuid() }).catch(refuseAt(path));
+  await api.accessCodes
+    .createAccessCodes({ ...creation, requestId: createUuid() })
+    .catch(refuseAt(path, words.accessTaken));
 }
 
 /** Takes the code from a campaign, so that another show can have it. */

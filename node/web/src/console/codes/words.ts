@@ -14,6 +14,18 @@ export const words = {
   waivesFee: t("No booking fee", "예매 수수료 면제"),
   noDiscount: t("Enter a discount above zero.", "0보다 큰 할인을 입력하세요."),
   accessCode: t("Access code", "인증 코드"),
+  accessTaken: t(
+    "This code is already taken, perhaps by a deleted show. Choose another code.",
+    "이미 등록된 코드입니다(삭제된 작품 포함). 다른 코드를 입력하세요.",
+  ),
+  isAccess: t(
+    "This is already an access code. Choose another code.",
+    "이미 인증 코드로 쓰이고 있습니다. 다른 코드를 입력하세요.",
+  ),
+  isPromo: t(
+    "This is already a promo code. Choose another code.",
+    "이미 할인 코드로 쓰이고 있습니다. 다른 코드를 입력하세요.",
+  ),
   ticketsMax: t("Most tickets (optional)", "최대 매수(선택)"),
 
   codes: t("Codes", "코드"),

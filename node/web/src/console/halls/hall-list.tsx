@@ -2,7 +2,9 @@
 
 import type { JSX } from "preact";
 import type { Venue } from "../../../api/earlybird/v1/catalog_pb.js";
+import { caller } from "../api/caller";
 import { api } from "../api/client";
+import { findOrganiser } from "../api/ids";
 import { useVenues } from "../api/queries";
 import { useEtag } from "../settings/etag";
 import { count } from "../text/format";
@@ -96,12 +98,22 @@ function EditHall({ venue }: { venue: Venue }): JSX.Element {
   );
 }
 
+function nameOwner({ name }: Venue): string {
+  const organiser = findOrganiser(name);
+  return organiser && caller.isOperator ? words.organiser(organiser) : "";
+}
+
 const HallRow = ({ venue }: { venue: Venue }): JSX.Element => (
   <li aria-label={venue.displayName}>
     <p>
       <b>{venue.displayName}</b>{" "}
       <span>
-        {[words.places(count(venue.capacity)), venue.categories.slice(0, 6).join(", "), venue.timeZone]
+        {[
+          nameOwner(venue),
+          words.places(count(venue.capacity)),
+          venue.categories.slice(0, 6).join(", "),
+          venue.timeZone,
+        ]
           .filter(Boolean)
           .join(" · ")}
       </span>

@@ -10,6 +10,7 @@ export const words = {
   timeZone: t("Time zone", "시간대"),
   sellersZone: t("As in the profile", "판매자 정보와 동일"),
   places: (count: string): string => t(`${count} ${count === "1" ? "place" : "places"}`, `총 ${count}석`),
+  organiser: (organiser: string): string => t(`Organiser: ${organiser}`, `기획사: ${organiser}`),
   edit: t("Edit", "수정"),
   front: t("The best seats are nearest to", "좋은 좌석의 기준 위치"),
   guessed: t("The front that the plan suggests", "배치도에서 추정한 정면"),

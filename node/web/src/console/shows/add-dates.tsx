@@ -11,9 +11,13 @@ import { Action } from "../ui/action";
 import { nameStart } from "../ui/date-page";
 import { Choice, Rows, Tick, TimeField } from "../ui/fields";
 import { Form, useForm } from "../ui/form";
+import { publish } from "./drafts";
 import { isPlayed } from "./run";
 import { deriveId, keepBatchId } from "./step-ids";
 import { words } from "./words";
+
+/** The times that move with the start, while the opening before them stays. */
+const SALE_END = /^performance\.(phases\[\d+\]\.close_time|allotments\[\d+\]\.release_time)$/;
 
 interface Props {
   opener: string;
@@ -47,23 +51,31 @@ export function AddDates({ opener, subject, originals }: Props): JSX.Element | n
     return { batch: keepBatchId(form), starts };
   }
 
+  /** A copy that fails half way exists outside its show, so none is published before all have succeeded. */
   async function copy(_: string, { batch, starts }: ReturnType<typeof review>): Promise<Performance[]> {
     const copies: Performance[] = [];
     for (const [index, start] of starts.entries()) {
       const request = {
         name,
         startTime: timestampFromMs(start),
-        draft: !form.values.isPublished,
+        draft: true,
         requestId: deriveId(batch, String(start)),
       };
       try {
         copies.push(await api.admin.copyPerformance(request));
       } catch (error) {
-        const { isUnknown, message } = readProblem(error);
-        throw isUnknown ? error : new Refusal(message, rows[index].pathOf("start"));
+        const { isUnknown, message, field } = readProblem(error);
+        throw isUnknown
+          ? error
+          : new Refusal(SALE_END.test(field) ? words.startsTooEarly : message, rows[index].pathOf("start"));
       }
     }
-    return copies;
+    if (draft || !form.values.isPublished) return copies;
+    await publish(
+      batch,
+      copies.filter(each => each.draft),
+    );
+    return copies.map(each => ({ ...each, draft: false }));
   }
 
   const listCopies = (copies: Performance[]): JSX.Element[] =>

@@ -2,9 +2,11 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { SalePhase_Kind } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { Settlement } from "../../../api/earlybird/v1/payments_pb.js";
+import { toMs } from "../../time";
 import type { ShowingDate } from "../api/queries";
-import { count } from "../text/format";
+import { count, day } from "../text/format";
 import { words as shared } from "../text/words";
 import { Button } from "../ui/button";
 import { findPeriod } from "../ui/date-chooser";
@@ -13,6 +15,19 @@ import { isPlayed, nameClosedSale, type Run } from "./run";
 import { words } from "./words";
 
 const SHOWN = 15;
+
+/** For a date with a phase that is open. */
+function OpenSale({ date: { performance, timeZone } }: { date: ShowingDate }): JSX.Element {
+  const general = performance.phases.find(
+    each => each.kind === SalePhase_Kind.GENERAL && toMs(each.closeTime) > Date.now(),
+  );
+  if (general && toMs(general.openTime) <= Date.now()) return <>{words.onSale}</>;
+  return (
+    <>
+      {words.inPresale} {general && <small>{words.opensToAll(day(general.openTime, timeZone))}</small>}
+    </>
+  );
+}
 
 export function DateTable({ run: { show, dates }, settlements }: { run: Run; settlements: Settlement[] }): JSX.Element {
   const [isWhole, setWhole] = useState(false);
@@ -39,7 +54,7 @@ export function DateTable({ run: { show, dates }, settlements }: { run: Run; set
         </td>
         <td>
           {isPublic && !pause ? (
-            nameClosedSale(date) || (free.get(name) ? words.onSale : words.soldOut)
+            nameClosedSale(date) || (free.get(name) ? <OpenSale date={date} /> : words.soldOut)
           ) : (
             <DateBadge performance={date.performance} />
           )}

@@ -2,14 +2,16 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
 import { createUuid } from "../../element/api";
 import { api } from "../api/client";
 import { Refusal, unless } from "../api/problem";
 import type { ShowingDate } from "../api/queries";
 import { freePromoCode } from "../codes/code-requests";
-import { listCampaigns } from "../codes/show-codes";
+import { listCampaigns, readCodes } from "../codes/show-codes";
 import { navigate } from "../frame/route";
+import { shorten } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Section } from "../ui/page";
@@ -25,10 +27,8 @@ interface Props {
 }
 
 /** With the etags, no terms go on sale that the person was not asked about. */
-async function publish(requestId: string, drafts: ShowingDate[]): Promise<void> {
-  for (const {
-    performance: { name, etag },
-  } of drafts) {
+export async function publish(requestId: string, drafts: Performance[]): Promise<void> {
+  for (const { name, etag } of drafts) {
     await api.admin.updatePerformance({
       performance: { name, etag, draft: false },
       updateMask: { paths: ["draft"] },
@@ -62,6 +62,18 @@ export function DeleteDrafts({ show, drafts }: Props): JSX.Element {
     navigate(show && !isWhole ? `/${show.name}` : "/shows", { replace: true });
   }
 
+  /** No call gives the text of an access code back. */
+  async function listLostCodes(): Promise<string[]> {
+    if (!show || !isWhole) return [];
+    const { accessCodes } = await readCodes(
+      show.name,
+      drafts.map(date => date.performance),
+    );
+    return accessCodes
+      .filter(({ parent }) => shorten(parent).startsWith(`${shorten(show.name)}-`))
+      .map(({ code }) => code.code);
+  }
+
   const question = drafts.length
     ? [words.askDelete(nameSpan(drafts)), isWhole ? words.showGoesToo : ""].join(" ")
     : words.askDelete(show?.title ?? "");
@@ -69,7 +81,13 @@ export function DeleteDrafts({ show, drafts }: Props): JSX.Element {
     <Action
       label={drafts.length ? words.deleteDrafts(drafts.length) : words.deleteShow}
       kind="danger"
-      confirm={question}
+      review={listLostCodes}
+      confirm={codes => (
+        <>
+          <p>{question}</p>
+          {codes.length > 0 && <p>{words.codesStayTaken(codes.join(", "))}</p>}
+        </>
+      )}
       confirmLabel={words.deleteNow}
       run={remove}
     />
@@ -90,7 +108,12 @@ export function Drafts({ show, drafts }: Props): JSX.Element {
           kind="main"
           confirm={words.askPublish(nameSpan(drafts))}
           confirmLabel={words.publishNow}
-          run={requestId => publish(requestId, drafts)}
+          run={requestId =>
+            publish(
+              requestId,
+              drafts.map(date => date.performance),
+            )
+          }
         />
         <DeleteDrafts show={show} drafts={drafts} />
       </div>

@@ -2,14 +2,28 @@
 
 import { type Timestamp, timestampFromMs } from "@bufbuild/protobuf/wkt";
 import type { JSX } from "preact";
+import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
+import { readPages } from "../../element/api";
+import { toMs } from "../../time";
 import { api } from "../api/client";
-import type { ShowingDate } from "../api/queries";
+import { PAGE, type ShowingDate } from "../api/queries";
 import { day } from "../text/format";
 import { Action } from "../ui/action";
 import { nameStart } from "../ui/date-page";
 import { Field, TimeField } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { words } from "./words";
+
+/** Another date of the hall with this start. */
+async function findClash({ name, venue }: Performance, start?: Timestamp): Promise<Performance | undefined> {
+  const later = await readPages(
+    pageToken => api.catalog.listPerformances({ pageSize: PAGE, pageToken, fromTime: start }),
+    page => page.performances,
+  );
+  return later.find(
+    each => each.name !== name && each.venue === venue && !each.cancellation && toMs(each.startTime) === toMs(start),
+  );
+}
 
 export function Postponement({ date }: { date: ShowingDate }): JSX.Element {
   const {
@@ -28,11 +42,13 @@ export function Postponement({ date }: { date: ShowingDate }): JSX.Element {
       form={form}
       review={async () => ({
         times: { startTime: readTime("start"), fullRefundCloseTime: readTime("refunds") },
+        clash: await findClash(date.performance, readTime("start")),
         door: await api.checkIns.getDoorStatus({ performance: name }),
       })}
-      confirm={({ times, door: { inside, exited } }) => (
+      confirm={({ times, clash, door: { inside, exited } }) => (
         <>
           <p>{words.askPostpone(nameStart(date), day(times.startTime, timeZone))}</p>
+          {clash && <p class="danger">{words.hallTaken(clash.displayName)}</p>}
           {inside + exited > 0 && <p class="danger">{words.checkedInAlready(inside + exited)}</p>}
         </>
       )}

@@ -66,7 +66,7 @@ function ShowRow({
   const free = show
     ? show.dates.reduce((sum, date) => sum + (names.has(date.performance) ? date.freeSeats : 0), 0)
     : counts?.free;
-  const seats = free === undefined || !capacity ? "" : free ? words.taken(capacity - free, capacity) : words.soldOut;
+  const seats = free === undefined || !capacity ? "" : free ? words.free(free, capacity) : words.soldOut;
   return (
     <li>
       <a href={show ? `#/${name}` : `#/${name}/manage`}>

@@ -14,12 +14,14 @@ export const words = {
   pastShows: t("Past shows", "지난 작품"),
   dateCount: (dates: number): string => t(plural(dates, "date"), `총 ${count(dates)}회`),
   ofDates: (state: string, dates: number): string => `${state}: ${count(dates)}`,
-  taken: (taken: number, all: number): string =>
-    t(`${count(taken)} of ${count(all)} seats taken`, `${count(all)}석 중 ${count(taken)}석 점유`),
+  free: (free: number, all: number): string =>
+    t(`${count(free)} of ${count(all)} available`, `${count(all)}석 중 ${count(free)}석 잔여`),
   soldOut: t("Sold out", "매진"),
   saleClosed: t("Sales closed", "판매 종료"),
   opens: (time: string): string => t(`On sale from ${time}`, `${time} 오픈`),
   onSale: t("On sale", "판매 중"),
+  inPresale: t("Presale", "선예매 중"),
+  opensToAll: (time: string): string => t(`General sale from ${time}`, `${time} 일반 예매 오픈`),
 
   show: t("Show", "작품"),
   editShow: t("Edit show", "작품 정보 수정"),
@@ -70,6 +72,11 @@ export const words = {
   askDelete: (dates: string): string =>
     t(`Delete ${dates}? This cannot be undone.`, `${dates}: 삭제하시겠습니까? 되돌릴 수 없습니다.`),
   showGoesToo: t("The show has no other date, so it is deleted too.", "다른 회차가 없어 작품도 함께 삭제됩니다."),
+  codesStayTaken: (codes: string): string =>
+    t(
+      `Its access codes stay taken, and no other show can use them: ${codes}. To keep them, edit this show instead.`,
+      `이 작품의 인증 코드(${codes})는 삭제 후에도 다른 작품에 쓸 수 없습니다. 계속 쓰려면 삭제하지 말고 작품을 수정하세요.`,
+    ),
   publishedMeanwhile: t(
     "Another person has published a date in the meantime.",
     "그사이 다른 사용자가 회차를 공개했습니다.",
@@ -95,6 +102,10 @@ export const words = {
   start: t("Start time", "공연 일시"),
   publishAtOnce: t("Publish at once, without a draft", "초안 없이 바로 공개"),
   notInFuture: t("Choose a time in the future.", "미래 시각을 선택하세요."),
+  startsTooEarly: t(
+    "A copy keeps the original's opening times, so its sale or an allotment would end before it opens. Choose a later start.",
+    "오픈 시각이 그대로 복사되므로 판매나 할당 좌석이 오픈 전에 마감됩니다. 더 늦은 일시를 선택하세요.",
+  ),
   dateTwice: t("This date is listed twice.", "같은 회차가 두 번 입력되었습니다."),
   noDates: t("Add at least one date.", "회차를 하나 이상 추가하세요."),
   created: (start: string, isDraft: boolean): string =>
@@ -153,6 +164,11 @@ export const words = {
     ),
   askPostpone: (from: string, to: string): string =>
     t(`Move this date from ${from} to ${to}?`, `공연 일시를 변경하시겠습니까? ${from} → ${to}`),
+  hallTaken: (title: string): string =>
+    t(
+      `${title} already starts in this hall at that time.`,
+      `같은 공연장, 같은 일시에 이미 ‘${title}’ 회차가 있습니다.`,
+    ),
   checkedInAlready: (tickets: number): string =>
     t(
       `Tickets already checked in: ${count(tickets)}. Undo their scans at the door page, or they cannot be refunded and may be refused on the new date.`,

@@ -5,6 +5,8 @@ import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { JSX } from "preact";
 import type { Ballot, BallotSchema } from "../../../../api/earlybird/v1/ballots_pb.js";
 import { toMs } from "../../../time";
+import type { ShowingDate } from "../../api/queries";
+import { nameStart } from "../../ui/date-page";
 import { Field, TimeField } from "../../ui/fields";
 import type { Form } from "../../ui/form";
 import { readTime, splitGrades, writeTime } from "../settings";
@@ -49,6 +51,19 @@ export const readSettings = (form: Form<Values>, timeZone: string): MessageInitS
   payWithin: durationFromMs(Math.round(Number(form.text("payWithin")) * HOUR_MS)),
   rounds: form.integer("rounds") ?? 0,
 });
+
+/** The node accepts a ballot that is drawn when its dates are over. */
+export function checkBeforeDates(form: Form<Values>, timeZone: string, dates: ShowingDate[]): void {
+  const startOf = (date: ShowingDate): number => toMs(date.performance.startTime);
+  const first = dates
+    .filter(date => date.performance.startTime && !date.performance.cancellation)
+    .sort((a, b) => startOf(a) - startOf(b))
+    .at(0);
+  for (const field of ["closeTime", "drawTime"] as const) {
+    if (first && (form.time(field, timeZone) ?? 0) >= startOf(first))
+      form.refuse(field, words.afterStart(nameStart(first)));
+  }
+}
 
 interface Props {
   form: Form<Values>;

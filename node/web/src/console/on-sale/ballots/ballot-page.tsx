@@ -28,7 +28,7 @@ import { Page, Section } from "../../ui/page";
 import { type Column, Table } from "../../ui/table";
 import { DateLink, useDatesByName } from "../date-link";
 import { listChanged } from "../settings";
-import { BallotFields, readSettings, writeSettings } from "./ballot-fields";
+import { BallotFields, checkBeforeDates, readSettings, writeSettings } from "./ballot-fields";
 import { words } from "./words";
 
 interface Props {
@@ -109,6 +109,12 @@ function Settings({ ballot, status: { state }, timeZone }: Props): JSX.Element {
   const form = useForm(`edit ${name}`, stored);
   async function save(): Promise<void> {
     const paths = listChanged(form, stored);
+    const dates = await Promise.all(ballot.performances.map(each => unless(readDate(each), "PERFORMANCE_NOT_FOUND")));
+    checkBeforeDates(
+      form,
+      timeZone,
+      dates.filter(date => date !== null),
+    );
     if (paths.length)
       await api.ballots.updateBallot({ name, ballot: readSettings(form, timeZone), updateMask: { paths } });
   }

@@ -11,7 +11,7 @@ import { Choice, Tick } from "../../ui/fields";
 import { useForm } from "../../ui/form";
 import { nameShowing } from "../date-link";
 import { createNumbered, openFrom } from "../settings";
-import { BallotFields, BLANK, readSettings } from "./ballot-fields";
+import { BallotFields, BLANK, checkBeforeDates, readSettings } from "./ballot-fields";
 import { words } from "./words";
 
 const listAllotments = ({ performance }: ShowingDate): Allotment[] =>
@@ -34,6 +34,7 @@ export function NewBallot({ upcoming }: { upcoming: ShowingDate[] }): JSX.Elemen
   function create(requestId: string): Promise<Ballot> {
     const performances = chosen.map(date => date.performance.name);
     if (!performances.length) ticks.refuse(dates[0].performance.name, words.noDates);
+    checkBeforeDates(settings, timeZone, chosen);
     const ballot = { ...readSettings(settings, timeZone), performances, allotment };
     const id = addOrganiser(
       suggestId(settings.text("displayName"), `ballot-${requestId.slice(0, 6)}`),

@@ -60,6 +60,8 @@ export const words = {
     "A ballot sells an allotment without a release time, and no coming date has one. Edit a show to add one.",
     "추첨에는 해제 시각이 없는 할당 좌석이 필요하지만, 예정된 회차에 그런 좌석이 없습니다. 작품을 수정해 추가하세요.",
   ),
+  afterStart: (start: string): string =>
+    t(`Choose a time before the first date, ${start}.`, `첫 회차(${start})보다 이른 시각을 선택하세요.`),
   drawHint: t("Empty for right after the close.", "비우면 마감 직후에 추첨합니다."),
   seatsMax: t("Seats per application", "1인 최대 매수"),
   choicesMax: t("Choices per application", "최대 지망 수"),
