@@ -21,7 +21,7 @@ import { listGrades, listOwnSets, nameAfterShow } from "./show-codes";
 import { words } from "./words";
 
 /** A code can name so many dates. */
-const DATES_MAX = 100;
+const DATES_MAX = 1_000;
 
 export interface ShowProps {
   /** `shows/{show}`. */
