@@ -5,7 +5,6 @@ import type { Ballot } from "../../../../api/earlybird/v1/ballots_pb.js";
 import type { Allotment } from "../../../../api/earlybird/v1/catalog_pb.js";
 import { api } from "../../api/client";
 import { addOrganiser, findOrganiser, suggestId } from "../../api/ids";
-import { Refusal } from "../../api/problem";
 import type { ShowingDate } from "../../api/queries";
 import { Action } from "../../ui/action";
 import { Choice, Tick } from "../../ui/fields";
@@ -34,7 +33,7 @@ export function NewBallot({ upcoming }: { upcoming: ShowingDate[] }): JSX.Elemen
 
   function create(requestId: string): Promise<Ballot> {
     const performances = chosen.map(date => date.performance.name);
-    if (!performances.length) throw new Refusal(words.noDates);
+    if (!performances.length) ticks.refuse(dates[0].performance.name, words.noDates);
     checkBeforeDates(settings, timeZone, chosen);
     const ballot = { ...readSettings(settings, timeZone), performances, allotment };
     const id = addOrganiser(
