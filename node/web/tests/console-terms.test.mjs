@@ -474,7 +474,7 @@ test("a new show tells halls of one name apart, and says what to do about a refu
   await fill(part(page, "Promo codes"), { "Promo code": "fan club", "Percent off": "10" });
   const promo = part(page, "Promo codes").getByLabel("Promo code");
   await press(page, "Save as draft");
-  await expectError(promo, /also an access code/);
+  await expectError(promo, /already an access code/);
   await fill(page, { "Access code for the presale": "taken" });
   await press(page, "Save as draft");
   await expectError(page.getByLabel("Access code for the presale"), "This code is in use. Choose another.");

@@ -11,7 +11,7 @@ use crate::connect::Node;
 use crate::failure::Failure;
 use crate::sale_file::{SaleFile, Section};
 
-pub(super) const PERFORMANCES_MAX: usize = 100;
+pub(super) const PERFORMANCES_MAX: usize = 1_000;
 
 /// Turns ids into names of the API, each once. A performance wins over a show with the same id, as on the command line.
 pub(super) async fn find_scope(

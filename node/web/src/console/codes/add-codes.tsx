@@ -3,8 +3,6 @@
 import type { JSX } from "preact";
 import type { ShowingDate } from "../api/queries";
 import { Action } from "../ui/action";
-import { findPeriod } from "../ui/date-chooser";
-import { nameStart } from "../ui/date-page";
 import { Choice, Field } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { CodeField, PromoFields } from "./code-fields";
@@ -20,28 +18,19 @@ import {
 import { listGrades, listOwnSets, nameAfterShow } from "./show-codes";
 import { words } from "./words";
 
-/** A code can name so many dates. */
-const DATES_MAX = 1_000;
-
 export interface ShowProps {
   /** `shows/{show}`. */
   show: string;
   dates: ShowingDate[];
 }
 
-/** A code follows a show to new dates only if it names the past ones too. `question` is empty if no upcoming date is left out. */
-function chooseDates(dates: ShowingDate[]): { names: string[]; question: string } {
-  const played = dates.filter(date => !date.performance.cancellation);
-  const wanted = played.length > DATES_MAX ? played.filter(date => findPeriod(date) !== "past") : played;
-  return {
-    names: wanted.slice(0, DATES_MAX).map(date => date.performance.name),
-    question: wanted.length > DATES_MAX ? words.tooManyDates(DATES_MAX, nameStart(wanted[DATES_MAX - 1])) : "",
-  };
-}
+/** A code follows a show to new dates only if it names the past ones too. */
+const listPlayed = (dates: ShowingDate[]): string[] =>
+  dates.filter(date => !date.performance.cancellation).map(date => date.performance.name);
 
 export function AddPromo({ show, dates }: ShowProps): JSX.Element | null {
   const form = useForm(`promo ${show}`, BLANK_PROMO);
-  const { names, question } = chooseDates(dates);
+  const names = listPlayed(dates);
   const { currencyCode } = dates[0].performance;
   // Without dates, the code would apply to every show.
   if (!names.length) return null;
@@ -51,7 +40,7 @@ export function AddPromo({ show, dates }: ShowProps): JSX.Element | null {
     await createPromo(promo, requestId);
   }
   return (
-    <Action opener={words.addPromo} label={words.addCode} form={form} confirm={question} run={add} done={words.added}>
+    <Action opener={words.addPromo} label={words.addCode} form={form} run={add} done={words.added}>
       <div class="fields">
         <PromoFields form={form} currency={currencyCode} />
       </div>
@@ -64,7 +53,7 @@ export function AddAccess({ show, dates }: ShowProps): JSX.Element | null {
   const form = useForm(`access ${show}`, { code: "", grade: grades[0]?.[0] ?? "", tickets: "" });
   const { grade } = form.values;
   const ownSets = listOwnSets(show);
-  const { names, question } = chooseDates(dates);
+  const names = listPlayed(dates);
   if (!names.length) return null;
   async function add(): Promise<void> {
     const access = planAccess(form.text("code"), "code", {
@@ -89,14 +78,7 @@ export function AddAccess({ show, dates }: ShowProps): JSX.Element | null {
     </div>
   );
   return grades.length ? (
-    <Action
-      opener={words.addAccess}
-      label={words.addCode}
-      form={form}
-      confirm={ownSets.has(grade) ? "" : question}
-      run={add}
-      done={words.added}
-    >
+    <Action opener={words.addAccess} label={words.addCode} form={form} run={add} done={words.added}>
       {fields}
     </Action>
   ) : (

@@ -113,20 +113,6 @@ export async function checkNotPromo({ creation, path }: PlannedAccess): Promise<
   );
 }
 
-/** Checks the codes with each other and with the stored ones, and changes nothing. */
-export async function validateCodes(promos: PlannedPromo[], accesses: PlannedAccess[]): Promise<void> {
-  for (const [index, { campaign, path }] of promos.entries()) {
-    const plannedCampaigns = promos.slice(0, index).map(each => each.campaign);
-    await api.coupons.validateCampaign({ campaign, plannedCampaigns }).catch(refuseAt(path));
-  }
-  for (const [index, { creation, path }] of accesses.entries()) {
-    const plannedCodes = accesses.slice(0, index).flatMap(each => each.creation.codes);
-    await api.accessCodes.validateAccessCodes({ creation, plannedCodes }).catch(refuseAt(path, words.accessTaken));
-    await checkNotPromo({ creation, path });
-  }
-  for (const promo of promos) await checkNotAccess(promo, accesses);
-}
-
 /** Safe to repeat, also with another request id: a campaign of this name and code counts as created. */
 export async function createPromo({ campaign, path }: PlannedPromo, requestId: string = createUuid()): Promise<void> {
   try {

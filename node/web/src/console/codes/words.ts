@@ -33,11 +33,6 @@ export const words = {
   addAccess: t("Add an access code", "인증 코드 추가"),
   addCode: t("Add code", "코드 추가"),
   added: t("The code is added.", "코드를 추가했습니다."),
-  tooManyDates: (max: number, last: string): string =>
-    t(
-      `A code can cover at most ${max} dates. This one will work for the dates up to ${last}.`,
-      `코드는 최대 ${max}개 회차에 적용됩니다. 이 코드는 ${last} 회차까지 사용할 수 있습니다.`,
-    ),
   opens: t("What it opens", "이용 대상"),
   presale: t("Presale", "선예매"),
   nothingToOpen: t(

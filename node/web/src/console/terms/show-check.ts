@@ -15,6 +15,7 @@ import {
 } from "../api/ids";
 import { Refusal, unless } from "../api/problem";
 import { PAGE } from "../api/queries";
+import { checkNotAccess, checkNotPromo } from "../codes/code-requests";
 import type { Form } from "../ui/form";
 import { callForEach } from "./batches";
 import { MINUTE_MS } from "./moments";
@@ -38,13 +39,6 @@ function listIds(form: Form<NewShow>, organiser: string): string[] {
   });
 }
 
-/** Like the node, it ignores case, spaces and hyphens. No call compares a promo code with an access code. */
-const foldCode = (code: string): string =>
-  code
-    .normalize("NFKC")
-    .replace(/[\s\p{Pd}]/gu, "")
-    .toLowerCase();
-
 async function checkCodes({ promos, accesses }: ShowPlan): Promise<void> {
   const codes = accesses.flatMap(each => each.creation.codes);
   for (const [index, { creation, path }] of accesses.entries())
@@ -52,12 +46,12 @@ async function checkCodes({ promos, accesses }: ShowPlan): Promise<void> {
       .validateAccessCodes({ creation, plannedCodes: codes.slice(0, index) })
       .catch(error => Promise.reject(rewordCode(error, path)));
   for (const [index, { campaign, path }] of promos.entries()) {
-    // The seat map has one field for both kinds, and tries an access code first.
-    if (codes.map(foldCode).includes(foldCode(campaign.promoCode))) throw new Refusal(words.promoIsAccess, path);
     await api.coupons
       .validateCampaign({ campaign, plannedCampaigns: promos.slice(0, index).map(each => each.campaign) })
       .catch(error => Promise.reject(rewordCode(error, path)));
   }
+  for (const access of accesses) await checkNotPromo(access);
+  for (const promo of promos) await checkNotAccess(promo, accesses);
 }
 
 async function validate(plan: ShowPlan, { venue }: Place): Promise<ShowPlan> {

@@ -154,10 +154,6 @@ export const words = {
       `‘${allotment}’ 할당분은 이미 일반 전환되어 좌석이 계속 일반 판매됩니다. 좌석을 따로 두려면 이 할당분을 삭제하고 새로 추가하세요.`,
     ),
   codeTaken: t("This code is in use. Choose another.", "이미 사용 중인 코드입니다. 다른 코드를 입력하세요."),
-  promoIsAccess: t(
-    "This is also an access code, so it would give no discount. Choose another code.",
-    "인증 코드와 같아서 할인이 적용되지 않습니다. 다른 코드를 입력하세요.",
-  ),
   promoCodes: t("Promo codes", "할인 코드"),
   addPromo: t("Add a promo code", "할인 코드 추가"),
 
