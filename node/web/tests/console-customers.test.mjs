@@ -376,6 +376,20 @@ test("a refund is followed to its end", async () => {
   assert.deepEqual(page.faults, []);
 });
 
+test("a refund that the provider never makes is ended, and the seat stays sold", async () => {
+  const order = await buy(await open(toss, "stuck", "Stuck"), "gus", [0], `sim.cancel-COMMON_ERROR-always.${randomUUID()}`);
+  const refusal = assert.rejects(toss.api.orders.refundOrder({ name: order.name, requestId: randomUUID() }));
+  const page = await openToss(order.name);
+  await press(page, "Stop waiting for the refund");
+  await page.getByText("the refund counts as failed").waitFor();
+  await press(page, "Stop waiting for the refund");
+  await showsState(page, "Paid");
+  await page.getByText("Staff stopped waiting for a refund of ₩198,000.").waitFor();
+  assert.doesNotMatch(await page.getByRole("main").textContent(), /ENDED_BY_HAND/);
+  await refusal;
+  assert.deepEqual(page.faults, []);
+});
+
 test("a refund by the terms keeps their fee", async () => {
   const refundPolicy = { fee: { case: "feeBasisPoints", value: 1000 } };
   const order = await buy(await open(toss, "fee", "Fee", { refundPolicy }), "finn", [0]);
@@ -388,18 +402,34 @@ test("a refund by the terms keeps their fee", async () => {
   assert.deepEqual(page.faults, []);
 });
 
-test("whoever gives a deposit back says to which account", async () => {
+async function buyByDeposit(id, buyerId) {
   const behaviour = JSON.stringify({ webhooks: { url: toss.webhooks } });
   await fetch(`${toss.provider}/sim/behaviour`, { method: "PATCH", headers: { "content-type": "application/json" }, body: behaviour });
   const paymentKey = `sim.virtual-account.${randomUUID()}`;
-  const order = await buy(await open(toss, "deposit", "Deposit", { depositTtl: { seconds: 3_600n, nanos: 0 } }), "emil", [0], paymentKey);
+  const order = await buy(await open(toss, id, "Deposit", { depositTtl: { seconds: 3_600n, nanos: 0 } }), buyerId, [0], paymentKey);
   await fetch(`${toss.provider}/sim/payments/${paymentKey}/deposit`, { method: "POST" });
   await eventually("deposit", async () => (await toss.api.orders.getOrder({ name: order.name })).state === PAID);
-  const page = await openToss(order.name);
+  return order;
+}
+
+test("whoever gives a deposit back says to which account", async () => {
+  const page = await openToss((await buyByDeposit("deposit", "emil")).name);
   await press(page, "Refund order");
   await fill(page, { "Bank code": "20", "Account number": "123-4567-8901", "Account holder": "Emil" });
   await review(page, "refund-account");
   await press(page, /^Refund ₩/);
+  await showsState(page, "Refunded");
+  assert.deepEqual(page.faults, []);
+});
+
+test("the deposit of a cancelled date goes back once an account is entered", async () => {
+  const order = await buyByDeposit("called-off", "hana");
+  await toss.api.admin.cancelPerformance({ name: "performances/called-off" });
+  const page = await openToss(order.name);
+  await showsState(page, "Refund account required");
+  await press(page, "Enter refund account");
+  await fill(page, { "Bank code": "20", "Account number": "123-4567-8901", "Account holder": "Hana" });
+  await press(page, "Refund to this account");
   await showsState(page, "Refunded");
   assert.deepEqual(page.faults, []);
 });

@@ -61,6 +61,11 @@ function HandBack({ order, date, refund, onLate }: HandBackProps): JSX.Element {
   );
 }
 
+function explainFailure({ amountMinor, failure }: Refund, currency: string): string {
+  const sum = money(amountMinor, currency);
+  return failure.startsWith("ENDED_BY_HAND") ? words.refundEnded(sum) : words.refundFailed(sum, failure);
+}
+
 export function OpenMoney({ order, date }: Props): JSX.Element {
   const [owed, last] = [findOwedRefund(order), order.refunds.at(-1)];
   const [late, setLate] = useState<Refund>();
@@ -76,7 +81,7 @@ export function OpenMoney({ order, date }: Props): JSX.Element {
         <p>{words.depositDue(day(order.depositDeadline, date.timeZone))}</p>
       )}
       {last?.state === Refund_State.FAILED && last.failure !== NOTE && (
-        <p class="danger">{words.refundFailed(money(last.amountMinor, order.currencyCode), last.failure)}</p>
+        <p class="danger">{explainFailure(last, order.currencyCode)}</p>
       )}
     </>
   );

@@ -48,6 +48,8 @@ export const words = {
     t(`The customer cannot ask for a refund: ${cause}.`, `고객은 환불을 신청할 수 없습니다: ${cause}`),
   refundFailed: (sum: string, cause: string): string =>
     t(`A refund of ${sum} has failed: ${cause}`, `${sum} 환불 실패: ${cause}`),
+  refundEnded: (sum: string): string =>
+    t(`Staff stopped waiting for a refund of ${sum}.`, `직원이 ${sum} 환불 대기를 종료했습니다.`),
   needsAccount: t("Refund account required", "환불 계좌 입력 필요"),
   nameAccount: t("Enter refund account", "환불 계좌 입력"),
   sendThere: t("Refund to this account", "이 계좌로 환불"),
