@@ -398,6 +398,18 @@ test("after a sign-in has ended, another person is asked before an unanswered sa
   await shows("Order 1 is complete");
 });
 
+test("another person's unanswered sale can be discarded", async () => {
+  await open({ key: cashierKey });
+  await sellUnheard("A 1", "Max");
+  await page.evaluate(() => sessionStorage.removeItem("earlybird-token"));
+  await enterKey(page, house.firstKey);
+  await press(page, "Discard it");
+  await add("A 2");
+  await press(page, "Hold 1 seat");
+  await pay("₩51,000", "Paid in cash", 1);
+  assert.deepEqual((await listOrders()).map(({ buyerName, seats }) => [buyerName, seats]), [["", [1]]]);
+});
+
 test("a draft, a paused and a cancelled date say so, and only the paused one sells", async () => {
   await open({ key: cashierKey });
   await house.api.admin.pauseSale({ performance });

@@ -292,6 +292,7 @@ test("the search, the door list and the scans reach past one page", async () => 
 
 test("the page says when its figures are stale, and recovers", async () => {
   await open();
+  await shows("0 inside");
   await page.route("**/GetDoorStatus", route => route.abort());
   await shows("may be out of date");
   await scan(await readCode(0));
