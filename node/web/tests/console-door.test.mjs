@@ -345,6 +345,7 @@ test("one pairing serves several dates, warns if it will not last, and is revoke
   const inDays = days => ({ seconds: BigInt(Math.floor(Date.now() / 1000) + days * 86_400) });
   const terms = { displayName: "Encore", venue, currencyCode, prices, startTime: inDays(10), phases: [{ kind: 2, openTime: inDays(-1), closeTime: inDays(9) }] };
   const { name: encore } = await catalog.createPerformance({ performanceId: "encore", performance: terms, requestId: randomUUID() });
+  await page.reload();
   await press("Pair a scanner");
   await page.getByLabel("Name", { exact: true }).fill("North");
   await page.getByLabel(/Encore/).check();

@@ -6,7 +6,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, afterEach, before, test } from "node:test";
 import { Earlybird } from "@earlybird/sdk";
-import { download, fill, follow, loseReplies, openAs, openConsole, openEmptyNode, press, readCsv, review, ZONE } from "./console.mjs";
+import { download, fill, follow, loseReplies, openAs, openConsole, openEmptyNode, press, readCsv, review, waitForSignInPage, ZONE } from "./console.mjs";
 import { eventually, PLANS } from "./house.mjs";
 import { fromNow } from "./inventory.mjs";
 import { load } from "./sources.mjs";
@@ -208,11 +208,7 @@ test("an invited person signs in, and a removal cannot be confirmed until the ac
   await review(page, "staff");
   await press(page, "Remove account");
   await page.getByRole("alert").getByRole("link", { name: "Lee" }).waitFor();
-  await eventually("end of the sign-in", async () => {
-    await kim.reload();
-    await kim.locator("h1").waitFor();
-    return kim.getByText(/The sign-in has ended/).count();
-  });
+  await waitForSignInPage(kim);
 });
 
 test("a key whose reply was lost is listed, and can be revoked", async () => {

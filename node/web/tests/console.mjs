@@ -80,6 +80,13 @@ export async function fill(scope, values) {
   for (const [label, value] of Object.entries(values)) await scope.getByLabel(label).last().fill(value);
 }
 
+/** The notice about an ended sign-in is not looked for: any read may be refused first, and a reload then clears it. */
+export const waitForSignInPage = page =>
+  eventually("end of the sign-in", async () => {
+    await page.reload();
+    return (await page.getByRole("heading", { level: 1 }).first().textContent()) === "Sign in";
+  });
+
 export async function download(page, button) {
   const [file] = await Promise.all([page.waitForEvent("download"), press(page, button)]);
   return file;

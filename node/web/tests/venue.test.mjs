@@ -5,7 +5,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { openPage } from "./browser.mjs";
-import { download, evening, fill, follow, openAs, openConsole, openEmptyNode, press, readCsv } from "./console.mjs";
+import { download, evening, fill, follow, openAs, openConsole, openEmptyNode, press, readCsv, waitForSignInPage } from "./console.mjs";
 import { eventually, PROGRAMS } from "./house.mjs";
 import { startShop } from "./sales.mjs";
 
@@ -194,10 +194,6 @@ test("a theatre is set up, sells, postpones, cancels, admits and cashes up witho
   await manager.goto(`${url}/#/staff`);
   await press(manager, "Remove: =Cashier");
   await press(manager, "Remove account");
-  await eventually("end of the sign-in", async () => {
-    await cashier.reload();
-    await cashier.locator("h1").first().waitFor();
-    return cashier.getByText(/The sign-in has ended/).count();
-  });
+  await waitForSignInPage(cashier);
   assert.deepEqual([...manager.faults, ...cashier.faults], []);
 });
