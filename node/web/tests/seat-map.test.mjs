@@ -226,6 +226,7 @@ test("a seat that was given back a moment ago is left to others, and the page sa
   };
   await hold();
   await press("Release seats");
+  await shows("Find the best 2 seats");
   await hold();
   await shows(/You have just released these seats.+Try again in (1 minute|\d+ seconds)/);
 });
