@@ -3,10 +3,31 @@
 import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
 
-/** It is below the ephemeral ports, which the system may give to another test meanwhile. */
-export const findFreePort = () => new Promise(resolve => {
-  const [probe, port] = [createServer(), randomInt(12_000, 32_000)];
-  probe.once("error", () => resolve(findFreePort())).listen(port, "127.0.0.1", () => probe.close(() => resolve(port)));
+const BLOCK = 50;
+
+/** Null if the port is taken. */
+const listen = port => new Promise(resolve => {
+  const server = createServer().unref();
+  server.once("error", () => resolve(null)).listen(port, "127.0.0.1", () => resolve(server));
 });
+
+/** A process owns a block by listening on its first port, so no other test takes a port while its server is down. */
+async function* listFreePorts() {
+  for (;;) {
+    // Below the ephemeral ports, which the system may give to another test meanwhile.
+    const first = randomInt(12_000 / BLOCK, 32_000 / BLOCK) * BLOCK;
+    if (!(await listen(first))) continue;
+    for (let port = first + 1; port < first + BLOCK; port++) {
+      const probe = await listen(port);
+      if (!probe) continue;
+      await new Promise(resolve => probe.close(resolve));
+      yield port;
+    }
+  }
+}
+
+const ports = listFreePorts();
+
+export const findFreePort = async () => (await ports.next()).value;
 
 export const findFreeAddress = async () => `127.0.0.1:${await findFreePort()}`;
