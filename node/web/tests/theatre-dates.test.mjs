@@ -43,6 +43,7 @@ test("a file with a later start leaves an open sale open", async () => {
   await house.ctl("postpone", date, "--to", `${inDays(100)} 19:30`, "--reason", "A tour");
   assert.doesNotMatch((await apply(100)).stdout, /open-1/);
   await house.api.seating.holdSeats({ performance: date, buyerId: "ann", seats: [0] });
+  await eventually("hold on the seat map", async () => (await house.api.seating.getSeatMap({ performance: date })).counts.held);
   await apply(200);
   const { phases: [phase], startTime } = await read(date);
   assert.deepEqual([phase.openTime, phase.closeTime], [openTime, startTime]);
