@@ -112,6 +112,21 @@ test("whoever does not pay in the provider's window hears why, and can try again
   assert.deepEqual(page.faults, []);
 });
 
+test("a ticket type that is chosen before the page's script arrives gets its price", async () => {
+  const page = await openWithWindow(house.url);
+  await page.getByRole("link", { name: /Late set/ }).click();
+  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
+  let holdBack;
+  const script = new Promise(resolve => (holdBack = resolve));
+  await page.route("**/pay.js", route => holdBack(route));
+  await page.getByRole("button", { name: /^Pay ₩/ }).click();
+  await page.getByLabel("Ticket").first().selectOption("Child: ₩101,000");
+  await (await script).continue();
+  await page.getByRole("button", { name: "Pay ₩301,000" }).click();
+  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
+  await page.context().close();
+});
+
 test("the provider's window opens only once the shop has the guest's address", async context => {
   const folder = await mkdtemp(join(tmpdir(), "earlybird-secret-"));
   await writeFile(join(folder, "secret"), "s".repeat(32));

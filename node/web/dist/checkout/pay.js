@@ -96,3 +96,4 @@ form.element.addEventListener("keydown", (event) => {
 });
 if (form.element.dataset.client && form.amount) payInTossWindow(form, form.element.dataset.client);
 else if (!document.getElementById("stripe")) form.payWith(() => form.element.submit());
+if (form.element.querySelector("[name=ticket] option[selected]:not(:checked)")) showPrice(form);
