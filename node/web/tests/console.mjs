@@ -80,7 +80,7 @@ export async function fill(scope, values) {
   for (const [label, value] of Object.entries(values)) await scope.getByLabel(label).last().fill(value);
 }
 
-/** The notice about an ended sign-in is not looked for: any read may be refused first, and a reload then clears it. */
+/** Waits for the heading, because a reload clears the notice about an ended sign-in. */
 export const waitForSignInPage = page =>
   eventually("end of the sign-in", async () => {
     await page.reload();

@@ -5,7 +5,7 @@ import { createServer } from "node:net";
 
 const BLOCK = 50;
 
-/** Null if the port is taken. */
+/** Returns null if the port is taken. */
 const listen = port => new Promise(resolve => {
   const server = createServer().unref();
   server.once("error", () => resolve(null)).listen(port, "127.0.0.1", () => resolve(server));
@@ -14,7 +14,7 @@ const listen = port => new Promise(resolve => {
 /** A process owns a block by listening on its first port, so no other test takes a port while its server is down. */
 async function* listFreePorts() {
   for (;;) {
-    // Below the ephemeral ports, which the system may give to another test meanwhile.
+    // The blocks are below the ephemeral ports, which the system may give to another test meanwhile.
     const first = randomInt(12_000 / BLOCK, 32_000 / BLOCK) * BLOCK;
     if (!(await listen(first))) continue;
     for (let port = first + 1; port < first + BLOCK; port++) {

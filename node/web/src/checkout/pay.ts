@@ -57,5 +57,5 @@ form.element.addEventListener("keydown", (event: KeyboardEvent): void => {
 if (form.element.dataset.client && form.amount) payInTossWindow(form, form.element.dataset.client);
 else if (!document.getElementById("stripe")) form.payWith(() => form.element.submit());
 
-// On a slow line, the buyer may have chosen before this script arrived.
+// On a slow connection, the buyer can choose a ticket type before this script runs.
 if (form.element.querySelector("[name=ticket] option[selected]:not(:checked)")) void showPrice(form);
