@@ -1,7 +1,7 @@
 //! Access codes, and the buyers who have redeemed them. Each method accepts any spelling of a key that has the same folded form.
 
-pub(crate) mod queries;
 pub(crate) mod redeem;
+pub(crate) mod rows;
 pub(crate) mod spellings;
 
 use std::fmt::{self, Debug};

@@ -1,6 +1,6 @@
 //! Converts between values and columns. A column that cannot be what this program wrote is reported, never guessed at.
 
-use crate::base::error::{Cause, StoreError};
+use crate::base::error::StoreError;
 use crate::base::ids::{Bucket, Epoch};
 use crate::base::requests::RequestId;
 
@@ -51,20 +51,4 @@ pub(crate) fn page_limit(limit: usize) -> i64 {
 /// As signed; a number over `i64::MAX` is larger than any that is stored, and so is `i64::MAX`.
 pub(crate) fn saturating(number: u64) -> i64 {
     i64::try_from(number).unwrap_or(i64::MAX)
-}
-
-/// The database's refusal of a reference to a row that does not exist, or of text that it cannot hold.
-pub(crate) fn store_error(error: sqlx::Error) -> StoreError {
-    match &error {
-        sqlx::Error::Database(refusal) if refusal.is_foreign_key_violation() => {
-            StoreError::Invalid { what: "the venue does not exist".into() }
-        }
-        sqlx::Error::Database(refusal) if refusal.code().is_some_and(|code| code.starts_with("22")) => {
-            StoreError::Invalid { what: refusal.message().into() }
-        }
-        sqlx::Error::ColumnDecode { .. } | sqlx::Error::Decode(_) => {
-            StoreError::Corrupt { what: error.to_string() }
-        }
-        _ => StoreError::Unavailable { source: Cause::Database(error) },
-    }
 }

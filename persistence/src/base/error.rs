@@ -117,6 +117,24 @@ pub enum StoreError {
     },
 }
 
+impl From<sqlx::Error> for StoreError {
+    /// `Invalid` is the database's refusal of a reference to a row that does not exist, or of text that it cannot hold.
+    fn from(error: sqlx::Error) -> Self {
+        match &error {
+            sqlx::Error::Database(refusal) if refusal.is_foreign_key_violation() => {
+                Self::Invalid { what: "the venue does not exist".into() }
+            }
+            sqlx::Error::Database(refusal) if refusal.code().is_some_and(|code| code.starts_with("22")) => {
+                Self::Invalid { what: refusal.message().into() }
+            }
+            sqlx::Error::ColumnDecode { .. } | sqlx::Error::Decode(_) => {
+                Self::Corrupt { what: error.to_string() }
+            }
+            _ => Self::Unavailable { source: Cause::Database(error) },
+        }
+    }
+}
+
 /// Why a store could not be opened.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {

@@ -28,3 +28,12 @@ pub(crate) async fn free_within<T>(limit: Duration, future: impl Future<Output =
     let busy = |_| Cause::Busy { waited_ms: whole_ms(limit) };
     tokio::time::timeout(limit, future).await.map_err(busy)
 }
+
+/// Runs one statement, such as with `fetch_all`, on the named connections.
+macro_rules! run {
+    ($store:ident.$lanes:ident, $query:ident.$fetch:ident) => {
+        on!($store.$lanes, |connection| async { $query.$fetch(connection).await.map_err(StoreError::from) })
+    };
+}
+
+pub(crate) use run;

@@ -1,6 +1,6 @@
 //! Statements about the order of commits, which both databases read the same way.
 
-use crate::base::columns::{saturating, store_error, unsigned};
+use crate::base::columns::{saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{CouponId, PerformanceId, Sequence, UnixMillis};
 use crate::commits::{CommitPlace, CommittedRow, PEOPLE, PersonChange};
@@ -112,9 +112,9 @@ macro_rules! commit_queries {
             query: sqlx::query::Query<'q, $database, impl sqlx::IntoArguments<'q, $database> + 'q>,
             by: &str,
         ) -> Result<u64, StoreError> {
-            let mut transaction = sqlx::Connection::begin(connection).await.map_err(store_error)?;
+            let mut transaction = sqlx::Connection::begin(connection).await?;
             let changed = execute_with_cause(&mut transaction, query, by).await?;
-            transaction.commit().await.map_err(store_error)?;
+            transaction.commit().await?;
             Ok(changed)
         }
 
@@ -132,7 +132,7 @@ macro_rules! commit_queries {
                 .bind(sold_after.performance.as_str())
                 .bind(saturating(sold_after.first.0))
                 .bind(saturating(before));
-            let sold = query.fetch_all(&mut *connection).await.map_err(store_error)?;
+            let sold = query.fetch_all(&mut *connection).await?;
             let sold = sold.into_iter().map(read_committed).collect::<Result<Vec<_>, _>>()?;
 
             // 2. Rows of the outbox. Those without the number of a commit are of the past.
@@ -140,7 +140,7 @@ macro_rules! commit_queries {
                 .bind(saturating(after.commit.max(1)))
                 .bind(if is_told { saturating(after.first.0) } else { 0 })
                 .bind(saturating(before));
-            let told = query.fetch_all(&mut *connection).await.map_err(store_error)?;
+            let told = query.fetch_all(&mut *connection).await?;
             if told.is_empty() && !is_told {
                 return Ok(sold);
             }
@@ -166,7 +166,7 @@ macro_rules! commit_queries {
                     .bind(performance.as_str())
                     .bind(saturating(sequence.0))
                     .bind(saturating(before));
-                let rows = query.fetch_all(&mut *connection).await.map_err(store_error)?;
+                let rows = query.fetch_all(&mut *connection).await?;
                 if !rows.is_empty() {
                     return rows.into_iter().map(read_committed).collect();
                 }
@@ -175,7 +175,7 @@ macro_rules! commit_queries {
             let query = sqlx::query_as(include_str!("../../sql/shared/past_outbox_rows.sql"))
                 .bind(if is_told && sequence.0 > 0 { saturating(sequence.0) } else { i64::MIN })
                 .bind(saturating(before));
-            query.fetch_all(connection).await.map_err(store_error)?.into_iter().map(read_outbox).collect()
+            query.fetch_all(connection).await?.into_iter().map(read_outbox).collect()
         }
 
         pub(crate) async fn committed_row(
@@ -186,18 +186,13 @@ macro_rules! commit_queries {
             if place.performance.as_str() == PEOPLE {
                 let query =
                     sqlx::query_as(include_str!("../../sql/shared/outbox_row.sql")).bind(commit).bind(first);
-                return query
-                    .fetch_optional(connection)
-                    .await
-                    .map_err(store_error)?
-                    .map(read_outbox)
-                    .transpose();
+                return query.fetch_optional(connection).await?.map(read_outbox).transpose();
             }
             let query = sqlx::query_as(include_str!("../../sql/shared/committed_row.sql"))
                 .bind(commit)
                 .bind(place.performance.as_str())
                 .bind(first);
-            query.fetch_optional(connection).await.map_err(store_error)?.map(read_committed).transpose()
+            query.fetch_optional(connection).await?.map(read_committed).transpose()
         }
     };
 }
@@ -215,8 +210,8 @@ pub(crate) mod postgres {
         by: &str,
     ) -> Result<u64, StoreError> {
         let cause = sqlx::query(include_str!("../../sql/postgres/name_cause.sql")).bind(by);
-        cause.execute(&mut *transaction).await.map_err(store_error)?;
-        Ok(query.execute(transaction).await.map_err(store_error)?.rows_affected())
+        cause.execute(&mut *transaction).await?;
+        Ok(query.execute(transaction).await?.rows_affected())
     }
 }
 
@@ -232,10 +227,10 @@ pub(crate) mod sqlite {
         query: sqlx::query::Query<'q, sqlx::Sqlite, impl sqlx::IntoArguments<'q, sqlx::Sqlite> + 'q>,
         by: &str,
     ) -> Result<u64, StoreError> {
-        let changed = query.execute(&mut *transaction).await.map_err(store_error)?.rows_affected();
+        let changed = query.execute(&mut *transaction).await?.rows_affected();
         let cause =
             sqlx::query(include_str!("../../sql/sqlite/name_cause.sql")).bind(by).bind(saturating(changed));
-        cause.execute(transaction).await.map_err(store_error)?;
+        cause.execute(transaction).await?;
         Ok(changed)
     }
 }

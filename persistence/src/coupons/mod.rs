@@ -1,7 +1,6 @@
 //! Coupons and the campaigns that they come from.
 
 pub(crate) mod issue;
-pub(crate) mod queries;
 pub(crate) mod rows;
 
 use std::fmt::Debug;

@@ -1,5 +1,7 @@
 //! Coupons and campaigns between columns and rows.
 
+use std::collections::HashMap;
+
 use bytes::Bytes;
 use serde_json::json;
 
@@ -225,4 +227,32 @@ pub(crate) fn changes(plans: &[CouponPlan<'_>]) -> String {
 /// A request id in hexadecimal digits: JSON has no bytes.
 pub(crate) fn hexadecimal(RequestId(bytes): RequestId) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+/// What is told of each wish, now that what was granted is written.
+pub(crate) fn outcomes(
+    batch: &IssueBatch,
+    returns_on_refund: bool,
+    verdicts: Vec<Verdict>,
+    ids: &HashMap<(String, String), CouponId>,
+) -> Vec<IssueOutcome> {
+    let mut told: Vec<IssueOutcome> = Vec::with_capacity(verdicts.len());
+    for (wish, verdict) in batch.wishes.iter().zip(verdicts) {
+        let outcome = match verdict {
+            Verdict::Done(outcome) => outcome,
+            Verdict::As(place) => match &told[place] {
+                IssueOutcome::Issued(row) => IssueOutcome::Repeated(row.clone()),
+                other => other.clone(),
+            },
+            Verdict::Issue => {
+                let key = (wish.member.as_str().to_owned(), wish.occasion.to_string());
+                // What was left out met its request id under another campaign, in a transaction at the same time.
+                ids.get(&key).map_or(IssueOutcome::RequestIdReused, |id| {
+                    IssueOutcome::Issued(Box::new(issued(batch, returns_on_refund, wish, *id)))
+                })
+            }
+        };
+        told.push(outcome);
+    }
+    told
 }

@@ -1,7 +1,7 @@
 //! Statements that read journals and snapshots, for both databases.
 
 use super::snapshot_rows;
-use crate::base::columns::{page_limit, saturating, store_error};
+use crate::base::columns::{page_limit, saturating};
 use crate::base::error::StoreError;
 use crate::base::ids::{Bucket, PerformanceId, Sequence};
 use crate::catalog::AwakePerformances;
@@ -23,8 +23,7 @@ macro_rules! journal_queries {
                 .bind(saturating(first))
                 .bind(saturating(first).saturating_add(page_limit(limit)))
                 .fetch_all(connection)
-                .await
-                .map_err(store_error)?;
+                .await?;
             read_rows(found, performance, after)
         }
 
@@ -38,7 +37,7 @@ macro_rules! journal_queries {
                 .bind(performance.as_str())
                 .bind(saturating(after.0))
                 .bind(saturating(last.0));
-            let found = query.fetch_all(connection).await.map_err(store_error)?;
+            let found = query.fetch_all(connection).await?;
             found.into_iter().map(|columns| snapshot_rows::state_hash(columns, performance)).collect()
         }
 
@@ -48,12 +47,7 @@ macro_rules! journal_queries {
         ) -> Result<Option<SnapshotRow>, StoreError> {
             let query = sqlx::query_as(include_str!("../../sql/shared/latest_snapshot.sql"))
                 .bind(performance.as_str());
-            query
-                .fetch_optional(connection)
-                .await
-                .map_err(store_error)?
-                .map(snapshot_rows::snapshot)
-                .transpose()
+            query.fetch_optional(connection).await?.map(snapshot_rows::snapshot).transpose()
         }
 
         pub(crate) async fn awake_performances(
@@ -68,7 +62,7 @@ macro_rules! journal_queries {
                 .bind(page_limit(limit))
                 .bind(wanted)
                 .bind(vec![1_u8]);
-            Ok(snapshot_rows::awake_performances(query.fetch_all(connection).await.map_err(store_error)?))
+            Ok(snapshot_rows::awake_performances(query.fetch_all(connection).await?))
         }
     };
 }

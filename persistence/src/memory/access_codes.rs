@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 
-use crate::access_codes::queries::{judge_creation, resolve_codes};
 use crate::access_codes::redeem::decide_uses;
+use crate::access_codes::rows::{judge_creation, resolve_codes};
 use crate::access_codes::spellings::Spellings;
 use crate::access_codes::{
     AccessCodeKey, AccessCodeRow, AccessCodeStore, AccessCodeUse, AccessCodeVerdict, AccessCodesOutcome,

@@ -9,8 +9,7 @@ use crate::base::ids::{BuyerId, CampaignId, CouponId, UnixMillis};
 use crate::base::requests::{CreateOutcome, Fingerprint, RequestId};
 use crate::commits::PersonChange;
 use crate::coupons::issue::{Before, Verdict, decide};
-use crate::coupons::queries::outcomes;
-use crate::coupons::rows::{check_batch, issued};
+use crate::coupons::rows::{check_batch, issued, outcomes};
 use crate::coupons::{
     CampaignRow, CouponRow, CouponState, CouponStore, HoldToken, IssueBatch, IssueOutcome, NewCampaign,
 };

@@ -13,7 +13,7 @@ use crate::receivers::{DELIVERIES_MAX, DeliveryRow, DeliveryState, ReceiverRow, 
 use super::MemoryStore;
 use super::pages::{take_page, take_sorted_page};
 
-/// As in `receivers/queries.rs`.
+/// As in `shared/receivers.rs`.
 const DELIVERY_KNOWN_MS: u64 = 30 * 24 * 3_600_000;
 
 #[derive(Clone)]

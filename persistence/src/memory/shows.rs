@@ -13,7 +13,7 @@ use crate::shows::{LISTED_SALES_MAX, ListedSaleRow, ListingCursor, ShowChange, S
 use super::MemoryStore;
 use super::pages::take_sorted_page;
 
-/// As in `shows/queries.rs`.
+/// As in `shared/shows.rs`.
 const REQUEST_KNOWN_MS: u64 = 24 * 3_600_000;
 
 #[derive(Clone, Default)]

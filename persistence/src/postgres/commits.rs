@@ -3,9 +3,10 @@
 use async_trait::async_trait;
 
 use super::{PostgresStore, on};
-use crate::base::columns::{store_error, unsigned};
+use crate::base::columns::unsigned;
 use crate::base::error::StoreError;
 use crate::base::ids::{PerformanceId, Sequence};
+use crate::base::wait::run;
 use crate::commits::queries::postgres as queries;
 use crate::commits::{CommitPlace, CommitStore, CommittedRow};
 
@@ -21,14 +22,11 @@ impl PostgresStore {
             return Ok(rows);
         }
         let query = sqlx::query_scalar("SELECT current_setting('synchronous_standby_names') <> ''");
-        let has_standbys: bool =
-            on!(self.readers, |connection| async { query.fetch_one(connection).await.map_err(store_error) })?;
+        let has_standbys: bool = run!(self.readers, query.fetch_one)?;
         if has_standbys {
             // With a connection of the workers: whoever reads takes no place of an append.
             let query = sqlx::query(include_str!("../../sql/postgres/confirm_commits.sql"));
-            on!(self.workers, |connection| async {
-                query.execute(connection).await.map(drop).map_err(store_error)
-            })?;
+            run!(self.workers, query.execute).map(drop)?;
         }
         Ok(rows.into_iter().map(|row| self.mark_era(row)).collect())
     }
@@ -38,15 +36,13 @@ impl PostgresStore {
 impl CommitStore for PostgresStore {
     async fn next_commit(&self) -> Result<u64, StoreError> {
         let query = sqlx::query_scalar(include_str!("../../sql/postgres/next_commit.sql"));
-        let next =
-            on!(self.readers, |connection| async { query.fetch_one(connection).await.map_err(store_error) })?;
+        let next = run!(self.readers, query.fetch_one)?;
         unsigned(next, "the next commit")
     }
 
     async fn behind_last_commit(&self) -> Result<u64, StoreError> {
         let query = sqlx::query_scalar(include_str!("../../sql/postgres/behind_last_commit.sql"));
-        let behind =
-            on!(self.readers, |connection| async { query.fetch_one(connection).await.map_err(store_error) })?;
+        let behind = run!(self.readers, query.fetch_one)?;
         unsigned(behind, "the last commit")
     }
 

@@ -31,11 +31,13 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use async_trait::async_trait;
 
-use crate::base::columns::{store_error, unsigned};
+use self::lanes::Lanes;
+use self::session::Role;
+use crate::base::columns::unsigned;
 use crate::base::error::{AppendError, Cause, OpenError, StoreError};
 use crate::base::ids::{Bucket, Epoch, Incarnation, PerformanceId, RoomLogId, Sequence, UnixMillis};
 use crate::base::options::{StoreOptions, whole_ms};
-use crate::base::wait::answer_within;
+use crate::base::wait::{answer_within, run};
 use crate::catalog::AwakePerformances;
 use crate::clock::ClockStore;
 use crate::journal::JournalStore;
@@ -46,9 +48,6 @@ use crate::journal::queries::postgres as queries;
 use crate::store::Store;
 use crate::waiting_rooms::RoomBatch;
 use crate::waiting_rooms::queries::{RoomAppend, postgres as rooms};
-
-use self::lanes::Lanes;
-use self::session::Role;
 
 /// Connections for the leases of other nodes and the view of the cluster. Their own, so that no failover waits for an append or an import.
 const LEASE_CONNECTIONS: usize = 2;
@@ -83,7 +82,8 @@ macro_rules! on {
         let unavailable = |source| StoreError::Unavailable { source };
         let mut lane = $store.$lanes.acquire().await.map_err(unavailable)?;
         let $connection = lane.connection().map_err(unavailable)?;
-        let answered = $crate::base::wait::answer_within($store.options.call_timeout, $call).await;
+        let answered: Result<Result<_, StoreError>, _> =
+            $crate::base::wait::answer_within($store.options.call_timeout, $call).await;
         lane.settle(answered.map_err(unavailable).flatten())
     }};
 }
@@ -197,8 +197,7 @@ impl fmt::Debug for PostgresStore {
 impl ClockStore for PostgresStore {
     async fn now(&self) -> Result<UnixMillis, StoreError> {
         let query = sqlx::query_scalar(include_str!("../../sql/postgres/now.sql"));
-        let now =
-            on!(self.readers, |connection| async { query.fetch_one(connection).await.map_err(store_error) })?;
+        let now = run!(self.readers, query.fetch_one)?;
         Ok(UnixMillis(unsigned(now, "the clock")?))
     }
 }
@@ -220,7 +219,7 @@ impl JournalStore for PostgresStore {
         self.end_lost().await?;
         let asked = performances.iter().map(PerformanceId::as_str).collect();
         let heads = on!(self.readers, |connection| async {
-            append::heads(connection, asked).await.map_err(store_error)
+            append::heads(connection, asked).await.map_err(StoreError::from)
         })?;
         Ok(performances.iter().cloned().zip(heads).collect())
     }
@@ -229,9 +228,7 @@ impl JournalStore for PostgresStore {
         // A call before this one may still wait for its standby: it would keep a server process for ever.
         self.end_lost().await?;
         let query = sqlx::query(include_str!("../../sql/postgres/confirm_commits.sql"));
-        on!(self.writers, |connection| async {
-            query.execute(connection).await.map(drop).map_err(store_error)
-        })
+        run!(self.writers, query.execute).map(drop)
     }
 
     fn promotions(&self) -> u64 {

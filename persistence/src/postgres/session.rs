@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use sqlx::{Executor as _, PgConnection, Row as _};
 
-use crate::base::columns::{saturating, store_error};
+use crate::base::columns::saturating;
 use crate::base::error::StoreError;
 use crate::base::options::{StoreOptions, whole_ms};
 
@@ -88,5 +88,5 @@ pub(super) async fn end_backends(
         .bind(lost.iter().map(|backend| backend.lock_key).collect::<Vec<_>>())
         .fetch_one(connection)
         .await
-        .map_err(store_error)
+        .map_err(StoreError::from)
 }

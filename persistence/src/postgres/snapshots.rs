@@ -17,10 +17,10 @@ use tokio::time::sleep;
 
 use super::errors::append_error;
 use super::{PostgresStore, fenced, on};
-use crate::base::columns::{corrupt, saturating, store_error};
+use crate::base::columns::{corrupt, saturating};
 use crate::base::error::{AppendError, StoreError};
 use crate::base::ids::{Form, Incarnation, PerformanceId};
-use crate::base::wait::answer_within;
+use crate::base::wait::{answer_within, run};
 use crate::journal::batch::SnapshotRow;
 use crate::journal::bodies::names_in;
 use crate::journal::hashes::Hash;
@@ -124,8 +124,7 @@ impl PostgresStore {
 
     /// Runs a statement, and pauses if it has changed something. Returns whether it has.
     async fn change_part(&self, query: Query<'_, sqlx::Postgres, PgArguments>) -> Result<bool, StoreError> {
-        let done =
-            on!(self.workers, |connection| async { query.execute(connection).await.map_err(store_error) })?;
+        let done = run!(self.workers, query.execute)?;
         let has_changed = done.rows_affected() > 0;
         if has_changed {
             sleep(PAUSE).await;
@@ -163,9 +162,7 @@ impl PostgresStore {
                 .bind(row.performance.as_str())
                 .bind(row.sequence.0.cast_signed())
                 .bind(number);
-            let found: Option<Vec<u8>> = on!(self.readers, |connection| async {
-                query.fetch_optional(connection).await.map_err(store_error)
-            })?;
+            let found: Option<Vec<u8>> = run!(self.readers, query.fetch_optional)?;
             let Some(part) = found else { return Ok(None) };
             body.extend_from_slice(&part);
             if part.len() < PART_BYTES {

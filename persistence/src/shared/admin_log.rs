@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 
 use crate::admin_log::{AdminCallRow, AdminLogStore};
-use crate::base::columns::{page_limit, saturating, store_error, unsigned};
+use crate::base::columns::{page_limit, saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::UnixMillis;
 

@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 
 use crate::ballots::{ApplicationRow, BallotRow, BallotStore, WinPlace, WinRow};
-use crate::base::columns::{corrupt, page_limit, saturating, store_error, unsigned};
+use crate::base::columns::{corrupt, page_limit, saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, UnixMillis};
 use crate::base::json_rows::encode_rows;

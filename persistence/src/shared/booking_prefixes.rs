@@ -2,7 +2,6 @@
 
 use async_trait::async_trait;
 
-use crate::base::columns::store_error;
 use crate::base::error::StoreError;
 use crate::base::ids::PerformanceId;
 use crate::booking_prefixes::BookingPrefixStore;

@@ -1,49 +1,66 @@
 //! Venues and performances.
 
 use async_trait::async_trait;
-use sqlx::Row as _;
+use sqlx::{Connection as _, Row as _};
 
-use crate::base::columns::{page_limit, saturating, store_error};
+use crate::admin_changes::queries;
+use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating};
 use crate::base::error::StoreError;
 use crate::base::ids::{PerformanceId, UnixMillis, VenueId};
 use crate::base::json_rows::encode_rows;
-use crate::base::requests::CreateOutcome;
+use crate::base::requests::{CreateOutcome, RequestId};
 use crate::catalog::{
     CancellationRow, CatalogStore, CurrentPerformance, NewPerformance, NewVenue, PerformanceChangesRow,
     PerformanceEnd, PerformanceRow, VenueRow, rows,
 };
 use crate::shared::replays::confirm_earlier;
 
-/// A performance is created under the lock of its venue, which is taken by the statements that change venues.
-mod queries {
-    pub(super) mod postgres {
-        pub(crate) use crate::admin_changes::queries::postgres::create_performance_at_venue;
-        pub(crate) use crate::catalog::queries::postgres::*;
-    }
-    pub(super) mod sqlite {
-        pub(crate) use crate::admin_changes::queries::sqlite::create_performance_at_venue;
-        pub(crate) use crate::catalog::queries::sqlite::*;
-    }
-}
-
 for_both_stores!(
     #[async_trait]
     impl CatalogStore for SqlStore {
-        async fn create_venue(&self, venue: &NewVenue) -> Result<CreateOutcome<VenueRow>, StoreError> {
-            let outcome = on!(self.writers, |connection| queries::create_venue(connection, venue))?;
+        async fn create_venue(&self, new: &NewVenue) -> Result<CreateOutcome<VenueRow>, StoreError> {
+            let outcome = on!(self.writers, |connection| async {
+                let done = sqlx::query(include_str!("../../sql/shared/create_venue.sql"))
+                    .bind(new.id.as_str())
+                    .bind(&new.request_id.0[..])
+                    .bind(new.fingerprint.0.cast_signed())
+                    .bind(&*new.display_name)
+                    .bind(&new.body[..])
+                    .bind(&new.areas[..])
+                    .bind(saturating(new.created_at.0))
+                    .execute(&mut *connection)
+                    .await?;
+                if done.rows_affected() == 1 {
+                    return Ok(CreateOutcome::Created);
+                }
+                let RequestId(request_id) = new.request_id;
+                let sql = include_str!("../../sql/shared/venue_by_request.sql");
+                let earlier = sqlx::query_as(sql).bind(&request_id[..]).fetch_optional(connection).await?;
+                Ok(match earlier.map(rows::venue).transpose()? {
+                    Some(row) if row.fingerprint == new.fingerprint => CreateOutcome::Replayed(row),
+                    Some(_) => CreateOutcome::RequestIdReused,
+                    None => CreateOutcome::AlreadyExists,
+                })
+            })?;
             confirm_earlier(self, outcome).await
         }
 
         async fn venue(&self, id: &VenueId) -> Result<Option<VenueRow>, StoreError> {
-            on!(self.readers, |connection| queries::venue(connection, id))
+            let query = sqlx::query_as(include_str!("../../sql/shared/venue.sql")).bind(id.as_str());
+            run!(self.readers, query.fetch_optional)?.map(rows::venue).transpose()
         }
 
         async fn put_venue_summary(&self, id: &VenueId, body: &[u8]) -> Result<(), StoreError> {
-            on!(self.workers, |connection| queries::put_venue_summary(connection, id, body))
+            let query = sqlx::query(include_str!("../../sql/shared/put_venue_summary.sql"))
+                .bind(id.as_str())
+                .bind(body);
+            run!(self.workers, query.execute).map(drop)
         }
 
         async fn venue_summary(&self, id: &VenueId) -> Result<Option<Vec<u8>>, StoreError> {
-            on!(self.readers, |connection| queries::venue_summary(connection, id))
+            let query =
+                sqlx::query_scalar(include_str!("../../sql/shared/venue_summary.sql")).bind(id.as_str());
+            run!(self.readers, query.fetch_optional)
         }
 
         async fn list_venues(
@@ -51,22 +68,35 @@ for_both_stores!(
             after: Option<&VenueId>,
             limit: usize,
         ) -> Result<Vec<VenueId>, StoreError> {
-            on!(self.readers, |connection| queries::list_venues(connection, after, limit))
+            let query = sqlx::query_scalar::<_, String>(include_str!("../../sql/shared/list_venues.sql"))
+                .bind(after.map_or("", VenueId::as_str))
+                .bind(page_limit(limit));
+            Ok(run!(self.readers, query.fetch_all)?.into_iter().map(Into::into).collect())
         }
 
+        /// Creates a performance, unless its venue was deleted.
         async fn create_performance(
             &self,
-            performance: &NewPerformance,
+            new: &NewPerformance,
         ) -> Result<CreateOutcome<PerformanceRow>, StoreError> {
-            let outcome = on!(self.writers, |connection| queries::create_performance_at_venue(
-                connection,
-                performance
-            ))?;
+            let outcome = on!(self.writers, |connection| async {
+                let mut transaction = connection.begin().await?;
+                let outcome = create_performance(&mut transaction, new).await?;
+                // The new row holds its venue. Who deletes that has done so before, which is seen here, or waits, and finds the performance.
+                let changes = queries::venue_changes(&mut transaction, &new.venue, &new.venue).await?;
+                if outcome == CreateOutcome::Created && changes.iter().any(|venue| venue.is_deleted) {
+                    transaction.rollback().await?;
+                    return Err(StoreError::Invalid { what: "the venue was deleted".into() });
+                }
+                transaction.commit().await?;
+                Ok(outcome)
+            })?;
             confirm_earlier(self, outcome).await
         }
 
         async fn performance(&self, id: &PerformanceId) -> Result<Option<PerformanceRow>, StoreError> {
-            on!(self.readers, |connection| queries::performance(connection, id))
+            let query = sqlx::query_as(include_str!("../../sql/shared/performance.sql")).bind(id.as_str());
+            run!(self.readers, query.fetch_optional)?.map(rows::performance).transpose()
         }
 
         async fn list_performances(
@@ -74,7 +104,10 @@ for_both_stores!(
             after: Option<&PerformanceId>,
             limit: usize,
         ) -> Result<Vec<PerformanceRow>, StoreError> {
-            on!(self.readers, |connection| queries::list_performances(connection, after, limit))
+            let query = sqlx::query_as(include_str!("../../sql/shared/list_performances.sql"))
+                .bind(after.map_or("", PerformanceId::as_str))
+                .bind(page_limit(limit));
+            run!(self.readers, query.fetch_all)?.into_iter().map(rows::performance).collect()
         }
 
         async fn list_current_performances(
@@ -88,13 +121,11 @@ for_both_stores!(
                 .bind(after.map_or("", PerformanceId::as_str))
                 .bind(page_limit(limit));
             let read = |row: SqlRow| {
-                let number = |column: &str| row.try_get(column).map(i64::unsigned_abs).map_err(store_error);
+                let number =
+                    |column: &str| row.try_get(column).map(i64::unsigned_abs).map_err(StoreError::from);
                 Ok(CurrentPerformance {
-                    row: rows::performance(sqlx::FromRow::from_row(&row).map_err(store_error)?)?,
-                    changes: row
-                        .try_get::<Option<Vec<u8>>, _>("changes")
-                        .map_err(store_error)?
-                        .map(Into::into),
+                    row: rows::performance(sqlx::FromRow::from_row(&row)?)?,
+                    changes: row.try_get::<Option<Vec<u8>>, _>("changes")?.map(Into::into),
                     end: PerformanceEnd {
                         at: UnixMillis(number("ends_at_ms")?),
                         revision: number("revision")?,
@@ -116,7 +147,12 @@ for_both_stores!(
         }
 
         async fn note_cancellation(&self, row: &CancellationRow) -> Result<(), StoreError> {
-            on!(self.workers, |connection| queries::note_cancellation(connection, row))
+            let query = sqlx::query(include_str!("../../sql/shared/note_cancellation.sql"))
+                .bind(row.performance.as_str())
+                .bind(saturating(row.cancelled_at.0))
+                .bind(&*row.cancelled_by)
+                .bind(&*row.reason);
+            run!(self.workers, query.execute).map(drop)
         }
 
         async fn cancellations(
@@ -124,7 +160,11 @@ for_both_stores!(
             first: &PerformanceId,
             last: &PerformanceId,
         ) -> Result<Vec<CancellationRow>, StoreError> {
-            on!(self.readers, |connection| queries::cancellations(connection, first, last))
+            let query = sqlx::query_as(include_str!("../../sql/shared/cancellations.sql"))
+                .bind(first.as_str())
+                .bind(last.as_str())
+                .bind(page_limit(PAGE_ROWS_MAX));
+            run!(self.readers, query.fetch_all)?.into_iter().map(rows::cancellation).collect()
         }
 
         async fn performance_changes(
@@ -132,7 +172,39 @@ for_both_stores!(
             first: &PerformanceId,
             last: &PerformanceId,
         ) -> Result<Vec<PerformanceChangesRow>, StoreError> {
-            on!(self.readers, |connection| queries::performance_changes(connection, first, last))
+            let query = sqlx::query_as(include_str!("../../sql/shared/performance_changes.sql"))
+                .bind(first.as_str())
+                .bind(last.as_str())
+                .bind(page_limit(PAGE_ROWS_MAX));
+            let found = run!(self.readers, query.fetch_all)?;
+            Ok(found.into_iter().map(rows::performance_changes).collect())
         }
+    }
+
+    async fn create_performance(
+        connection: &mut SqlConnection,
+        new: &NewPerformance,
+    ) -> Result<CreateOutcome<PerformanceRow>, StoreError> {
+        let done = sqlx::query(include_str!("../../sql/shared/create_performance.sql"))
+            .bind(new.id.as_str())
+            .bind(i32::from(new.bucket.number()))
+            .bind(new.venue.as_str())
+            .bind(&new.request_id.0[..])
+            .bind(new.fingerprint.0.cast_signed())
+            .bind(&new.body[..])
+            .bind(saturating(new.created_at.0))
+            .execute(&mut *connection)
+            .await?;
+        if done.rows_affected() == 1 {
+            return Ok(CreateOutcome::Created);
+        }
+        let RequestId(request_id) = new.request_id;
+        let sql = include_str!("../../sql/shared/performance_by_request.sql");
+        let earlier = sqlx::query_as(sql).bind(&request_id[..]).fetch_optional(connection).await?;
+        Ok(match earlier.map(rows::performance).transpose()? {
+            Some(row) if row.fingerprint == new.fingerprint => CreateOutcome::Replayed(row),
+            Some(_) => CreateOutcome::RequestIdReused,
+            None => CreateOutcome::AlreadyExists,
+        })
     }
 );

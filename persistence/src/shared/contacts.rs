@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 use earlybird_text::contacts::email_key;
 
-use crate::base::columns::{page_limit, saturating, store_error, unsigned};
+use crate::base::columns::{page_limit, saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, UnixMillis};
 use crate::base::json_rows::encode_rows;

@@ -1,29 +1,64 @@
-//! Coupons and campaigns.
+//! Coupons and campaigns. Lists go in as one JSON array, which both databases can take apart.
+
+use std::collections::{BTreeSet, HashMap};
 
 use async_trait::async_trait;
+use earlybird_text::codes::fold_code_key;
+use serde_json::json;
+use sqlx::Connection as _;
 
+use crate::base::columns::{page_limit, saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, CampaignId, CouponId, UnixMillis};
 use crate::base::requests::{CreateOutcome, RequestId};
-use crate::coupons::queries;
+use crate::commits::queries;
+use crate::coupons::issue::{Before, Verdict, decide};
+use crate::coupons::rows::outcomes;
 use crate::coupons::{CampaignRow, CouponRow, CouponStore, HoldToken, IssueBatch, IssueOutcome, NewCampaign};
+use crate::coupons::{CouponState, rows};
 
 for_both_stores!(
     #[async_trait]
     impl CouponStore for SqlStore {
-        async fn create_campaign(
-            &self,
-            campaign: &NewCampaign,
-        ) -> Result<CreateOutcome<CampaignRow>, StoreError> {
-            on!(self.workers, |connection| queries::create_campaign(connection, campaign))
+        async fn create_campaign(&self, new: &NewCampaign) -> Result<CreateOutcome<CampaignRow>, StoreError> {
+            on!(self.workers, |connection| async {
+                let optional = |number: Option<u64>| number.map(saturating);
+                let done = sqlx::query(include_str!("../../sql/shared/create_campaign.sql"))
+                    .bind(new.id.as_str())
+                    .bind(&new.request_id.0[..])
+                    .bind(new.fingerprint.0.cast_signed())
+                    .bind(&*new.display_name)
+                    .bind(&new.terms[..])
+                    .bind(optional(new.stock))
+                    .bind(new.per_member_max.map(i64::from))
+                    .bind(saturating(new.opens_at.0))
+                    .bind(optional(new.ends_at.map(|at| at.0)))
+                    .bind(new.returns_on_refund)
+                    .bind(new.is_birthday)
+                    .bind(saturating(new.created_at.0))
+                    .bind(new.promo_key.as_deref())
+                    .execute(&mut *connection)
+                    .await?;
+                if done.rows_affected() == 1 {
+                    return Ok(CreateOutcome::Created);
+                }
+                Ok(match campaign_by_request(connection, new.request_id).await? {
+                    Some(row) if row.campaign.fingerprint == new.fingerprint => CreateOutcome::Replayed(row),
+                    Some(_) => CreateOutcome::RequestIdReused,
+                    None => CreateOutcome::AlreadyExists,
+                })
+            })
         }
 
         async fn campaign(&self, id: &CampaignId) -> Result<Option<CampaignRow>, StoreError> {
-            on!(self.readers, |connection| queries::campaign(connection, id))
+            let query = sqlx::query_as(include_str!("../../sql/shared/campaign.sql")).bind(id.as_str());
+            run!(self.readers, query.fetch_optional)?.map(rows::campaign).transpose()
         }
 
         async fn campaign_by_promo_key(&self, key: &str) -> Result<Option<CampaignRow>, StoreError> {
-            on!(self.readers, |connection| queries::campaign_by_promo_key(connection, key))
+            let sql = include_str!(concat!("../../sql/", dialect!(), "/campaign_by_promo_key.sql"));
+            let query = sqlx::query_as(sql).bind(key).bind(fold_code_key(key));
+            run!(self.readers, query.fetch_optional)?.map(rows::campaign).transpose()
         }
 
         async fn list_campaigns(
@@ -31,7 +66,10 @@ for_both_stores!(
             after: Option<&CampaignId>,
             limit: usize,
         ) -> Result<Vec<CampaignRow>, StoreError> {
-            on!(self.readers, |connection| queries::list_campaigns(connection, after, limit))
+            let query = sqlx::query_as(include_str!("../../sql/shared/list_campaigns.sql"))
+                .bind(after.map_or("", CampaignId::as_str))
+                .bind(page_limit(limit));
+            run!(self.readers, query.fetch_all)?.into_iter().map(rows::campaign).collect()
         }
 
         async fn birthday_campaigns(
@@ -40,27 +78,35 @@ for_both_stores!(
             after: Option<&CampaignId>,
             limit: usize,
         ) -> Result<Vec<CampaignRow>, StoreError> {
-            on!(self.readers, |connection| queries::birthday_campaigns(connection, now, after, limit))
+            let query = sqlx::query_as(include_str!("../../sql/shared/birthday_campaigns.sql"))
+                .bind(saturating(now.0))
+                .bind(after.map_or("", CampaignId::as_str))
+                .bind(page_limit(limit));
+            run!(self.readers, query.fetch_all)?.into_iter().map(rows::campaign).collect()
         }
 
         async fn campaign_by_request(&self, request: RequestId) -> Result<Option<CampaignRow>, StoreError> {
-            on!(self.readers, |connection| queries::campaign_by_request(connection, request))
+            on!(self.readers, |connection| campaign_by_request(connection, request))
         }
 
         async fn campaign_of_claim(&self, request: RequestId) -> Result<Option<CampaignId>, StoreError> {
-            on!(self.readers, |connection| queries::campaign_of_claim(connection, request))
+            let sql = include_str!("../../sql/shared/campaign_of_claim.sql");
+            let query = sqlx::query_scalar::<_, String>(sql).bind(&request.0[..]);
+            Ok(run!(self.readers, query.fetch_optional)?.map(Into::into))
         }
 
         async fn issue_coupons(&self, batch: &IssueBatch) -> Result<Vec<IssueOutcome>, StoreError> {
-            on!(self.workers, |connection| queries::issue_coupons(connection, batch))
+            on!(self.workers, |connection| issue_coupons(connection, batch))
         }
 
         async fn number_coupons_from(&self, first: CouponId) -> Result<(), StoreError> {
-            on!(self.workers, |connection| queries::number_coupons_from(connection, first))
+            let sql = include_str!(concat!("../../sql/", dialect!(), "/number_coupons.sql"));
+            let query = sqlx::query(sql).bind(saturating(first.0));
+            run!(self.workers, query.execute).map(drop)
         }
 
         async fn coupon(&self, id: CouponId) -> Result<Option<CouponRow>, StoreError> {
-            on!(self.readers, |connection| queries::coupon(connection, id))
+            on!(self.readers, |connection| coupon(connection, id))
         }
 
         async fn list_coupons(
@@ -69,7 +115,11 @@ for_both_stores!(
             before: Option<CouponId>,
             limit: usize,
         ) -> Result<Vec<CouponRow>, StoreError> {
-            on!(self.readers, |connection| queries::list_coupons(connection, member, before, limit))
+            let query = sqlx::query_as(include_str!("../../sql/shared/list_coupons_of_member.sql"))
+                .bind(member.as_str())
+                .bind(before.map_or(i64::MAX, |id| saturating(id.0)))
+                .bind(page_limit(limit));
+            run!(self.readers, query.fetch_all)?.into_iter().map(rows::coupon).collect()
         }
 
         async fn reserve_coupon(
@@ -79,35 +129,206 @@ for_both_stores!(
             token: &HoldToken,
             now: UnixMillis,
         ) -> Result<Option<CouponRow>, StoreError> {
-            on!(self.workers, |connection| queries::reserve_coupon(connection, id, member, token, now))
+            on!(self.workers, |connection| reserve_coupon(connection, id, member, token, now))
         }
 
         async fn count_coupon_orders(&self, campaign: &CampaignId) -> Result<u64, StoreError> {
-            on!(self.readers, |connection| queries::count_coupon_orders(connection, campaign))
+            on!(self.readers, |connection| count_coupon_orders(connection, campaign))
         }
 
         async fn reserve_limited_coupon(
             &self,
-            coupon: &CouponRow,
+            wanted: &CouponRow,
             orders_max: u32,
             token: &HoldToken,
             now: UnixMillis,
         ) -> Result<Option<CouponRow>, StoreError> {
-            on!(self.workers, |connection| {
-                queries::reserve_limited_coupon(connection, coupon, orders_max, token, now)
+            on!(self.workers, |connection| async {
+                let mut transaction = connection.begin().await?;
+                let lock = sqlx::query(include_str!(concat!("../../sql/", dialect!(), "/lock_campaign.sql")));
+                lock.bind(wanted.campaign.as_str()).execute(&mut *transaction).await?;
+                let present = coupon(&mut transaction, wanted.id).await?;
+                let needs_place = present.is_some_and(|row| row.state == CouponState::Issued);
+                let mut reserved = None;
+                if !needs_place
+                    || count_coupon_orders(&mut transaction, &wanted.campaign).await? < u64::from(orders_max)
+                {
+                    reserved =
+                        reserve_coupon(&mut transaction, wanted.id, &wanted.member, token, now).await?;
+                }
+                transaction.commit().await?;
+                Ok(reserved)
             })
         }
 
         async fn give_back_coupon(&self, id: CouponId, token: &HoldToken) -> Result<bool, StoreError> {
-            on!(self.workers, |connection| queries::give_back_coupon(connection, id, token))
+            let query = sqlx::query(include_str!("../../sql/shared/give_back_coupon.sql"))
+                .bind(saturating(id.0))
+                .bind(token.performance.as_str())
+                .bind(saturating(token.hold.0));
+            Ok(run!(self.workers, query.execute)?.rows_affected() > 0)
         }
 
         async fn expire_coupons(&self, now: UnixMillis, limit: usize, by: &str) -> Result<u64, StoreError> {
-            on!(self.workers, |connection| queries::expire_coupons(connection, now, limit, by))
+            on!(self.workers, |connection| async {
+                let query = sqlx::query(include_str!("../../sql/shared/expire_coupons.sql"))
+                    .bind(saturating(now.0))
+                    .bind(page_limit(limit));
+                queries::commit_with_cause(connection, query, by).await
+            })
         }
 
         async fn give_back_stale_coupons(&self, before: UnixMillis, limit: usize) -> Result<u64, StoreError> {
-            on!(self.workers, |connection| queries::give_back_stale_coupons(connection, before, limit))
+            let query = sqlx::query(include_str!("../../sql/shared/give_back_stale_coupons.sql"))
+                .bind(saturating(before.0))
+                .bind(page_limit(limit));
+            Ok(run!(self.workers, query.execute)?.rows_affected())
         }
+    }
+
+    async fn campaign_by_request(
+        connection: &mut SqlConnection,
+        request: RequestId,
+    ) -> Result<Option<CampaignRow>, StoreError> {
+        let sql = include_str!("../../sql/shared/campaign_by_request.sql");
+        let query = sqlx::query_as(sql).bind(&request.0[..]);
+        query.fetch_optional(connection).await?.map(rows::campaign).transpose()
+    }
+
+    /// Locks the campaign, looks at what was issued before, decides, writes.
+    async fn issue_coupons(
+        connection: &mut SqlConnection,
+        batch: &IssueBatch,
+    ) -> Result<Vec<IssueOutcome>, StoreError> {
+        rows::check_batch(batch)?;
+        let mut transaction = connection.begin().await?;
+        let sql = include_str!(concat!("../../sql/", dialect!(), "/lock_campaign.sql"));
+        let query = sqlx::query_as(sql).bind(batch.campaign.as_str());
+        let found = query.fetch_optional(&mut *transaction).await?;
+        let Some(campaign) = found.map(rows::campaign).transpose()? else {
+            return Ok(batch.wishes.iter().map(|_| IssueOutcome::NoCampaign).collect());
+        };
+        let before = issued_before(&mut transaction, &campaign, batch).await?;
+        let verdicts = decide(&campaign, &before, batch);
+        let returns = campaign.campaign.returns_on_refund;
+        let ids = insert(&mut transaction, batch, returns, &verdicts).await?;
+        if !ids.is_empty() {
+            sqlx::query(include_str!("../../sql/shared/add_issued.sql"))
+                .bind(batch.campaign.as_str())
+                .bind(ids.len() as i64)
+                .execute(&mut *transaction)
+                .await?;
+        }
+        let outcomes = outcomes(batch, returns, verdicts, &ids);
+        if let Some(claims) = rows::reusing_claims(batch, &outcomes) {
+            let sql = include_str!(concat!("../../sql/", dialect!(), "/insert_coupon_claims.sql"));
+            sqlx::query(sql).bind(claims).execute(&mut *transaction).await?;
+        }
+        transaction.commit().await?;
+        Ok(outcomes)
+    }
+
+    async fn issued_before(
+        connection: &mut SqlConnection,
+        campaign: &CampaignRow,
+        batch: &IssueBatch,
+    ) -> Result<Before, StoreError> {
+        let mut before = Before::default();
+        let requests = batch.wishes.iter().filter_map(|wish| wish.request);
+        let requests: Vec<String> = requests.map(|(id, _)| rows::hexadecimal(id)).collect();
+        if !requests.is_empty() {
+            let sql = include_str!(concat!("../../sql/", dialect!(), "/coupons_by_request.sql"));
+            let query = sqlx::query_as(sql).bind(serde_json::Value::from(requests).to_string());
+            for columns in query.fetch_all(&mut *connection).await? {
+                let row = rows::coupon(columns)?;
+                before.by_request.extend(row.request.map(|(id, _)| (id, row)));
+            }
+        }
+        let asked = batch.wishes.iter().map(|wish| json!([wish.member.as_str(), wish.occasion]));
+        let sql = include_str!(concat!("../../sql/", dialect!(), "/coupons_by_key.sql"));
+        let query = sqlx::query_as(sql)
+            .bind(batch.campaign.as_str())
+            .bind(serde_json::Value::from_iter(asked).to_string());
+        for columns in query.fetch_all(&mut *connection).await? {
+            let (occasion, row) = rows::coupon_of_occasion(columns)?;
+            before.by_occasion.insert((row.member.clone(), occasion), row);
+        }
+        let reusing = batch.wishes.iter().filter(|wish| wish.reuses_unused);
+        let members: BTreeSet<&str> = reusing.map(|wish| wish.member.as_str()).collect();
+        if !members.is_empty() {
+            let sql = include_str!(concat!("../../sql/", dialect!(), "/unused_coupons_of_members.sql"));
+            let query = sqlx::query_as(sql)
+                .bind(batch.campaign.as_str())
+                .bind(serde_json::Value::from_iter(members).to_string())
+                .bind(saturating(batch.now.0));
+            for columns in query.fetch_all(&mut *connection).await? {
+                let row = rows::coupon(columns)?;
+                before.unused.insert(row.member.clone(), row);
+            }
+        }
+        if campaign.campaign.per_member_max.is_some() {
+            // Each member once, or it would be counted as often as it is named.
+            let members: BTreeSet<&str> = batch.wishes.iter().map(|wish| wish.member.as_str()).collect();
+            let sql = include_str!(concat!("../../sql/", dialect!(), "/count_coupons_of_members.sql"));
+            let query = sqlx::query_as(sql)
+                .bind(batch.campaign.as_str())
+                .bind(serde_json::Value::from_iter(members).to_string());
+            let counts: Vec<(String, i64)> = query.fetch_all(connection).await?;
+            for (member, count) in counts {
+                let count = unsigned(count, &member)?;
+                before.counts.insert(member.into(), count);
+            }
+        }
+        Ok(before)
+    }
+
+    /// Writes what is to be issued, and returns the ids by member and occasion.
+    async fn insert(
+        connection: &mut SqlConnection,
+        batch: &IssueBatch,
+        returns_on_refund: bool,
+        verdicts: &[Verdict],
+    ) -> Result<HashMap<(String, String), CouponId>, StoreError> {
+        let Some(granted) = rows::granted(batch, verdicts) else { return Ok(HashMap::new()) };
+        let sql = include_str!(concat!("../../sql/", dialect!(), "/insert_coupons.sql"));
+        let written: Vec<(i64, String, String)> = sqlx::query_as(sql)
+            .bind(batch.campaign.as_str())
+            .bind(returns_on_refund)
+            .bind(saturating(batch.now.0))
+            .bind(granted)
+            .fetch_all(connection)
+            .await?;
+        let id = |(id, member, occasion)| Ok(((member, occasion), CouponId(unsigned(id, "coupon")?)));
+        written.into_iter().map(id).collect()
+    }
+
+    async fn coupon(connection: &mut SqlConnection, id: CouponId) -> Result<Option<CouponRow>, StoreError> {
+        let query = sqlx::query_as(include_str!("../../sql/shared/coupon.sql")).bind(saturating(id.0));
+        query.fetch_optional(connection).await?.map(rows::coupon).transpose()
+    }
+
+    async fn reserve_coupon(
+        connection: &mut SqlConnection,
+        id: CouponId,
+        member: &BuyerId,
+        token: &HoldToken,
+        now: UnixMillis,
+    ) -> Result<Option<CouponRow>, StoreError> {
+        let query = sqlx::query_as(include_str!("../../sql/shared/reserve_coupon.sql"))
+            .bind(saturating(id.0))
+            .bind(member.as_str())
+            .bind(token.performance.as_str())
+            .bind(saturating(token.hold.0))
+            .bind(saturating(now.0));
+        query.fetch_optional(connection).await?.map(rows::coupon).transpose()
+    }
+
+    async fn count_coupon_orders(
+        connection: &mut SqlConnection,
+        campaign: &CampaignId,
+    ) -> Result<u64, StoreError> {
+        let sql = include_str!("../../sql/shared/count_coupon_orders.sql");
+        let query = sqlx::query_scalar(sql).bind(campaign.as_str());
+        unsigned(query.fetch_one(connection).await?, campaign.as_str())
     }
 );

@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 
-use crate::base::columns::{page_limit, saturating, store_error, unsigned};
+use crate::base::columns::{page_limit, saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{OrderId, UnixMillis};
 use crate::differences::{DifferenceClosure, DifferenceCursor, DifferenceRow, DifferenceStore};

@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 
-use crate::base::columns::{corrupt, page_limit, readable, request_id, saturating, store_error, unsigned};
+use crate::base::columns::{corrupt, page_limit, readable, request_id, saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{JobId, NodeId, UnixMillis};
 use crate::base::requests::{CreateOutcome, Fingerprint};
@@ -89,8 +89,7 @@ with_own_statements!(
                     .bind(new.request.map(|(_, fingerprint)| fingerprint.0.cast_signed()))
                     .bind(saturating(new.created_at.0))
                     .execute(&mut *connection)
-                    .await
-                    .map_err(store_error)?;
+                    .await?;
                 if done.rows_affected() == 1 {
                     return Ok(CreateOutcome::Created);
                 }
@@ -99,7 +98,7 @@ with_own_statements!(
                 };
                 let query = sqlx::query_as(include_str!("../../sql/shared/job_by_request.sql"))
                     .bind(request.0.to_vec());
-                let earlier = query.fetch_optional(connection).await.map_err(store_error)?;
+                let earlier = query.fetch_optional(connection).await?;
                 let same =
                     [fingerprint, fingerprint.shortened()].map(|fingerprint| Some((request, fingerprint)));
                 Ok(match earlier.map(read_job).transpose()? {
@@ -138,7 +137,7 @@ with_own_statements!(
                 let query = sqlx::query_scalar(include_str!("../../sql/shared/count_open_jobs.sql"))
                     .bind(kind)
                     .bind(arguments_start);
-                query.fetch_one(connection).await.map(i64::unsigned_abs).map_err(store_error)
+                query.fetch_one(connection).await.map(i64::unsigned_abs).map_err(StoreError::from)
             })
         }
 

@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 use sqlx::Connection as _;
 
-use crate::base::columns::{PAGE_ROWS_MAX, corrupt, page_limit, readable, saturating, store_error, unsigned};
+use crate::base::columns::{PAGE_ROWS_MAX, corrupt, page_limit, readable, saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, PerformanceId, UnixMillis};
 use crate::base::json_rows::encode_rows;
@@ -77,19 +77,19 @@ with_own_statements!(
                 (with_rows(include_str!("../../sql/shared/add_waitlist_buyers.sql")), encode_rows(waiters)),
             ];
             on!(self.workers, |connection| async {
-                let mut transaction = connection.begin().await.map_err(store_error)?;
+                let mut transaction = connection.begin().await?;
                 if let Some((old, new)) = &batch.cursor {
                     let query = sqlx::query(include_str!("../../sql/shared/move_mail_cursor.sql"))
                         .bind(old)
                         .bind(new);
-                    if query.execute(&mut *transaction).await.map_err(store_error)?.rows_affected() == 0 {
-                        return transaction.rollback().await.map(|()| false).map_err(store_error);
+                    if query.execute(&mut *transaction).await?.rows_affected() == 0 {
+                        return transaction.rollback().await.map(|()| false).map_err(StoreError::from);
                     }
                 }
                 for (sql, rows) in inserts.iter().filter(|(_, rows)| rows != "[]") {
-                    sqlx::query(sql).bind(rows).execute(&mut *transaction).await.map_err(store_error)?;
+                    sqlx::query(sql).bind(rows).execute(&mut *transaction).await?;
                 }
-                transaction.commit().await.map(|()| true).map_err(store_error)
+                transaction.commit().await.map(|()| true).map_err(StoreError::from)
             })
         }
 

@@ -5,18 +5,25 @@
 //!
 //! Macros and not generics: sqlx's bounds for "any database" would be longer than the functions.
 
-/// Compiles the items once per database. In them, `SqlStore` is the store, `dialect!()` is its folder in `sql/`, and `with_rows` fills in
-/// its way to read many rows.
+/// Compiles the items once per database. In them, `SqlStore` is the store, `SqlConnection` its connection, `dialect!()` its
+/// folder in `sql/`, and `with_rows` fills in its way to read many rows.
 macro_rules! with_own_statements {
-    (@ $database:ident $store:ident $row:ident [$($queries:ident)?] $($item:item)*) => {
+    (@ $database:ident $store:ident $connection:ident $row:ident [$($queries:ident)?] $($item:item)*) => {
         mod $database {
-            $(use super::$queries::$database as $queries;)?
+            $(
+                #[allow(unused_imports, reason = "the star is for macros, which cannot be reached through `queries::`")]
+                use super::$queries::$database::{self as $queries, *};
+            )?
             use super::*;
             #[allow(unused_imports, reason = "not every subject writes many rows at once")]
             use crate::base::json_rows::$database::with_rows;
+            #[allow(unused_imports, reason = "some subjects have no method of a single statement")]
+            use crate::base::wait::run;
             use crate::$database::{$store as SqlStore, on};
             #[allow(unused_imports, reason = "most subjects read rows as tuples")]
             use sqlx::$database::$row as SqlRow;
+            #[allow(unused_imports, reason = "most methods need no function beside them")]
+            use sqlx::$connection as SqlConnection;
 
             #[allow(unused_macros, reason = "most statements are the same in both dialects")]
             macro_rules! dialect {
@@ -27,23 +34,16 @@ macro_rules! with_own_statements {
         }
     };
     ($($item:item)*) => {
-        with_own_statements!(@ postgres PostgresStore PgRow [] $($item)*);
-        with_own_statements!(@ sqlite SqliteStore SqliteRow [] $($item)*);
+        with_own_statements!(@ postgres PostgresStore PgConnection PgRow [] $($item)*);
+        with_own_statements!(@ sqlite SqliteStore SqliteConnection SqliteRow [] $($item)*);
     };
 }
 
 /// As `with_own_statements`, and `queries` is the subject's module for that database.
 macro_rules! for_both_stores {
     ($($item:item)*) => {
-        with_own_statements!(@ postgres PostgresStore PgRow [queries] $($item)*);
-        with_own_statements!(@ sqlite SqliteStore SqliteRow [queries] $($item)*);
-    };
-}
-
-/// Runs one statement, such as with `fetch_all`, on the named connections.
-macro_rules! run {
-    ($store:ident.$lanes:ident, $query:ident.$fetch:ident) => {
-        on!($store.$lanes, |connection| async { $query.$fetch(connection).await.map_err(store_error) })
+        with_own_statements!(@ postgres PostgresStore PgConnection PgRow [queries] $($item)*);
+        with_own_statements!(@ sqlite SqliteStore SqliteConnection SqliteRow [queries] $($item)*);
     };
 }
 

@@ -4,7 +4,7 @@ use async_trait::async_trait;
 use earlybird_text::contacts::email_key;
 use sqlx::{FromRow, Row as _};
 
-use crate::base::columns::{page_limit, saturating, store_error};
+use crate::base::columns::{page_limit, saturating};
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, HoldId, OrderId, UnixMillis};
 use crate::base::json_rows::encode_rows;

@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use serde_json::{Value, json};
 use sqlx::{FromRow as _, Row as _};
 
-use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating, store_error};
+use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating};
 use crate::base::error::StoreError;
 use crate::base::ids::{HoldId, OrderId, PerformanceId, UnixMillis};
 use crate::base::json_rows::encode_rows;
@@ -40,8 +40,8 @@ macro_rules! bind_order_list {
 
 with_own_statements!(
     fn read_order(row: &SqlRow) -> Result<OrderRow, StoreError> {
-        let columns = rows::OrderColumns::from_row(row).map_err(store_error)?;
-        rows::order(columns, row.try_get("reference").map_err(store_error)?)
+        let columns = rows::OrderColumns::from_row(row)?;
+        rows::order(columns, row.try_get("reference")?)
     }
 
     /// An order of a list. Only its key must be readable.
@@ -51,15 +51,15 @@ with_own_statements!(
             Err(StoreError::Corrupt { what }) => what.into(),
             Err(error) => return Err(error),
         };
-        let text = |name: &str| row.try_get::<String, _>(name).map_err(store_error);
+        let text = |name: &str| row.try_get::<String, _>(name).map_err(StoreError::from);
         let number =
             |name: &str| row.try_get::<i64, _>(name).map(|number| u64::try_from(number).unwrap_or(0));
         let place = OrderCursor {
-            created_at: UnixMillis(number("created_at_ms").map_err(store_error)?),
+            created_at: UnixMillis(number("created_at_ms")?),
             performance: text("performance_id")?.into(),
-            order: OrderId(number("order_id").map_err(store_error)?),
+            order: OrderId(number("order_id")?),
         };
-        let hold = HoldId(number("hold_id").map_err(store_error)?);
+        let hold = HoldId(number("hold_id")?);
         let payment_key = row.try_get::<Option<String>, _>("payment_key").ok().flatten().map(Into::into);
         Ok(Err(DamagedOrder { place, hold, payment_key, what }))
     }
@@ -138,7 +138,7 @@ with_own_statements!(
                 let (found, last) = self.read_list(&list, grams.as_ref(), count).await?;
                 for row in &found {
                     let is_found = match &list.search {
-                        Some(search) => Self::read_order_texts(row).map_err(store_error)?.1.is_found_by(search),
+                        Some(search) => Self::read_order_texts(row)?.1.is_found_by(search),
                         None => true,
                     };
                     if is_found && orders.len() <= limit {

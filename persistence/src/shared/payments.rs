@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 
-use crate::base::columns::{page_limit, readable, saturating, store_error, unsigned};
+use crate::base::columns::{page_limit, readable, saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{Bucket, Epoch, HoldId, Incarnation, OrderId, PerformanceId, UnixMillis};
 use crate::payments::{DepositAccountRow, PaymentStore, RefundAccount, WebhookRow};
@@ -100,7 +100,12 @@ with_own_statements!(
         async fn organiser_accounts(&self, first: &str, limit: usize) -> Result<Vec<String>, StoreError> {
             on!(self.readers, |connection| async {
                 let query = sqlx::query_scalar(include_str!("../../sql/shared/organiser_accounts.sql"));
-                query.bind(first).bind(page_limit(limit)).fetch_all(connection).await.map_err(store_error)
+                query
+                    .bind(first)
+                    .bind(page_limit(limit))
+                    .fetch_all(connection)
+                    .await
+                    .map_err(StoreError::from)
             })
         }
 

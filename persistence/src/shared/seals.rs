@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 
-use crate::base::columns::{corrupt, page_limit, saturating, store_error, unsigned};
+use crate::base::columns::{corrupt, page_limit, saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{PerformanceId, Sequence, UnixMillis};
 use crate::journal::hashes::Hash;

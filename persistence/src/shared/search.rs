@@ -4,7 +4,7 @@ use async_trait::async_trait;
 use earlybird_text::search::{BuyerSearch, REFERENCE_LETTERS};
 
 use super::search_index::{CONTACT_TABLE, ORDER_TABLE};
-use crate::base::columns::{page_limit, store_error};
+use crate::base::columns::page_limit;
 use crate::base::error::StoreError;
 use crate::orders::list::OrderList;
 use crate::orders::{OrderCursor, OrderFilter};

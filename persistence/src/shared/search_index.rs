@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use earlybird_text::search::{list_contact_keys, search_key};
 use sqlx::{Connection as _, FromRow as _, Row as _};
 
-use crate::base::columns::store_error;
 use crate::base::error::StoreError;
 use crate::base::ids::{HoldId, OrderId, UnixMillis};
 use crate::base::json_rows::encode_rows;
@@ -57,8 +56,6 @@ fn encode_contact_place((buyer, scope, number): SourceKey) -> String {
 }
 
 for_both_stores!(
-    type SqlConnection = <<SqlRow as sqlx::Row>::Database as sqlx::Database>::Connection;
-
     impl SqlStore {
         /// Reads a row of `orders` with the columns of [`write_text_columns`].
         pub(crate) fn read_order_texts(row: &SqlRow) -> sqlx::Result<(OrderCursor, OrderTexts<'_>)> {
@@ -80,7 +77,7 @@ for_both_stores!(
                 self.enter_changes().await?;
             }
             if !state.has_history {
-                on!(self.workers, |connection| async { enter_history(connection).await.map_err(store_error) })?;
+                on!(self.workers, |connection| async { enter_history(connection).await.map_err(StoreError::from) })?;
                 return Ok(IndexWork::History);
             }
             if !state.is_built {
@@ -115,7 +112,7 @@ for_both_stores!(
 
         /// Returns whether that has emptied the queue.
         async fn enter_changes(&self) -> Result<bool, StoreError> {
-            on!(self.workers, |connection| async { enter_queued(connection).await.map_err(store_error) })
+            on!(self.workers, |connection| async { enter_queued(connection).await.map_err(StoreError::from) })
         }
     }
 

@@ -4,7 +4,6 @@ use async_trait::async_trait;
 use sqlx::{FromRow, Row as _};
 
 use crate::admin_changes::{ChangeOutcome, ChangeRequest, queries};
-use crate::base::columns::store_error;
 use crate::base::error::StoreError;
 use crate::sellers::{PictureRow, SellerRow, SellerStore};
 use crate::shared::replays::confirm_change;
@@ -36,7 +35,7 @@ for_both_stores!(
                     Ok(transaction) => transaction,
                     Err(outcome) => return Ok(outcome),
                 };
-                let changed = put.execute(&mut *transaction).await.map_err(store_error)?;
+                let changed = put.execute(&mut *transaction).await?;
                 queries::put_change_answer(&mut transaction, request.id, answer).await?;
                 queries::end_change(transaction, changed.rows_affected()).await
             })?;

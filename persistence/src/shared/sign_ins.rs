@@ -4,7 +4,7 @@ use async_trait::async_trait;
 use earlybird_text::contacts::email_key;
 use sqlx::{Connection as _, FromRow, Row as _};
 
-use crate::base::columns::{corrupt, page_limit, saturating, store_error, unsigned};
+use crate::base::columns::{corrupt, page_limit, saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, UnixMillis};
 use crate::base::json_rows::encode_rows;
@@ -100,11 +100,11 @@ with_own_statements!(
                 include_str!("../../sql/shared/put_addresses.sql"),
             ];
             on!(self.workers, |connection| async {
-                let mut transaction = connection.begin().await.map_err(store_error)?;
+                let mut transaction = connection.begin().await?;
                 for sql in statements.map(with_rows) {
-                    sqlx::query(&sql).bind(&rows).execute(&mut *transaction).await.map_err(store_error)?;
+                    sqlx::query(&sql).bind(&rows).execute(&mut *transaction).await?;
                 }
-                transaction.commit().await.map_err(store_error)
+                transaction.commit().await.map_err(StoreError::from)
             })
         }
 
@@ -125,17 +125,17 @@ with_own_statements!(
             const DROP_OLD: &str = "DELETE FROM sign_in_address WHERE buyer_id = $1 AND email_key LIKE '%@%' AND email_key <> $2";
             let prepare = |sql| sqlx::query(sql).bind(buyer.as_str());
             on!(self.workers, |connection| async {
-                let mut transaction = connection.begin().await.map_err(store_error)?;
+                let mut transaction = connection.begin().await?;
                 if let Some(email_key) = email_key {
                     let add = prepare(include_str!("../../sql/shared/add_new_address.sql")).bind(email_key);
-                    if add.execute(&mut *transaction).await.map_err(store_error)?.rows_affected() == 0 {
-                        return transaction.rollback().await.map(|()| false).map_err(store_error);
+                    if add.execute(&mut *transaction).await?.rows_affected() == 0 {
+                        return transaction.rollback().await.map(|()| false).map_err(StoreError::from);
                     }
-                    prepare(DROP_OLD).bind(email_key).execute(&mut *transaction).await.map_err(store_error)?;
+                    prepare(DROP_OLD).bind(email_key).execute(&mut *transaction).await?;
                 }
                 let end = prepare("UPDATE sign_in_address SET generation = $2 WHERE buyer_id = $1");
-                end.bind(saturating(generation)).execute(&mut *transaction).await.map_err(store_error)?;
-                transaction.commit().await.map(|()| true).map_err(store_error)
+                end.bind(saturating(generation)).execute(&mut *transaction).await?;
+                transaction.commit().await.map(|()| true).map_err(StoreError::from)
             })
         }
 

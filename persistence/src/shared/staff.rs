@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 
-use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating, store_error, unsigned};
+use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::UnixMillis;
 use crate::staff::{StaffRow, StaffStore};

@@ -2,6 +2,7 @@
 
 use async_trait::async_trait;
 
+use crate::base::columns::saturating;
 use crate::base::error::StoreError;
 use crate::ticket_keys::queries;
 use crate::ticket_keys::{NewTicketKey, TicketKeyRow, TicketKeyStore};
@@ -14,7 +15,12 @@ for_both_stores!(
         }
 
         async fn add_ticket_key(&self, key: &NewTicketKey) -> Result<bool, StoreError> {
-            on!(self.workers, |connection| queries::add_ticket_key(connection, key))
+            let query = sqlx::query(include_str!(concat!("../../sql/", dialect!(), "/add_ticket_key.sql")))
+                .bind(i64::from(key.number))
+                .bind(&key.seed.0[..])
+                .bind(saturating(key.start_after_ms))
+                .bind(&key.request_id.0[..]);
+            Ok(run!(self.workers, query.execute)?.rows_affected() == 1)
         }
     }
 );

@@ -4,7 +4,7 @@ use async_trait::async_trait;
 use sqlx::SqliteConnection;
 
 use super::{SqliteStore, on};
-use crate::base::columns::{store_error, unsigned};
+use crate::base::columns::unsigned;
 use crate::base::error::StoreError;
 use crate::base::ids::{PerformanceId, Sequence};
 use crate::commits::queries::sqlite as queries;
@@ -18,7 +18,7 @@ pub(super) async fn next_commit(connection: &mut SqliteConnection) -> Result<i64
 #[async_trait]
 impl CommitStore for SqliteStore {
     async fn next_commit(&self) -> Result<u64, StoreError> {
-        let next = on!(self, |connection| async { next_commit(connection).await.map_err(store_error) })?;
+        let next = on!(self, |connection| async { next_commit(connection).await.map_err(StoreError::from) })?;
         unsigned(next, "the next commit")
     }
 

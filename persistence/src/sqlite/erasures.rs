@@ -3,7 +3,6 @@
 use async_trait::async_trait;
 
 use super::{SqliteStore, on};
-use crate::base::columns::store_error;
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, JobId, PerformanceId, Sequence};
 use crate::erasures::queries::sqlite as queries;
@@ -34,7 +33,7 @@ impl ErasureStore for SqliteStore {
         on!(self, |connection| async {
             // The write-ahead log has the pages as they were, until others are written over them.
             let empty_log = sqlx::query("PRAGMA wal_checkpoint(TRUNCATE)");
-            empty_log.execute(&mut *connection).await.map_err(store_error).map(drop)
+            empty_log.execute(&mut *connection).await.map(drop).map_err(StoreError::from)
         })
     }
 }

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
 
-use crate::base::columns::{PAGE_ROWS_MAX, store_error, unsigned};
+use crate::base::columns::{PAGE_ROWS_MAX, unsigned};
 use crate::base::error::{AppendError, OpenError, StoreError};
 use crate::base::ids::{Bucket, Epoch, Incarnation, PerformanceId, RoomLogId, Sequence, UnixMillis};
 use crate::base::options::StoreOptions;
@@ -58,7 +58,8 @@ macro_rules! on {
         let unavailable = |source| StoreError::Unavailable { source };
         let mut borrowed = $store.connection.acquire(&$store.options).await.map_err(unavailable)?;
         let $connection = borrowed.connection();
-        let answered = $crate::base::wait::answer_within($limit, $call).await;
+        let answered: Result<Result<_, StoreError>, _> =
+            $crate::base::wait::answer_within($limit, $call).await;
         borrowed.settle(answered).await.map_err(unavailable).flatten()
     }};
 }
@@ -115,7 +116,8 @@ impl SqliteStore {
 impl ClockStore for SqliteStore {
     async fn now(&self) -> Result<UnixMillis, StoreError> {
         let query = sqlx::query_scalar(include_str!("../../sql/sqlite/now.sql"));
-        let now = on!(self, |connection| async { query.fetch_one(connection).await.map_err(store_error) })?;
+        let now =
+            on!(self, |connection| async { query.fetch_one(connection).await.map_err(StoreError::from) })?;
         Ok(UnixMillis(unsigned(now, "the clock")?))
     }
 }
@@ -136,8 +138,9 @@ impl JournalStore for SqliteStore {
         performances: &[PerformanceId],
     ) -> Result<Vec<(PerformanceId, Sequence)>, StoreError> {
         let asked = performances.iter().map(PerformanceId::as_str).collect();
-        let heads =
-            on!(self, |connection| async { append::heads(connection, asked).await.map_err(store_error) })?;
+        let heads = on!(self, |connection| async {
+            append::heads(connection, asked).await.map_err(StoreError::from)
+        })?;
         Ok(performances.iter().cloned().zip(heads.into_iter().map(|(head, _)| head)).collect())
     }
 

@@ -1,6 +1,6 @@
 //! Statements about the keys that sign tickets.
 
-use crate::base::columns::{corrupt, request_id, saturating, store_error, unsigned};
+use crate::base::columns::{corrupt, request_id, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::UnixMillis;
 use crate::ticket_keys::{KeySeed, NewTicketKey, TicketKeyRow};
@@ -24,37 +24,19 @@ fn key_of(columns: TicketKeyColumns) -> Result<TicketKeyRow, StoreError> {
     Ok(TicketKeyRow { key, start: UnixMillis(unsigned(start_ms, SUBJECT)?) })
 }
 
-macro_rules! add_ticket_key {
-    ($connection:ty, $dialect:literal) => {
-        pub(crate) async fn add_ticket_key(
-            connection: &mut $connection,
-            key: &NewTicketKey,
-        ) -> Result<bool, StoreError> {
-            let query = sqlx::query(include_str!(concat!("../../sql/", $dialect, "/add_ticket_key.sql")))
-                .bind(i64::from(key.number))
-                .bind(&key.seed.0[..])
-                .bind(saturating(key.start_after_ms))
-                .bind(&key.request_id.0[..]);
-            Ok(query.execute(connection).await.map_err(store_error)?.rows_affected() == 1)
-        }
-    };
-}
-
 pub(crate) mod postgres {
     use sqlx::Connection as _;
 
     use super::*;
 
-    add_ticket_key!(sqlx::PgConnection, "postgres");
-
     pub(crate) async fn ticket_keys(
         connection: &mut sqlx::PgConnection,
     ) -> Result<Vec<TicketKeyRow>, StoreError> {
-        let mut transaction = connection.begin().await.map_err(store_error)?;
+        let mut transaction = connection.begin().await?;
         let lock = sqlx::query(include_str!("../../sql/postgres/lock_ticket_keys.sql"));
-        lock.execute(&mut *transaction).await.map_err(store_error)?;
-        let rows = sqlx::query_as(TICKET_KEYS).fetch_all(&mut *transaction).await.map_err(store_error)?;
-        transaction.commit().await.map_err(store_error)?;
+        lock.execute(&mut *transaction).await?;
+        let rows = sqlx::query_as(TICKET_KEYS).fetch_all(&mut *transaction).await?;
+        transaction.commit().await?;
         rows.into_iter().map(key_of).collect()
     }
 }
@@ -62,12 +44,10 @@ pub(crate) mod postgres {
 pub(crate) mod sqlite {
     use super::*;
 
-    add_ticket_key!(sqlx::SqliteConnection, "sqlite");
-
     pub(crate) async fn ticket_keys(
         connection: &mut sqlx::SqliteConnection,
     ) -> Result<Vec<TicketKeyRow>, StoreError> {
-        let rows = sqlx::query_as(TICKET_KEYS).fetch_all(connection).await.map_err(store_error)?;
+        let rows = sqlx::query_as(TICKET_KEYS).fetch_all(connection).await?;
         rows.into_iter().map(key_of).collect()
     }
 }

@@ -6,7 +6,7 @@ use crate::base::ids::{BuyerId, RoomLogId, Sequence};
 use crate::waiting_rooms::{ROOM_BATCH_BYTES_MAX, RoomBatch};
 
 /// Sequence, epoch, buyer ids and body.
-pub(super) type RoomBatchColumns = (i64, i64, Vec<u8>, Vec<u8>);
+pub(crate) type RoomBatchColumns = (i64, i64, Vec<u8>, Vec<u8>);
 
 fn encode_ids(ids: &[&str]) -> Vec<u8> {
     postcard::to_extend(ids, Vec::new()).expect("a vector takes texts")
@@ -50,7 +50,7 @@ pub(super) fn read_batch(log: RoomLogId, columns: RoomBatchColumns) -> Result<Ro
 }
 
 /// Reads the batches that follow `after`. A gap is an error, because it would shift the arrivals of all later buyers.
-pub(super) fn read_page(
+pub(crate) fn read_page(
     log: RoomLogId,
     after: Sequence,
     page: Vec<RoomBatchColumns>,
@@ -75,7 +75,7 @@ pub(crate) fn is_repeat(stored: &RoomBatch, batch: &RoomBatch) -> bool {
 }
 
 /// The column of buyer ids without this buyer. `None` if the batch does not name the buyer.
-pub(super) fn blank_buyer(
+pub(crate) fn blank_buyer(
     log: RoomLogId,
     columns: &RoomBatchColumns,
     buyer: &BuyerId,
