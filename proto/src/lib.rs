@@ -19,7 +19,7 @@ pub use free_seats_changes::{FreeSeatsChanges, encode_free_seats_changes};
 pub use seat_changes::{SeatChanges, encode_seat_changes};
 pub use session::{BATCH_SESSION, Batched, SESSION, SeatingService};
 pub use unary::{StatusAsValue, UnreadDecoder};
-pub use unary_client::BytesCodec;
+pub use unary_client::{BytesCodec, call_unary};
 pub use v1::Reason;
 
 /// Version 1 of the API.
@@ -27,6 +27,7 @@ pub mod v1 {
     #![allow(unreachable_pub, clippy::all, clippy::unwrap_used)]
     include!("generated/earlybird.v1.rs");
     include!("generated/servers/earlybird.v1.rs");
+    include!("generated/masks.rs");
     include!("generated/reasons.rs");
 }
 

@@ -1,7 +1,26 @@
 //! The rules of each method, as its option `(rules)` declares them. `earlybird/v1/options.proto` explains each rule.
 
+use crate::v1;
+
 // `METHODS` and `find_method`.
 include!("generated/methods.rs");
+include!("generated/rpcs.rs");
+
+/// A request, and the method that takes it. `PreviewVenue` and `ValidatePicture` take the request of another method, so only
+/// their service's client can call them.
+pub trait Rpc: prost::Message + Clone + 'static {
+    type Response: prost::Message + Default + 'static;
+    const PATH: &'static str;
+}
+
+/// A request for one page of a list.
+pub trait PagedRpc: Rpc {
+    type Item;
+    fn page_size_mut(&mut self) -> &mut i32;
+    fn page_token_mut(&mut self) -> &mut String;
+    /// The items of a page, and the token of the next page, which is empty after the last.
+    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String);
+}
 
 /// The roles that a token can give.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

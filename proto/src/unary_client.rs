@@ -9,8 +9,10 @@ use tonic::body::Body;
 use tonic::client::{Grpc, GrpcService};
 use tonic::codec::{Codec, EncodeBuf, Encoder};
 use tonic::codegen::StdError;
+use tonic::transport::Channel;
 use tonic::{Request, Response, Status};
 
+use crate::methods::Rpc;
 use crate::unary::{UnreadDecoder, decode_message};
 
 type EncodedReply = Result<Response<Bytes>, Status>;
@@ -42,6 +44,15 @@ impl Encoder for BytesCodec {
         buffer.put_slice(&message);
         Ok(())
     }
+}
+
+/// Calls the method that takes this request. The response may have any size.
+///
+/// # Errors
+/// The status of the call.
+pub async fn call_unary<R: Rpc>(channel: Channel, request: Request<R>) -> Result<R::Response, Status> {
+    let mut grpc = Grpc::new(channel).max_decoding_message_size(usize::MAX);
+    decode_reply(send_request(&mut grpc, R::PATH, encode_request(request)).await).map(Response::into_inner)
 }
 
 pub(crate) fn encode_request(request: Request<impl Message>) -> Request<Bytes> {

@@ -8,7 +8,8 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use bytes::Bytes;
-use earlybird_proto::{Reason, v1};
+use earlybird_proto::Reason;
+use earlybird_proto::methods::Rpc;
 use futures::future::BoxFuture;
 use tokio::time::{Instant, sleep, timeout_at};
 use tonic::metadata::AsciiMetadataValue;
@@ -20,102 +21,6 @@ use crate::nodes::{NodeLink, NodeLinks};
 /// A page waits this long for a call, with its retries.
 const CALL_TIME_MAX: Duration = Duration::from_secs(10);
 const RETRY_PAUSES_MS: [u64; 4] = [50, 200, 600, 1_200];
-
-/// A request, and the method that takes it.
-pub trait Rpc: prost::Message + Clone + 'static {
-    type Response: prost::Message + Default + 'static;
-    const PATH: &'static str;
-}
-
-macro_rules! define_rpcs {
-    ($($request:ident $method:literal $response:ident,)*) => {$(
-        impl Rpc for v1::$request {
-            type Response = v1::$response;
-            const PATH: &'static str = concat!("/earlybird.v1.", $method);
-        }
-    )*};
-}
-
-define_rpcs! {
-    AcceptTransferRequest "Tickets/AcceptTransfer" TicketTransfer,
-    ApplyRequest "Ballots/Apply" Application,
-    BeginPaymentRequest "Orders/BeginPayment" Order,
-    BeginSignInRequest "SignIn/BeginSignIn" BeginSignInResponse,
-    CancelDepositRequest "Orders/CancelDeposit" Order,
-    CancelPaymentRequest "Orders/CancelPayment" Order,
-    CancelTransferRequest "Tickets/CancelTransfer" TicketTransfer,
-    ChangeAddressRequest "SignIn/ChangeAddress" CompleteSignInResponse,
-    CheckSessionRequest "SignIn/CheckSession" CheckSessionResponse,
-    ClaimCouponRequest "Coupons/ClaimCoupon" Coupon,
-    ClaimShareRequest "OrderContacts/ClaimShare" ClaimShareResponse,
-    CompleteSignInRequest "SignIn/CompleteSignIn" CompleteSignInResponse,
-    CorrectOrderContactRequest "OrderContacts/CorrectOrderContact" CorrectOrderContactResponse,
-    CreateBallotRequest "Ballots/CreateBallot" Ballot,
-    CreateBrowserSessionRequest "Browsers/CreateBrowserSession" BrowserSession,
-    CreateCampaignRequest "Coupons/CreateCampaign" Campaign,
-    CreatePerformanceRequest "Catalog/CreatePerformance" Performance,
-    CreateShowRequest "Shows/CreateShow" Show,
-    CreateWaitingRoomRequest "WaitingRooms/CreateWaitingRoom" WaitingRoom,
-    EndSessionsRequest "SignIn/EndSessions" EndSessionsResponse,
-    ExchangeSeatsRequest "Orders/ExchangeSeats" Order,
-    ExportBuyerRequest "Contacts/ExportBuyer" BuyerExport,
-    FindPromoCodeRequest "Coupons/FindPromoCode" Campaign,
-    GetApplicationRequest "Ballots/GetApplication" Application,
-    GetBallotRecordRequest "Ballots/GetBallotRecord" GetBallotRecordResponse,
-    GetBallotRequest "Ballots/GetBallot" Ballot,
-    GetCalendarEntryRequest "Tickets/GetCalendarEntry" CalendarEntry,
-    GetCampaignRequest "Coupons/GetCampaign" Campaign,
-    GetContactRequest "Contacts/GetContact" Contact,
-    GetHoldRequest "Seating/GetHold" Hold,
-    GetMemberRequest "Members/GetMember" Member,
-    GetOrderContactRequest "OrderContacts/GetOrderContact" OrderContact,
-    GetOrderRequest "Orders/GetOrder" Order,
-    GetPerformanceRequest "Catalog/GetPerformance" Performance,
-    GetPictureRequest "Catalog/GetPicture" Picture,
-    GetSeatMapRequest "Seating/GetSeatMap" SeatMap,
-    GetSellerRequest "Catalog/GetSeller" Seller,
-    GetTicketsPdfRequest "Tickets/GetTicketsPdf" TicketsPdf,
-    GetTransferRequest "Tickets/GetTransfer" TicketTransfer,
-    GetVenueRequest "Catalog/GetVenue" Venue,
-    ImportVenueRequest "Catalog/ImportVenue" Venue,
-    ListAccessCodesRequest "AccessCodes/ListAccessCodes" ListAccessCodesResponse,
-    ListApplicationsRequest "Ballots/ListApplications" ListApplicationsResponse,
-    ListBallotsRequest "Ballots/ListBallots" ListBallotsResponse,
-    ListBuyerClaimsRequest "Contacts/ListBuyerClaims" BuyerClaims,
-    ListCampaignsRequest "Coupons/ListCampaigns" ListCampaignsResponse,
-    ListCouponsRequest "Coupons/ListCoupons" ListCouponsResponse,
-    ListForResaleRequest "Orders/ListForResale" Order,
-    ListHoldsRequest "Seating/ListHolds" ListHoldsResponse,
-    ListOrdersRequest "Orders/ListOrders" ListOrdersResponse,
-    ListPerformancesRequest "Catalog/ListPerformances" ListPerformancesResponse,
-    ListSeatsRequest "Catalog/ListSeats" ListSeatsResponse,
-    ListTicketsRequest "Tickets/ListTickets" ListTicketsResponse,
-    ListTransfersRequest "Tickets/ListTransfers" ListTransfersResponse,
-    ListVisitorOrdersRequest "OrderContacts/ListVisitorOrders" ListVisitorOrdersResponse,
-    ListWaitlistEntriesRequest "Waitlist/ListWaitlistEntries" ListWaitlistEntriesResponse,
-    OpenHoldRequest "OrderContacts/OpenHold" OrderContact,
-    OpenOrderRequest "OrderContacts/OpenOrder" OrderAccess,
-    PayHoldRequest "Orders/PayHold" Order,
-    QuotePriceRequest "Coupons/QuotePrice" PriceQuote,
-    QuoteRefundRequest "Orders/QuoteRefund" QuoteRefundResponse,
-    QuoteResaleRequest "Orders/QuoteResale" QuoteResaleResponse,
-    RedeemAccessCodeRequest "AccessCodes/RedeemAccessCode" RedeemAccessCodeResponse,
-    RefundOrderRequest "Orders/RefundOrder" Order,
-    RequestErasureRequest "Contacts/RequestErasure" ErasureRequest,
-    ReturnTicketRequest "Tickets/ReturnTicket" TicketTransfer,
-    SearchShowsRequest "Shows/SearchShows" SearchShowsResponse,
-    SendOrderLinkRequest "OrderContacts/SendOrderLink" SendOrderLinkResponse,
-    SetOrderContactRequest "OrderContacts/SetOrderContact" OrderContact,
-    SettlePaymentRequest "Orders/SettlePayment" Order,
-    SettleRefundRequest "Orders/SettleRefund" Order,
-    SignInWithIdentityRequest "SignIn/SignInWithIdentity" CompleteSignInResponse,
-    TakeTurnRequest "WaitingRooms/TakeTurn" Entrant,
-    TransferTicketRequest "Tickets/TransferTicket" TicketTransfer,
-    UpdateContactRequest "Contacts/UpdateContact" Contact,
-    UpdateVenueRequest "Catalog/UpdateVenue" Venue,
-    WithdrawApplicationRequest "Ballots/WithdrawApplication" Application,
-    WithdrawFromResaleRequest "Orders/WithdrawFromResale" Order,
-}
 
 /// A refusal by the node, or a failure of the shop.
 #[derive(Clone, Debug)]

@@ -2,8 +2,11 @@
 //!
 //! What it writes is committed. As a build script it would add the compiler to everybody's first build.
 
+mod handlers;
+mod masks;
 mod methods;
 mod names;
+mod requests;
 mod unary_calls;
 
 use std::error::Error;
@@ -47,6 +50,9 @@ const FILES: [&str; 28] = [
     "reason",
 ];
 
+/// Each server chooses the codec of these methods, so the server traits lack them (`src/session.rs`).
+const SESSIONS: [&str; 2] = ["Session", "BatchSession"];
+
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 const GENERATED: &str = "src/generated";
 
@@ -63,6 +69,11 @@ fn generate_code(out: &Path) -> Result<(), Box<dyn Error>> {
     let mut compiler = protox::Compiler::new([&root])?;
     compiler.include_source_info(true).include_imports(true).open_files(&files)?;
     std::fs::write(out.join("methods.rs"), methods::write_method_table(&compiler.descriptor_pool())?)?;
+    std::fs::write(out.join("handlers.rs"), handlers::write_handlers(&compiler.descriptor_pool()))?;
+    std::fs::write(out.join("routes.rs"), handlers::write_routes(&compiler.descriptor_pool()))?;
+    std::fs::write(out.join("masks.rs"), masks::write_field_copies(&compiler.descriptor_pool()))?;
+    std::fs::write(out.join("requests.rs"), requests::write_request_enum(&compiler.descriptor_pool()))?;
+    std::fs::write(out.join("rpcs.rs"), requests::write_rpcs(&compiler.descriptor_pool()))?;
     std::fs::write(out.join("earlybird.bin"), compiler.encode_file_descriptor_set())?;
     std::fs::write(out.join("reasons.rs"), codes_of_reasons(&compiler.descriptor_pool())?)?;
     let mut descriptors = compiler.file_descriptor_set();
@@ -92,11 +103,11 @@ fn generate_code(out: &Path) -> Result<(), Box<dyn Error>> {
     shorten_client_calls(&out.join("earlybird.v1.rs"))
 }
 
-/// Compiles what servers implement. The sessions of `Seating` are left out, because each server chooses their codec (`src/session.rs`).
+/// Compiles what servers implement.
 fn compile_servers(out: &Path, mut descriptors: FileDescriptorSet) -> Result<(), Box<dyn Error>> {
     let mut services = descriptors.file.iter_mut().flat_map(|file| &mut file.service);
     let seating = services.find(|service| service.name() == "Seating").ok_or("there is no Seating")?;
-    seating.method.retain(|method| !["Session", "BatchSession"].contains(&method.name()));
+    seating.method.retain(|method| !SESSIONS.contains(&method.name()));
     std::fs::create_dir_all(out)?;
     tonic_prost_build::configure()
         .build_client(false)
@@ -177,8 +188,13 @@ mod tests {
             "earlybird.bin",
             "earlybird.cluster.v1.rs",
             "earlybird.v1.rs",
+            "handlers.rs",
+            "masks.rs",
             "methods.rs",
             "reasons.rs",
+            "requests.rs",
+            "routes.rs",
+            "rpcs.rs",
             "servers/earlybird.v1.rs",
         ];
         for file in files {

@@ -3,9 +3,10 @@
 use std::path::Path;
 
 use anyhow::Context as _;
+use earlybird_proto::methods::Rpc;
 use earlybird_proto::reflection::DESCRIPTORS;
 use earlybird_proto::v1;
-use earlybird_shop::node::{NodeClient, Rpc};
+use earlybird_shop::node::NodeClient;
 use jiff::{Timestamp, ToSpan as _};
 use prost_reflect::DynamicMessage;
 use serde_json::{Value, json};
