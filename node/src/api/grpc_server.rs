@@ -13,32 +13,9 @@ use earlybird_core::config::{Config, GrpcConfig};
 use earlybird_core::node::Node;
 use earlybird_proto::FILE_DESCRIPTOR_SET;
 use earlybird_proto::cluster::peer_server::PeerServer;
-use earlybird_proto::v1::access_codes_server::AccessCodesServer;
-use earlybird_proto::v1::admin_server::AdminServer;
-use earlybird_proto::v1::allotments_server::AllotmentsServer;
-use earlybird_proto::v1::api_keys_server::ApiKeysServer;
-use earlybird_proto::v1::ballots_server::BallotsServer;
-use earlybird_proto::v1::box_office_server::BoxOfficeServer;
 use earlybird_proto::v1::browsers_server::BrowsersServer;
 use earlybird_proto::v1::catalog_server::CatalogServer;
-use earlybird_proto::v1::changes_server::ChangesServer;
-use earlybird_proto::v1::check_ins_server::CheckInsServer;
-use earlybird_proto::v1::cluster_server::ClusterServer;
-use earlybird_proto::v1::contacts_server::ContactsServer;
-use earlybird_proto::v1::coupons_server::CouponsServer;
-use earlybird_proto::v1::jobs_server::JobsServer;
-use earlybird_proto::v1::mail_server::MailServer;
-use earlybird_proto::v1::members_server::MembersServer;
-use earlybird_proto::v1::order_contacts_server::OrderContactsServer;
-use earlybird_proto::v1::orders_server::OrdersServer;
-use earlybird_proto::v1::payments_server::PaymentsServer;
 use earlybird_proto::v1::shows_server::ShowsServer;
-use earlybird_proto::v1::sign_in_server::SignInServer;
-use earlybird_proto::v1::staff_server::StaffServer;
-use earlybird_proto::v1::tickets_server::TicketsServer;
-use earlybird_proto::v1::waiting_rooms_server::WaitingRoomsServer;
-use earlybird_proto::v1::waitlist_server::WaitlistServer;
-use earlybird_proto::v1::webhooks_server::WebhooksServer;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 use tonic::server::NamedService;
@@ -135,30 +112,8 @@ impl GrpcServer {
         api.add(catalog.max_decoding_message_size(IMPORT_BYTES_MAX));
         api.add(shows.max_decoding_message_size(max));
         let seating = seating_service(&services);
-        api.add(AllotmentsServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(WaitlistServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(WaitingRoomsServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(OrdersServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(BoxOfficeServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(CheckInsServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(MembersServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(AccessCodesServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(CouponsServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(TicketsServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(ContactsServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(OrderContactsServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(SignInServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(BallotsServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(StaffServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(MailServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(ApiKeysServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(JobsServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(PaymentsServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(ChangesServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(WebhooksServer::new(services.clone()).max_decoding_message_size(max));
+        add_services(&mut api, &services, max);
         api.add(BrowsersServer::new(browsers).max_decoding_message_size(max));
-        api.add(ClusterServer::new(services.clone()).max_decoding_message_size(max));
-        api.add(AdminServer::new(services).max_decoding_message_size(max));
         // For nodes of the cluster, so it has no entry in the health service.
         let others = api.routes.add_service(PeerServer::new(peer)).prepare();
         let routes = ServiceRoutes { seating, others };
@@ -187,6 +142,9 @@ impl GrpcServer {
         ConnectionServer::new(&self.config, tls).run(listener, make_service, stop).await;
     }
 }
+
+// `add_services`, which adds all that `Services` implements.
+include!("../../../proto/src/generated/routes.rs");
 
 /// Services, with the names by which the health service knows them.
 struct NamedRoutes {

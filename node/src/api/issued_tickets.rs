@@ -123,7 +123,7 @@ impl Api {
         venue.ok_or_else(|| Problem::new(Reason::VenueNotFound, "the venue of the performance was deleted"))
     }
 
-    pub(super) async fn list_ticket_keys(&self) -> Result<Vec<v1::TicketKey>, Problem> {
+    pub(super) async fn read_ticket_keys(&self) -> Result<Vec<v1::TicketKey>, Problem> {
         Ok(self.node.ticket_keys.current_ring().await?.public_keys().map(wire_ticket_key).collect())
     }
 }

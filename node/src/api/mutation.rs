@@ -14,7 +14,7 @@ use std::sync::Arc;
 use earlybird_core::sale::shard::Shard;
 use earlybird_engine::Action;
 use tokio::time::Instant;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Status};
 
 use super::Api;
 use super::auth::Caller;
@@ -32,10 +32,7 @@ impl Api {
     ///
     /// If the client goes away, this future is dropped. A command that is still queued at the shard is then not executed.
     /// Rare steps, such as reserving a coupon, are boxed, so that the future of an ordinary hold stays small.
-    pub(super) async fn run_mutation<M: Mutation>(
-        &self,
-        request: Request<M>,
-    ) -> Result<Response<M::Reply>, Status> {
+    pub(super) async fn run_mutation<M: Mutation>(&self, request: Request<M>) -> Result<M::Reply, Status> {
         const { assert!(is_listed(M::KIND), "add the request to MUTATIONS") };
         let arrived = Instant::now();
         let expires_at = deadline::of_call(request.metadata(), self.config.request_timeout);
@@ -68,7 +65,7 @@ impl Api {
             shard.figures().count_commands(outcome, 1);
             shard.figures().count_answer(time);
         }
-        Ok(Response::new(finished?))
+        Ok(finished?)
     }
 
     /// Gives a payment its provider and account. Refuses it on a node without a payment provider.

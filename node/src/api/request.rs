@@ -114,7 +114,7 @@ impl CheckedRequest {
             request.has_claim = caller.has_allotment(&request.origin.allotment);
             if request.origin.is_box_office {
                 caller.may_see(self.performance())?;
-                return caller.require_role(Role::Cashier);
+                return Ok(caller.require_role(Role::Cashier)?);
             }
         }
         match self.buyer() {
@@ -124,16 +124,17 @@ impl CheckedRequest {
                     Action::ExtendHold { .. } | Action::ReleaseHold { .. } | Action::SellHold(_)
                 ) =>
             {
-                caller.may_serve_in(self.performance(), &buyer.0)
+                caller.may_serve_in(self.performance(), &buyer.0)?;
             }
-            Some(buyer) => caller.may_act_in(self.performance(), &buyer.0),
+            Some(buyer) => caller.may_act_in(self.performance(), &buyer.0)?,
             None => {
                 caller.may_see(self.performance())?;
                 let is_for_cashiers =
                     matches!(self.action, Action::ExchangeSeats(_) | Action::ReissueTicket { .. });
-                caller.require_role(if is_for_cashiers { Role::Cashier } else { Role::Admin })
+                caller.require_role(if is_for_cashiers { Role::Cashier } else { Role::Admin })?;
             }
         }
+        Ok(())
     }
 
     /// Checks the field `access_code`. The code is redeemed before the command is decided, and [`Self::set_grade`] gets

@@ -266,16 +266,16 @@ fn roles_decide() {
     let buyer = Caller::new("alice", [Role::Buyer]);
     buyer.may_act_for("alice").unwrap();
     for refused in [buyer.may_act_for("bob"), buyer.require_bff(), buyer.require_admin()] {
-        assert_eq!(refused.unwrap_err().code(), Code::PermissionDenied);
+        assert_eq!(refused.unwrap_err().reason.code(), Code::PermissionDenied);
     }
     let bff = Caller::new("web", [Role::Bff]);
     bff.may_act_for("anyone").unwrap();
     bff.require_bff().unwrap();
-    assert_eq!(bff.require_admin().unwrap_err().code(), Code::PermissionDenied);
+    assert_eq!(bff.require_admin().unwrap_err().reason.code(), Code::PermissionDenied);
     let cashier = Caller::new("till", [Role::Cashier]);
     cashier.require_role(Role::Cashier).unwrap();
     for refused in [cashier.may_act_for("till"), cashier.require_bff(), bff.require_role(Role::Cashier)] {
-        assert_eq!(refused.unwrap_err().code(), Code::PermissionDenied);
+        assert_eq!(refused.unwrap_err().reason.code(), Code::PermissionDenied);
     }
     assert_eq!((cashier.buyer(), cashier.name_in_journal(None)), (None, "cashier:till"));
     for reader in [&cashier, &bff] {
@@ -283,7 +283,7 @@ fn roles_decide() {
     }
     buyer.may_read_orders("alice").unwrap();
     for refused in [buyer.may_read_orders("bob"), buyer.may_read_orders("")] {
-        assert_eq!(refused.unwrap_err().code(), Code::PermissionDenied);
+        assert_eq!(refused.unwrap_err().reason.code(), Code::PermissionDenied);
     }
     let admin = Caller::new("ops", [Role::Admin]);
     admin.may_act_for("anyone").and(admin.require_bff()).and(admin.require_admin()).unwrap();

@@ -44,10 +44,10 @@ pub(super) fn read_claims(claims: &Map<String, Value>, config: &AuthConfig) -> R
         return Err(unauthenticated("the token is for another audience"));
     }
     if roles.is_empty() {
-        return Err(permission_denied("the token's roles hold none of buyer, bff, cashier and admin"));
+        return Err(permission_denied("the token's roles hold none of buyer, bff, cashier and admin").into());
     }
     if organiser.as_deref().is_some_and(|organiser| !is_organiser(organiser)) {
-        return Err(permission_denied("the token's organiser is not a valid organiser name"));
+        return Err(permission_denied("the token's organiser is not a valid organiser name").into());
     }
     // A claim of another type opens nothing. It is no error, because an issuer may use the name for its own purposes.
     let allotments = claims.get("allotment").and_then(|claim| read_texts(claim).ok()).unwrap_or_default();

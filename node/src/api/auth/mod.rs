@@ -157,7 +157,7 @@ impl Caller {
     ///
     /// # Errors
     /// `PERMISSION_DENIED`.
-    pub fn require_role(&self, role: Role) -> Result<(), Status> {
+    pub fn require_role(&self, role: Role) -> Result<(), Problem> {
         match role {
             Role::Buyer | Role::Public => Ok(()),
             Role::Bff => self.require_bff(),
@@ -172,7 +172,7 @@ impl Caller {
     ///
     /// # Errors
     /// `PERMISSION_DENIED`.
-    pub fn may_read_orders(&self, buyer_id: &str) -> Result<(), Status> {
+    pub fn may_read_orders(&self, buyer_id: &str) -> Result<(), Problem> {
         match buyer_id {
             _ if self.require_role(Role::Cashier).is_ok() => Ok(()),
             "" => self.require_bff(),
@@ -184,7 +184,7 @@ impl Caller {
     ///
     /// # Errors
     /// `PERMISSION_DENIED`.
-    pub fn may_act_in(&self, performance: &str, buyer_id: &str) -> Result<(), Status> {
+    pub fn may_act_in(&self, performance: &str, buyer_id: &str) -> Result<(), Problem> {
         self.check_buyer(Some(performance), buyer_id)
     }
 
@@ -192,9 +192,9 @@ impl Caller {
     ///
     /// # Errors
     /// `PERMISSION_DENIED`.
-    pub fn may_serve_in(&self, performance: &str, buyer_id: &str) -> Result<(), Status> {
+    pub fn may_serve_in(&self, performance: &str, buyer_id: &str) -> Result<(), Problem> {
         if self.has_any_role(&[Role::Cashier]) {
-            return Ok(self.may_see(performance)?);
+            return self.may_see(performance);
         }
         self.may_act_in(performance, buyer_id)
     }
@@ -209,11 +209,11 @@ impl Caller {
     ///
     /// # Errors
     /// `PERMISSION_DENIED`.
-    pub fn may_act_for(&self, buyer_id: &str) -> Result<(), Status> {
+    pub fn may_act_for(&self, buyer_id: &str) -> Result<(), Problem> {
         self.check_buyer(None, buyer_id)
     }
 
-    fn check_buyer(&self, performance: Option<&str>, buyer_id: &str) -> Result<(), Status> {
+    fn check_buyer(&self, performance: Option<&str>, buyer_id: &str) -> Result<(), Problem> {
         let Some(identity) = &self.identity else { return Ok(()) };
         if let Some(performance) = performance {
             self.may_see(performance)?;
@@ -258,7 +258,7 @@ impl Caller {
     ///
     /// # Errors
     /// `PERMISSION_DENIED`.
-    pub fn require_admin(&self) -> Result<(), Status> {
+    pub fn require_admin(&self) -> Result<(), Problem> {
         self.require_any(&[Role::Admin], "this needs the role admin")
     }
 
@@ -266,11 +266,11 @@ impl Caller {
     ///
     /// # Errors
     /// `PERMISSION_DENIED`.
-    pub fn require_bff(&self) -> Result<(), Status> {
+    pub fn require_bff(&self) -> Result<(), Problem> {
         self.require_any(&[Role::Bff, Role::Admin], "this needs the role bff or admin")
     }
 
-    fn require_any(&self, roles: &[Role], otherwise: &'static str) -> Result<(), Status> {
+    fn require_any(&self, roles: &[Role], otherwise: &'static str) -> Result<(), Problem> {
         if self.has_any_role(roles) { Ok(()) } else { Err(permission_denied(otherwise)) }
     }
 
@@ -289,8 +289,8 @@ impl Identity {
     }
 }
 
-fn permission_denied(message: &'static str) -> Status {
-    Problem::new(Reason::PermissionDenied, message).into()
+fn permission_denied(message: &'static str) -> Problem {
+    Problem::new(Reason::PermissionDenied, message)
 }
 
 fn unauthenticated(message: &'static str) -> Status {

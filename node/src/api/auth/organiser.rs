@@ -89,7 +89,7 @@ impl Caller {
         if access.is_for_organisers || self.organiser().is_none() {
             return Ok(());
         }
-        Err(permission_denied("a token that names an organiser cannot call this method"))
+        Err(permission_denied("a token that names an organiser cannot call this method").into())
     }
 }
 
@@ -117,7 +117,7 @@ mod tests {
             assert_eq!((blue.sees(id), blue.may_see(id).is_ok()), (is_seen, is_seen), "{id}");
             assert!(admin(None).may_see(id).is_ok() && Caller::default().sees(id), "{id}");
         }
-        assert_eq!(blue.may_act_in("red--carmen", "ann").unwrap_err().code(), Code::PermissionDenied);
+        assert_eq!(blue.may_act_in("red--carmen", "ann").unwrap_err().reason.code(), Code::PermissionDenied);
         blue.may_act_in("blue--carmen", "ann").unwrap();
     }
 

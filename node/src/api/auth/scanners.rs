@@ -44,7 +44,8 @@ impl Caller {
         if !SCANNER_PATHS.contains(&request.uri().path()) {
             return Err(permission_denied(
                 "a scanner can call only CheckIn, UndoCheckIn and GetScannerTable",
-            ));
+            )
+            .into());
         }
         let identity = Identity {
             subject: format!("performances/{}/scanners/{}", scanner.performance, scanner.number),

@@ -70,7 +70,7 @@ impl BrowserSessions {
     pub(crate) fn authenticate(&self, headers: &HeaderMap) -> Result<Caller, Status> {
         let claims = self.read(bearer_token(headers)?).ok_or_else(Problem::token_expired)?;
         if headers.get(ORIGIN).is_none_or(|origin| origin.as_bytes() != claims.origin.as_bytes()) {
-            return Err(permission_denied("the session is for pages of another origin"));
+            return Err(permission_denied("the session is for pages of another origin").into());
         }
         let streams_until = Timestamp(claims.expires_at_ms);
         if self.clock.store_time() >= streams_until {
@@ -162,7 +162,7 @@ mod tests {
             caller.may_act_for("ann"),
             caller.require_bff(),
         ] {
-            assert_eq!(refused.unwrap_err().code(), Code::PermissionDenied);
+            assert_eq!(refused.unwrap_err().reason.code(), Code::PermissionDenied);
         }
         for origin in [None, Some("https://elsewhere.example"), Some("null")] {
             let refused = sessions.authenticate(&headers(&token, origin)).unwrap_err();

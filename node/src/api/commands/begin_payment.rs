@@ -44,7 +44,7 @@ impl Mutation for v1::BeginPaymentRequest {
     }
 
     /// No provider confirms this payment, so a buyer must not begin it.
-    fn check_caller(caller: &Caller) -> Result<(), Status> {
+    fn check_caller(caller: &Caller) -> Result<(), Problem> {
         caller.require_bff()
     }
 }

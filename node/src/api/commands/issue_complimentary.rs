@@ -30,7 +30,7 @@ impl Mutation for v1::IssueComplimentaryRequest {
         Ok(checked)
     }
 
-    fn check_caller(caller: &Caller) -> Result<(), Status> {
+    fn check_caller(caller: &Caller) -> Result<(), Problem> {
         caller.require_admin()
     }
 }

@@ -33,7 +33,6 @@ use earlybird_core::sale::shard::Shard;
 use earlybird_engine::{Action, Answer, BuyerId, Millis, RequestStamp, SeatIndex};
 use earlybird_proto::v1::{self, session_request::Command};
 use tokio::time::Instant;
-use tonic::Status;
 
 use super::Api;
 use super::auth::Caller;
@@ -138,7 +137,7 @@ pub(super) trait Mutation: Sized {
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem>;
 
     /// Refuses the caller of a unary call before any field is checked. [`CheckedRequest::authorise_caller`] runs later.
-    fn check_caller(_: &Caller) -> Result<(), Status> {
+    fn check_caller(_: &Caller) -> Result<(), Problem> {
         Ok(())
     }
 

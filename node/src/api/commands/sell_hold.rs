@@ -41,7 +41,7 @@ impl Mutation for v1::SellHoldRequest {
         Ok(checked)
     }
 
-    fn check_caller(caller: &Caller) -> Result<(), Status> {
+    fn check_caller(caller: &Caller) -> Result<(), Problem> {
         caller.require_role(Role::Cashier)
     }
 }

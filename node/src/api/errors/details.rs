@@ -39,6 +39,10 @@ pub(super) fn write_details(problem: &Problem) -> Vec<u8> {
     put_detail(ErrorInfo::TYPE_URL, &mut status, |info| write_error_info(problem, info));
     if let Some(Detail::Field { field, description }) = detail {
         put_detail(BadRequest::TYPE_URL, &mut status, |request| put_pair(1, field, description, request));
+    } else if let Some(Detail::Fields(fields)) = detail {
+        put_detail(BadRequest::TYPE_URL, &mut status, |request| {
+            fields.iter().for_each(|(field, description)| put_pair(1, field, description, request));
+        });
     }
     status
 }

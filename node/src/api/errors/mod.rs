@@ -52,6 +52,8 @@ pub struct Problem {
 pub enum Detail {
     /// `BadRequest`. The field has its full path in the request.
     Field { field: Cow<'static, str>, description: Cow<'static, str> },
+    /// `BadRequest` for one field or more, each with its description.
+    Fields(Vec<(String, String)>),
     /// `QuotaFailure`. The subject is the name of the limit.
     Quota { subject: &'static str, description: String },
 }

@@ -1,21 +1,21 @@
 //! The `Allotments` service.
 
 use earlybird_engine::{Allotment, SeatStatus, State};
-use earlybird_proto::v1::{self, allotments_server::Allotments};
-use tonic::{Request, Response, Status};
+use earlybird_proto::v1;
 
-use crate::api::Services;
+use crate::api::Api;
 use crate::api::auth::{Caller, Role};
+use crate::api::errors::Problem;
 use crate::api::wire::time::wire_time;
 use crate::api::wire::{names, validate};
 
-impl Allotments for Services {
-    async fn list_allotments(
+impl Api {
+    pub(super) async fn list_allotments(
         &self,
-        request: Request<v1::ListAllotmentsRequest>,
-    ) -> Result<Response<v1::ListAllotmentsResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        let v1::ListAllotmentsRequest { parent, buyer_id, grade, access_code } = request.into_inner();
+        caller: &Caller,
+        request: v1::ListAllotmentsRequest,
+    ) -> Result<v1::ListAllotmentsResponse, Problem> {
+        let v1::ListAllotmentsRequest { parent, buyer_id, grade, access_code } = request;
         let id = names::performance("parent", &parent)?;
         caller.may_see(id)?;
         let buyer = (!buyer_id.is_empty()).then(|| validate::buyer(buyer_id)).transpose()?;
@@ -23,13 +23,13 @@ impl Allotments for Services {
             Some(buyer) => caller.may_serve_in(id, &buyer.0)?,
             None => caller.require_role(Role::Cashier)?,
         }
-        let shard = self.0.find_shard(id).await?;
-        self.0.hide_draft(&caller, id).await?;
+        let shard = self.find_shard(id).await?;
+        self.hide_draft(caller, id).await?;
         // Every seat map asks, so a performance without allotments for grades must not cost a look-up.
         let has_grades = shard.terms().settings().allotments().iter().any(|one| !one.grades.is_empty());
         let grade = match &buyer {
             Some(buyer) if has_grades || !access_code.is_empty() => {
-                self.0.resolve_grade(&caller, &parent, buyer, grade, &access_code, None).await?
+                self.resolve_grade(caller, &parent, buyer, grade, &access_code, None).await?
             }
             _ => None,
         };
@@ -41,14 +41,7 @@ impl Allotments for Services {
             let listed = state.settings().allotments().iter().filter(|one| buyer.is_none() || is_usable(one));
             listed.map(|allotment| wire_status(state, allotment)).collect()
         });
-        Ok(Response::new(v1::ListAllotmentsResponse { allotments }))
-    }
-
-    async fn release_allotment(
-        &self,
-        request: Request<v1::ReleaseAllotmentRequest>,
-    ) -> Result<Response<v1::ReleaseAllotmentResponse>, Status> {
-        self.0.run_mutation(request).await
+        Ok(v1::ListAllotmentsResponse { allotments })
     }
 }
 

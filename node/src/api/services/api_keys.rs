@@ -4,53 +4,48 @@ use earlybird_core::runtime::time::{from_store, to_store};
 use earlybird_engine::Timestamp;
 use earlybird_persistence::{ApiKeyRow, ApiKeyStore, PAGE_ROWS_MAX, UnixMillis};
 use earlybird_proto::names::{is_organiser, organiser_of, organiser_prefix};
-use earlybird_proto::v1::{self, api_keys_server::ApiKeys};
-use tonic::{Request, Response, Status};
+use earlybird_proto::v1;
 
+use crate::api::Api;
 use crate::api::auth::{Caller, draw_secret, hash_token, parse_key_role};
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
 use crate::api::wire::time::{parse_time, wire_time};
-use crate::api::{Api, Services};
 
 /// Keys that are not revoked. Each node reads all of them every second.
 const LIVE_KEYS_MAX: usize = 1_000;
 
-impl ApiKeys for Services {
-    async fn create_api_key(
-        &self,
-        request: Request<v1::CreateApiKeyRequest>,
-    ) -> Result<Response<v1::ApiKey>, Status> {
-        let (caller, node) = (Caller::of_request(&request), &self.0.node);
-        caller.require_admin()?;
-        self.0.require_format_10("an API key")?;
-        Ok(Response::new(create_key(&*node.store, &caller, request.into_inner(), node.clock.now()).await?))
-    }
-
-    async fn list_api_keys(
-        &self,
-        request: Request<v1::ListApiKeysRequest>,
-    ) -> Result<Response<v1::ListApiKeysResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.require_admin()?;
-        let rows = self.0.node.store.api_keys(true).await.map_err(Problem::from)?;
-        Ok(Response::new(v1::ListApiKeysResponse {
-            api_keys: rows.iter().filter(|row| caller.sees(&row.id)).map(wire_key).collect(),
-        }))
-    }
-
-    async fn revoke_api_key(
-        &self,
-        request: Request<v1::RevokeApiKeyRequest>,
-    ) -> Result<Response<v1::ApiKey>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.require_admin()?;
-        Ok(Response::new(self.0.revoke_key(&caller, &request.get_ref().name).await?))
-    }
-}
-
 impl Api {
-    async fn revoke_key(&self, caller: &Caller, name: &str) -> Result<v1::ApiKey, Problem> {
+    pub(super) async fn create_api_key(
+        &self,
+        caller: &Caller,
+        request: v1::CreateApiKeyRequest,
+    ) -> Result<v1::ApiKey, Problem> {
+        let node = &self.node;
+        caller.require_admin()?;
+        self.require_format_10("an API key")?;
+        create_key(&*node.store, caller, request, node.clock.now()).await
+    }
+
+    pub(super) async fn list_api_keys(
+        &self,
+        caller: &Caller,
+        _: v1::ListApiKeysRequest,
+    ) -> Result<v1::ListApiKeysResponse, Problem> {
+        caller.require_admin()?;
+        let rows = self.node.store.api_keys(true).await?;
+        Ok(v1::ListApiKeysResponse {
+            api_keys: rows.iter().filter(|row| caller.sees(&row.id)).map(wire_key).collect(),
+        })
+    }
+
+    pub(super) async fn revoke_api_key(
+        &self,
+        caller: &Caller,
+        request: v1::RevokeApiKeyRequest,
+    ) -> Result<v1::ApiKey, Problem> {
+        caller.require_admin()?;
+        let name = &request.name;
         let id = name.strip_prefix("apiKeys/").filter(|id| names::is_id(id));
         let id = id.ok_or_else(|| Problem::invalid_field("name", "must have the form apiKeys/{key}"))?;
         caller.may_see(id)?;

@@ -88,22 +88,3 @@ pub(super) fn check_ballot(id: &str, mut ballot: v1::Ballot) -> Result<v1::Ballo
     ));
     Ok(ballot)
 }
-
-/// `paths` are of [`BALLOT_FIELDS`].
-pub(super) fn merge_ballot(present: &v1::Ballot, sent: &v1::Ballot, paths: &[String]) -> v1::Ballot {
-    let pick = |field: &str| if paths.iter().any(|path| path == field) { sent } else { present };
-    v1::Ballot {
-        display_name: pick("display_name").display_name.clone(),
-        performances: pick("performances").performances.clone(),
-        allotment: pick("allotment").allotment.clone(),
-        open_time: pick("open_time").open_time,
-        close_time: pick("close_time").close_time,
-        draw_time: pick("draw_time").draw_time,
-        grades: pick("grades").grades.clone(),
-        seats_max: pick("seats_max").seats_max,
-        choices_max: pick("choices_max").choices_max,
-        pay_within: pick("pay_within").pay_within,
-        rounds: pick("rounds").rounds,
-        ..present.clone()
-    }
-}

@@ -2,24 +2,19 @@
 
 use earlybird_core::ballots::RecordCursor;
 use earlybird_persistence::BuyerId;
-use earlybird_proto::v1::{self, ballots_server::Ballots};
-use tonic::{Request, Response, Status};
+use earlybird_proto::v1;
 
-use super::ballot_fields::{BALLOT_FIELDS, check_ballot, merge_ballot};
+use super::ballot_fields::{BALLOT_FIELDS, check_ballot};
 use super::contact_fields::check_buyer;
+use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::Problem;
 use crate::api::wire::page::Listing;
 use crate::api::wire::{names, validate};
-use crate::api::{Api, Services};
 
 const BALLOTS: Listing = Listing { name: "ballots", size_default: 100, size_max: 100 };
 const APPLICATIONS: Listing = Listing { name: "applications", size_default: 100, size_max: 1_000 };
 const RECORD: Listing = Listing { name: "ballot record", ..BALLOTS };
-
-fn open_request<T>(request: Request<T>) -> (Caller, T) {
-    (Caller::of_request(&request), request.into_inner())
-}
 
 /// Checks a field with a ballot's name, and that the caller may see the ballot. Returns its id.
 pub(super) fn see_ballot<'n>(
@@ -50,175 +45,121 @@ fn hide_obstacle(caller: &Caller, ballot: &mut v1::Ballot) {
     }
 }
 
-fn reply<T>(result: Result<T, impl Into<Problem>>) -> Result<Response<T>, Status> {
-    Ok(Response::new(result.map_err(Into::<Problem>::into)?))
-}
-
-impl Ballots for Services {
-    async fn create_ballot(
+impl Api {
+    pub(super) async fn create_ballot(
         &self,
-        request: Request<v1::CreateBallotRequest>,
-    ) -> Result<Response<v1::Ballot>, Status> {
-        let (caller, v1::CreateBallotRequest { name, ballot, validate_only }) = open_request(request);
-        let id = see_ballot(&caller, "name", &name)?;
-        let settings = check_ballot(id, ballot.unwrap_or_default()).map_err(Problem::from)?;
-        self.0.require_format_10("a ballot")?;
-        reply(self.0.node.ballots.create(id, settings, validate_only).await)
+        caller: &Caller,
+        request: v1::CreateBallotRequest,
+    ) -> Result<v1::Ballot, Problem> {
+        let v1::CreateBallotRequest { name, ballot, validate_only } = request;
+        let id = see_ballot(caller, "name", &name)?;
+        let settings = check_ballot(id, ballot.unwrap_or_default())?;
+        self.require_format_10("a ballot")?;
+        Ok(self.node.ballots.create(id, settings, validate_only).await?)
     }
 
-    async fn update_ballot(
+    pub(super) async fn update_ballot(
         &self,
-        request: Request<v1::UpdateBallotRequest>,
-    ) -> Result<Response<v1::Ballot>, Status> {
-        let (caller, v1::UpdateBallotRequest { name, ballot, update_mask, validate_only }) =
-            open_request(request);
-        let (id, sent) = (see_ballot(&caller, "name", &name)?, ballot.unwrap_or_default());
+        caller: &Caller,
+        request: v1::UpdateBallotRequest,
+    ) -> Result<v1::Ballot, Problem> {
+        let v1::UpdateBallotRequest { name, ballot, update_mask, validate_only } = request;
+        let (id, sent) = (see_ballot(caller, "name", &name)?, ballot.unwrap_or_default());
         let paths = validate::update_mask(update_mask, &BALLOT_FIELDS)?;
-        let change = |present: &v1::Ballot| check_ballot(id, merge_ballot(present, &sent, &paths));
-        reply(self.0.node.ballots.update(id, change, validate_only).await)
+        let change = |present: &v1::Ballot| {
+            let mut changed = present.clone();
+            changed.copy_fields(&sent, &paths);
+            check_ballot(id, changed)
+        };
+        Ok(self.node.ballots.update(id, change, validate_only).await?)
     }
 
-    async fn cancel_ballot(
+    pub(super) async fn cancel_ballot(
         &self,
-        request: Request<v1::CancelBallotRequest>,
-    ) -> Result<Response<v1::Ballot>, Status> {
-        let (caller, request) = open_request(request);
-        reply(self.0.node.ballots.cancel(see_ballot(&caller, "name", &request.name)?).await)
+        caller: &Caller,
+        request: v1::CancelBallotRequest,
+    ) -> Result<v1::Ballot, Problem> {
+        Ok(self.node.ballots.cancel(see_ballot(caller, "name", &request.name)?).await?)
     }
 
-    async fn get_ballot(
+    pub(super) async fn get_ballot(
         &self,
-        request: Request<v1::GetBallotRequest>,
-    ) -> Result<Response<v1::Ballot>, Status> {
-        let (caller, request) = open_request(request);
-        let mut ballot = self
-            .0
-            .node
-            .ballots
-            .get(see_ballot(&caller, "name", &request.name)?)
-            .await
-            .map_err(Problem::from)?;
-        hide_obstacle(&caller, &mut ballot);
+        caller: &Caller,
+        request: v1::GetBallotRequest,
+    ) -> Result<v1::Ballot, Problem> {
+        let mut ballot = self.node.ballots.get(see_ballot(caller, "name", &request.name)?).await?;
+        hide_obstacle(caller, &mut ballot);
         if request.with_payments {
             caller.require_admin()?;
-            self.0.count_paid_seats(&caller, &mut ballot).await?;
+            self.count_paid_seats(caller, &mut ballot).await?;
         }
-        Ok(Response::new(ballot))
+        Ok(ballot)
     }
 
-    async fn list_ballots(
+    pub(super) async fn list_ballots(
         &self,
-        request: Request<v1::ListBallotsRequest>,
-    ) -> Result<Response<v1::ListBallotsResponse>, Status> {
-        let (caller, request) = open_request(request);
+        caller: &Caller,
+        request: v1::ListBallotsRequest,
+    ) -> Result<v1::ListBallotsResponse, Problem> {
         let (size, first) = BALLOTS.check_page("", request.page_size, &request.page_token)?;
-        let (prefix, first) = (find_visible_prefix(&caller), first.unwrap_or_default());
-        let mut ballots = self
-            .0
-            .node
-            .ballots
-            .list((&prefix, &first), request.unfinished_only, size + 1)
-            .await
-            .map_err(Problem::from)?;
+        let (prefix, first) = (find_visible_prefix(caller), first.unwrap_or_default());
+        let mut ballots =
+            self.node.ballots.list((&prefix, &first), request.unfinished_only, size + 1).await?;
         let next_page_token =
             ballots.get(size).map(|next| BALLOTS.page_token("", &id_of(&next.name))).unwrap_or_default();
         ballots.truncate(size);
-        ballots.iter_mut().for_each(|ballot| hide_obstacle(&caller, ballot));
-        Ok(Response::new(v1::ListBallotsResponse { ballots, next_page_token }))
+        ballots.iter_mut().for_each(|ballot| hide_obstacle(caller, ballot));
+        Ok(v1::ListBallotsResponse { ballots, next_page_token })
     }
 
-    async fn apply(&self, request: Request<v1::ApplyRequest>) -> Result<Response<v1::Application>, Status> {
-        let (caller, v1::ApplyRequest { ballot, buyer_id, seats, choices, grade }) = open_request(request);
+    pub(super) async fn apply(
+        &self,
+        caller: &Caller,
+        request: v1::ApplyRequest,
+    ) -> Result<v1::Application, Problem> {
+        let v1::ApplyRequest { ballot, buyer_id, seats, choices, grade } = request;
         caller.may_act_for(&buyer_id)?;
         let (id, buyer, ballots) =
-            (see_ballot(&caller, "ballot", &ballot)?, validate::buyer(buyer_id)?, &self.0.node.ballots);
-        let grade = match ballots.asks_for_grade(id).await.map_err(Problem::from)? {
-            true => self.0.resolve_grade(&caller, "", &buyer, grade, "", None).await?,
+            (see_ballot(caller, "ballot", &ballot)?, validate::buyer(buyer_id)?, &self.node.ballots);
+        let grade = match ballots.asks_for_grade(id).await? {
+            true => self.resolve_grade(caller, "", &buyer, grade, "", None).await?,
             false => None,
         };
-        let buyer = self.0.find_applicant(id, BuyerId::from(&*buyer.0)).await?;
-        reply(ballots.apply(id, (buyer, grade), seats, &choices).await)
+        let buyer = self.find_applicant(id, BuyerId::from(&*buyer.0)).await?;
+        Ok(ballots.apply(id, (buyer, grade), seats, &choices).await?)
     }
 
-    async fn withdraw_application(
+    pub(super) async fn withdraw_application(
         &self,
-        request: Request<v1::WithdrawApplicationRequest>,
-    ) -> Result<Response<v1::Application>, Status> {
-        let (caller, request) = open_request(request);
+        caller: &Caller,
+        request: v1::WithdrawApplicationRequest,
+    ) -> Result<v1::Application, Problem> {
         caller.may_act_for(&request.buyer_id)?;
-        let id = see_ballot(&caller, "ballot", &request.ballot)?;
-        let buyer = self.0.find_applicant(id, check_buyer(request.buyer_id)?).await?;
-        reply(self.0.node.ballots.withdraw(id, &buyer).await)
+        let id = see_ballot(caller, "ballot", &request.ballot)?;
+        let buyer = self.find_applicant(id, check_buyer(request.buyer_id)?).await?;
+        Ok(self.node.ballots.withdraw(id, &buyer).await?)
     }
 
-    async fn get_application(
+    pub(super) async fn get_application(
         &self,
-        request: Request<v1::GetApplicationRequest>,
-    ) -> Result<Response<v1::Application>, Status> {
-        let (caller, request) = open_request(request);
+        caller: &Caller,
+        request: v1::GetApplicationRequest,
+    ) -> Result<v1::Application, Problem> {
         caller.may_read_orders(&request.buyer_id)?;
-        let id = see_ballot(&caller, "ballot", &request.ballot)?;
-        let buyer = self.0.find_applicant(id, check_buyer(request.buyer_id)?).await?;
-        reply(self.0.node.ballots.get_application(id, &buyer).await)
+        let id = see_ballot(caller, "ballot", &request.ballot)?;
+        let buyer = self.find_applicant(id, check_buyer(request.buyer_id)?).await?;
+        Ok(self.node.ballots.get_application(id, &buyer).await?)
     }
 
-    async fn list_applications(
-        &self,
-        request: Request<v1::ListApplicationsRequest>,
-    ) -> Result<Response<v1::ListApplicationsResponse>, Status> {
-        let (caller, request) = open_request(request);
-        match request.buyer_id.as_str() {
-            "" => caller.require_admin()?,
-            buyer => caller.may_read_orders(buyer)?,
-        }
-        reply(self.0.list_applications(&caller, request).await)
-    }
-
-    async fn get_ballot_record(
-        &self,
-        request: Request<v1::GetBallotRecordRequest>,
-    ) -> Result<Response<v1::GetBallotRecordResponse>, Status> {
-        let (caller, v1::GetBallotRecordRequest { name, page_token }) = open_request(request);
-        let id = see_ballot(&caller, "name", &name)?;
-        let parse = |key: String| -> Option<RecordCursor> {
-            key.split_once(' ').and_then(|(part, after)| part.parse().ok().zip(after.parse().ok()))
-        };
-        let cursor = RECORD.check_page(id, 0, &page_token)?.1.and_then(parse).unwrap_or_default();
-        let (text, next) = self.0.node.ballots.read_record(id, cursor).await.map_err(Problem::from)?;
-        let next_page_token =
-            next.map(|(part, after)| RECORD.page_token(id, &format!("{part} {after}"))).unwrap_or_default();
-        Ok(Response::new(v1::GetBallotRecordResponse { text, next_page_token }))
-    }
-}
-
-impl Api {
-    /// An account has one application, also if it applied before a member import gave it another id.
-    async fn find_applicant(&self, ballot: &str, buyer: BuyerId) -> Result<BuyerId, Problem> {
-        let mut ids = self.node.contacts.find_account(&buyer).await?.ids;
-        if ids.len() > 1 {
-            // Two applications from before format 11 each stay with their id.
-            ids.sort_by_key(|id| *id != buyer);
-            for id in ids {
-                if self
-                    .node
-                    .store
-                    .applications_of(&id, ballot, 1)
-                    .await?
-                    .iter()
-                    .any(|(other, _)| other == ballot)
-                {
-                    return Ok(id);
-                }
-            }
-        }
-        Ok(buyer)
-    }
-
-    async fn list_applications(
+    pub(super) async fn list_applications(
         &self,
         caller: &Caller,
         request: v1::ListApplicationsRequest,
     ) -> Result<v1::ListApplicationsResponse, Problem> {
+        match request.buyer_id.as_str() {
+            "" => caller.require_admin()?,
+            buyer => caller.may_read_orders(buyer)?,
+        }
         let (v1::ListApplicationsRequest { ballot, buyer_id, page_size, page_token }, ballots) =
             (request, &self.node.ballots);
         if ballot.is_empty() == buyer_id.is_empty() {
@@ -257,6 +198,45 @@ impl Api {
         Ok(v1::ListApplicationsResponse { applications, next_page_token })
     }
 
+    pub(super) async fn get_ballot_record(
+        &self,
+        caller: &Caller,
+        request: v1::GetBallotRecordRequest,
+    ) -> Result<v1::GetBallotRecordResponse, Problem> {
+        let v1::GetBallotRecordRequest { name, page_token } = request;
+        let id = see_ballot(caller, "name", &name)?;
+        let parse = |key: String| -> Option<RecordCursor> {
+            key.split_once(' ').and_then(|(part, after)| part.parse().ok().zip(after.parse().ok()))
+        };
+        let cursor = RECORD.check_page(id, 0, &page_token)?.1.and_then(parse).unwrap_or_default();
+        let (text, next) = self.node.ballots.read_record(id, cursor).await?;
+        let next_page_token =
+            next.map(|(part, after)| RECORD.page_token(id, &format!("{part} {after}"))).unwrap_or_default();
+        Ok(v1::GetBallotRecordResponse { text, next_page_token })
+    }
+
+    /// An account has one application, also if it applied before a member import gave it another id.
+    async fn find_applicant(&self, ballot: &str, buyer: BuyerId) -> Result<BuyerId, Problem> {
+        let mut ids = self.node.contacts.find_account(&buyer).await?.ids;
+        if ids.len() > 1 {
+            // Two applications from before format 11 each stay with their id.
+            ids.sort_by_key(|id| *id != buyer);
+            for id in ids {
+                if self
+                    .node
+                    .store
+                    .applications_of(&id, ballot, 1)
+                    .await?
+                    .iter()
+                    .any(|(other, _)| other == ballot)
+                {
+                    return Ok(id);
+                }
+            }
+        }
+        Ok(buyer)
+    }
+
     async fn count_paid_seats(&self, caller: &Caller, ballot: &mut v1::Ballot) -> Result<(), Problem> {
         let options = &mut ballot.status.get_or_insert_default().options;
         for options in options
@@ -266,7 +246,7 @@ impl Api {
             let request =
                 v1::GetReportRequest { performance: options[0].performance.clone(), ..Default::default() };
             for line in self
-                .get_report(caller, request)
+                .build_report(caller, request)
                 .await?
                 .lines
                 .iter()

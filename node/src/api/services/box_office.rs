@@ -2,69 +2,71 @@
 
 use earlybird_core::contacts::TicketHolder;
 use earlybird_engine::State;
-use earlybird_proto::v1::{self, box_office_server::BoxOffice};
-use tonic::{Request, Response, Status};
+use earlybird_proto::v1;
+use tonic::{Request, Status};
 
 use super::order_contacts::counter::CounterContact;
+use crate::api::Api;
 use crate::api::auth::{Caller, Role};
 use crate::api::errors::Problem;
 use crate::api::response::wire_hold;
 use crate::api::wire::names;
 use crate::api::wire::page::Listing;
-use crate::api::{Api, Services};
 
 const LONG_HOLDS: Listing = Listing { name: "long-holds", size_default: 200, size_max: 1_000 };
 
-impl BoxOffice for Services {
-    async fn sell_hold(
+impl Api {
+    pub(super) async fn sell_hold(
         &self,
+        _: &Caller,
         mut request: Request<v1::SellHoldRequest>,
-    ) -> Result<Response<v1::Order>, Status> {
+    ) -> Result<v1::Order, Status> {
         if let Some(contact) = CounterContact::take(&mut request, |request| &mut request.contact)? {
-            contact.store_before_sale(&self.0, request.get_ref()).await?;
+            contact.store_before_sale(self, request.get_ref()).await?;
         }
-        self.0.run_mutation(request).await
+        self.run_mutation(request).await
     }
 
-    async fn issue_complimentary(
+    pub(super) async fn issue_complimentary(
         &self,
+        _: &Caller,
         mut request: Request<v1::IssueComplimentaryRequest>,
-    ) -> Result<Response<v1::Order>, Status> {
+    ) -> Result<v1::Order, Status> {
         let contact = CounterContact::take(&mut request, |request| &mut request.contact)?;
         // The confirmation waits for this lock, so that it cannot leave before the contact is stored.
-        let _changing =
-            if contact.is_some() { Some(self.0.node.contacts.lock_changes().await) } else { None };
-        let order = self.0.run_mutation(request).await?;
+        let _changing = if contact.is_some() { Some(self.node.contacts.lock_changes().await) } else { None };
+        let order = self.run_mutation(request).await?;
         if let Some(contact) = contact {
-            contact.store_for_new_hold(&self.0, &order.get_ref().hold, &order.get_ref().buyer_id).await?;
+            contact.store_for_new_hold(self, &order.hold, &order.buyer_id).await?;
         }
         Ok(order)
     }
 
-    async fn create_long_hold(
+    pub(super) async fn create_long_hold(
         &self,
+        _: &Caller,
         mut request: Request<v1::CreateLongHoldRequest>,
-    ) -> Result<Response<v1::Hold>, Status> {
+    ) -> Result<v1::Hold, Status> {
         let contact = CounterContact::take(&mut request, |request| &mut request.contact)?;
-        let hold = self.0.run_mutation(request).await?;
+        let hold = self.run_mutation(request).await?;
         if let Some(contact) = contact {
-            contact.store_for_new_hold(&self.0, &hold.get_ref().name, &hold.get_ref().buyer_id).await?;
+            contact.store_for_new_hold(self, &hold.name, &hold.buyer_id).await?;
         }
-        confirm_reservation(&self.0, hold.get_ref()).await.map_err(Problem::after_execution)?;
+        confirm_reservation(self, &hold).await.map_err(Problem::after_execution)?;
         Ok(hold)
     }
 
-    async fn list_long_holds(
+    pub(super) async fn list_long_holds(
         &self,
-        request: Request<v1::ListLongHoldsRequest>,
-    ) -> Result<Response<v1::ListLongHoldsResponse>, Status> {
-        let (caller, v1::ListLongHoldsRequest { parent, page_size, page_token }) =
-            (Caller::of_request(&request), request.get_ref());
+        caller: &Caller,
+        request: v1::ListLongHoldsRequest,
+    ) -> Result<v1::ListLongHoldsResponse, Problem> {
+        let v1::ListLongHoldsRequest { parent, page_size, page_token } = &request;
         caller.require_role(Role::Cashier)?;
         let id = names::performance("parent", parent)?;
         caller.may_see(id)?;
         let (size, after) = LONG_HOLDS.check_page(parent, *page_size, page_token)?;
-        let shard = self.0.find_shard(id).await?;
+        let shard = self.find_shard(id).await?;
         let now = shard.now();
         let read = |state: &State| {
             let live = state
@@ -85,26 +87,17 @@ impl BoxOffice for Services {
                 })
                 .collect::<Vec<_>>()
         };
-        let mut holds = self.0.read_durably(&shard, read).await?;
+        let mut holds = self.read_durably(&shard, read).await?;
         holds.sort_unstable_by(|(first, _), (second, _)| first.cmp(second));
         let next_page_token = LONG_HOLDS.cut_page(parent, &mut holds, size, |(place, _)| place.clone());
         let (holds, holders): (Vec<_>, Vec<_>) = holds.into_iter().map(|(_, hold)| hold).unzip();
-        let contacts = self.0.find_contacts(&caller, &holders).await?;
+        let contacts = self.find_contacts(caller, &holders).await?;
         let long_holds = holds.into_iter().zip(contacts).map(|(hold, contact)| v1::LongHold {
             hold: Some(hold),
             buyer_name: contact.name,
             buyer_phone: contact.phone,
         });
-        Ok(Response::new(v1::ListLongHoldsResponse { long_holds: long_holds.collect(), next_page_token }))
-    }
-
-    async fn get_cash_up(
-        &self,
-        request: Request<v1::GetCashUpRequest>,
-    ) -> Result<Response<v1::CashUp>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.require_role(Role::Cashier)?;
-        Ok(Response::new(self.0.get_cash_up(&caller, request.get_ref()).await?))
+        Ok(v1::ListLongHoldsResponse { long_holds: long_holds.collect(), next_page_token })
     }
 }
 

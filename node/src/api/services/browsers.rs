@@ -5,8 +5,7 @@ use std::sync::Arc;
 use earlybird_core::config::BrowsersConfig;
 use earlybird_core::node::Node;
 use earlybird_persistence::PerformanceId;
-use earlybird_proto::v1::{self, browsers_server::Browsers};
-use tonic::{Request, Response, Status};
+use earlybird_proto::v1;
 
 use crate::api::auth::{BrowserSessions, Caller};
 use crate::api::errors::{Problem, Reason};
@@ -21,31 +20,31 @@ pub(crate) struct BrowsersService {
     pub(crate) viewers: Arc<Viewers>,
 }
 
-impl Browsers for BrowsersService {
-    async fn create_browser_session(
+impl BrowsersService {
+    pub(super) async fn create_browser_session(
         &self,
-        request: Request<v1::CreateBrowserSessionRequest>,
-    ) -> Result<Response<v1::BrowserSession>, Status> {
-        let caller = Caller::of_request(&request);
+        caller: &Caller,
+        request: v1::CreateBrowserSessionRequest,
+    ) -> Result<v1::BrowserSession, Problem> {
         caller.require_bff()?;
-        let v1::CreateBrowserSessionRequest { performance, buyer_id, origin } = request.into_inner();
+        let v1::CreateBrowserSessionRequest { performance, buyer_id, origin } = request;
         let id = PerformanceId::from(names::performance("performance", &performance)?);
         caller.may_see(id.as_str())?;
         let buyer = validate::buyer(buyer_id)?;
         if !self.config.origins.contains(&origin) {
-            return Err(Problem::invalid_field("origin", "is not among browsers.origins of the node").into());
+            return Err(Problem::invalid_field("origin", "is not among browsers.origins of the node"));
         }
-        if self.node.catalog.performance(&id).await.map_err(Problem::from)?.is_none() {
+        if self.node.catalog.performance(&id).await?.is_none() {
             let message = format!("there is no performance named {performance}");
-            return Err(Problem::new(Reason::PerformanceNotFound, message).into());
+            return Err(Problem::new(Reason::PerformanceNotFound, message));
         }
         self.viewers.count_session();
         let life = self.config.session_ttl;
         let (token, expires_at) = self.sessions.open_session(buyer.0.into(), id.to_string(), origin, life);
-        Ok(Response::new(v1::BrowserSession {
+        Ok(v1::BrowserSession {
             token,
             expire_time: Some(wire_time(expires_at)),
             remaining: Some(remaining(self.node.clock.store_time(), expires_at)),
-        }))
+        })
     }
 }

@@ -7,7 +7,7 @@ use earlybird_engine::OrderId;
 use earlybird_proto::v1;
 use secrecy::ExposeSecret as _;
 use tokio::time::{timeout, timeout_at};
-use tonic::{Request, Status};
+use tonic::Request;
 
 use super::order::read_durable_order;
 use crate::api::Api;
@@ -58,9 +58,9 @@ impl Api {
 
     pub(super) async fn cancel_payment(
         &self,
+        caller: &Caller,
         request: Request<v1::CancelPaymentRequest>,
-    ) -> Result<v1::Order, Status> {
-        let caller = Caller::of_request(&request);
+    ) -> Result<v1::Order, Problem> {
         let expires_at = deadline::of_call(request.metadata(), self.config.request_timeout);
         let (performance, id) = names::order("name", &request.get_ref().name)?;
         caller.may_see(performance)?;
@@ -71,8 +71,8 @@ impl Api {
             && let Ok(Err(rejection)) =
                 timeout_at(expires_at, self.node.payments.cancel_payment(&shard, id)).await
         {
-            return Err(Problem::from_rejection(rejection, &shard.performance().name).into());
+            return Err(Problem::from_rejection(rejection, &shard.performance().name));
         }
-        Ok(self.order_now(&shard, id).await.map_err(Problem::after_execution)?)
+        self.order_now(&shard, id).await.map_err(Problem::after_execution)
     }
 }

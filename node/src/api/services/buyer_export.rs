@@ -9,7 +9,7 @@ use earlybird_proto::cluster::ReadClaimsRequest;
 use earlybird_proto::v1;
 use earlybird_text::contacts::email_key;
 
-use super::contact_fields::{wire_contact, wire_order_contact};
+use super::contact_fields::{check_buyer, wire_contact, wire_order_contact};
 use super::coupons::wire_coupon;
 use super::mail::{END_OF_TIME, wire_mail};
 use super::members::show_member;
@@ -44,8 +44,10 @@ impl Api {
     pub(super) async fn export_buyer(
         &self,
         caller: &Caller,
-        buyer: &BuyerId,
+        request: v1::ExportBuyerRequest,
     ) -> Result<v1::BuyerExport, Problem> {
+        caller.may_act_for(&request.buyer_id)?;
+        let buyer = &check_buyer(request.buyer_id)?;
         let (store, organiser, now) = (&self.node.store, caller.organiser(), self.node.clock.now());
         let (mut orders, claims) =
             (self.list_all_orders(caller, buyer).await?, self.list_claims(caller, buyer).await?);
@@ -141,7 +143,7 @@ impl Api {
         };
         let mut orders = Vec::new();
         loop {
-            let page = self.list_orders(caller, request.clone()).await?;
+            let page = self.read_order_page(caller, request.clone()).await?;
             orders.extend(page.orders);
             if page.next_page_token.is_empty() {
                 return Ok(orders);

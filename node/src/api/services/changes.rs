@@ -4,7 +4,6 @@ use earlybird_core::runtime::time::to_store;
 use earlybird_engine::Timestamp;
 use earlybird_persistence::{AdminChangeStore, ChangeOutcome, ChangeRequest, Fingerprint, StoreError};
 use prost::Message;
-use tonic::Status;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use crate::api::errors::{Problem, Reason};
@@ -70,19 +69,19 @@ pub(super) async fn is_repeated(
 pub(super) async fn answer_once<M: Message + Default>(
     store: &dyn AdminChangeStore,
     request: &ChangeRequest,
-    read: impl Future<Output = Result<M, Status>>,
-) -> Result<M, Status> {
-    let recorded = match store.change_answer(request.id).await.map_err(Problem::from)? {
+    read: impl Future<Output = Result<M, Problem>>,
+) -> Result<M, Problem> {
+    let recorded = match store.change_answer(request.id).await? {
         Some(recorded) => recorded,
         None => {
             let answer = read.await?.encode_to_vec();
-            store.keep_change_answer(request.id, &answer).await.map_err(Problem::from)?;
+            store.keep_change_answer(request.id, &answer).await?;
             // Another attempt of the request may have been faster.
-            store.change_answer(request.id).await.map_err(Problem::from)?.unwrap_or(answer)
+            store.change_answer(request.id).await?.unwrap_or(answer)
         }
     };
     let corrupt = |error| StoreError::Corrupt { what: format!("the answer to a change: {error}") };
-    Ok(M::decode(&*recorded).map_err(|error| Problem::from(corrupt(error)))?)
+    M::decode(&*recorded).map_err(|error| Problem::from(corrupt(error)))
 }
 
 /// Whether a change was made, now or before. If not, it is to be tried again with what is read anew.

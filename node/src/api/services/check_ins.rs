@@ -9,10 +9,11 @@ use earlybird_core::changes::{label_scan, wire_scan};
 use earlybird_core::sale::shard::Shard;
 use earlybird_core::tickets::PerformanceHash;
 use earlybird_engine::{Action, Command, RequestId, Scan, ScanBatch, ScanInput, ScannerId, SeatIndex, State};
-use earlybird_proto::v1::{self, check_ins_server::CheckIns};
+use earlybird_proto::v1;
 use tokio::time::Instant;
-use tonic::{Request, Response, Status};
+use tonic::Request;
 
+use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::commands::{CHECK_IN, REVOKE_SCANNER, UNDO_CHECK_IN};
 use crate::api::errors::{Problem, Reason};
@@ -22,7 +23,6 @@ use crate::api::wire::page::Listing;
 use crate::api::wire::scans::{UnverifiedScan, check_scan_id, check_scans};
 use crate::api::wire::time::wire_time;
 use crate::api::wire::{deadline, names};
-use crate::api::{Api, Services};
 
 const CHECK_INS: Listing = Listing { name: "check-ins", size_default: 100, size_max: 5_000 };
 /// More codes take longer to verify than an async thread should be busy.
@@ -30,49 +30,78 @@ const VERIFIED_HERE_MAX: usize = 4;
 /// A search reads so many scans before the actor gets the lock again.
 const SCANS_PER_LOCK: u32 = 16_384;
 
-impl CheckIns for Services {
-    async fn check_in(
+impl Api {
+    pub(super) async fn check_in(
         &self,
+        _: &Caller,
         request: Request<v1::CheckInRequest>,
-    ) -> Result<Response<v1::CheckInResponse>, Status> {
-        let call = self.0.begin_door_call(&request, CHECK_IN, &request.get_ref().performance)?;
+    ) -> Result<v1::CheckInResponse, Problem> {
+        let call = self.begin_door_call(&request, CHECK_IN, &request.get_ref().performance)?;
         let scans = check_scans(request.into_inner().scans)?;
         if call.scanner.is_some() && scans.iter().any(UnverifiedScan::is_by_hand) {
-            return Err(Problem::new(Reason::PermissionDenied, "a scanner cannot check in by seat").into());
+            return Err(Problem::new(Reason::PermissionDenied, "a scanner cannot check in by seat"));
         }
-        let scans = self.0.count_door_call(&call, self.0.check_in(&call, scans).await)?;
-        Ok(Response::new(v1::CheckInResponse { scans }))
+        let scans = self.count_door_call(&call, self.decide_scans(&call, scans).await)?;
+        Ok(v1::CheckInResponse { scans })
     }
 
-    async fn undo_check_in(
+    pub(super) async fn undo_check_in(
         &self,
+        _: &Caller,
         request: Request<v1::UndoCheckInRequest>,
-    ) -> Result<Response<v1::RecordedScan>, Status> {
-        let call = self.0.begin_door_call(&request, UNDO_CHECK_IN, &request.get_ref().performance)?;
+    ) -> Result<v1::RecordedScan, Problem> {
+        let call = self.begin_door_call(&request, UNDO_CHECK_IN, &request.get_ref().performance)?;
         let scan = check_scan_id("scan_id", &request.get_ref().scan_id)?;
         let undone = async {
             let shard =
-                self.0.decide_door_call(&call, Action::UndoCheckIn { scanner: call.scanner, scan }).await?;
-            self.0.write_scans(&shard, &[scan]).await?.pop().ok_or_else(foreign_answer)
+                self.decide_door_call(&call, Action::UndoCheckIn { scanner: call.scanner, scan }).await?;
+            self.write_scans(&shard, &[scan]).await?.pop().ok_or_else(foreign_answer)
         };
-        Ok(Response::new(self.0.count_door_call(&call, undone.await)?))
+        self.count_door_call(&call, undone.await)
     }
 
-    async fn list_check_ins(
+    pub(super) async fn list_check_ins(
         &self,
-        request: Request<v1::ListCheckInsRequest>,
-    ) -> Result<Response<v1::ListCheckInsResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        Ok(Response::new(self.0.list_check_ins(&caller, request.into_inner()).await?))
+        caller: &Caller,
+        request: v1::ListCheckInsRequest,
+    ) -> Result<v1::ListCheckInsResponse, Problem> {
+        let v1::ListCheckInsRequest { parent, conflicts_only, seat, page_size, page_token } = request;
+        let id = names::performance("parent", &parent)?;
+        caller.may_see(id)?;
+        let list = format!("{parent} {conflicts_only} {seat:?}");
+        let (size, last) = CHECK_INS.check_page(&list, page_size, &page_token)?;
+        let shard = self.find_shard(id).await?;
+        let is_wanted = |scan: &Scan| {
+            (!conflicts_only || scan.conflict.is_some())
+                && seat.is_none_or(|seat| scan.reading.seat() == Some(SeatIndex(seat)))
+        };
+        let recorded = shard.read_state(State::count_scans);
+        let mut end = last.and_then(|last| last.parse().ok()).map_or(recorded, |last| recorded.min(last));
+        let mut found = Vec::new();
+        while end > 0 && found.len() <= size {
+            shard.read_state(|state| {
+                let scans =
+                    state.scans_before(end).take(SCANS_PER_LOCK as usize).filter(|(_, scan)| is_wanted(scan));
+                let scans = scans.take(size + 1 - found.len());
+                found.extend(scans.map(|(position, scan)| (position, write_scan(state, scan))));
+            });
+            end = end.saturating_sub(SCANS_PER_LOCK);
+        }
+        self.read_durably(&shard, |_| ()).await?;
+        let next_page_token =
+            CHECK_INS.cut_page(&list, &mut found, size, |(position, _)| position.to_string());
+        let scans = self.label_scans(&shard, found.into_iter().map(|(_, scan)| scan).collect()).await?;
+        Ok(v1::ListCheckInsResponse { scans, next_page_token })
     }
 
-    async fn get_door_status(
+    pub(super) async fn get_door_status(
         &self,
-        request: Request<v1::GetDoorStatusRequest>,
-    ) -> Result<Response<v1::DoorStatus>, Status> {
-        let id = names::performance("performance", &request.get_ref().performance)?;
-        Caller::of_request(&request).may_see(id)?;
-        let shard = self.0.find_shard(id).await?;
+        caller: &Caller,
+        request: v1::GetDoorStatusRequest,
+    ) -> Result<v1::DoorStatus, Problem> {
+        let id = names::performance("performance", &request.performance)?;
+        caller.may_see(id)?;
+        let shard = self.find_shard(id).await?;
         let contacts = shard.scanner_contacts();
         let (counts, scanners) = shard.read_state(|state| {
             let scanners = state.scanners().iter();
@@ -80,7 +109,7 @@ impl CheckIns for Services {
                 .map(|scanner| wire_scanner(state.layout(), scanner, contacts.get(&scanner.number).copied()));
             (state.door_counts(), scanners.collect())
         });
-        Ok(Response::new(v1::DoorStatus {
+        Ok(v1::DoorStatus {
             tickets: counts.tickets,
             inside: counts.inside,
             exited: counts.exited,
@@ -89,37 +118,22 @@ impl CheckIns for Services {
             people_inside: counts.people_inside,
             scanners,
             server_time: Some(wire_time(shard.now())),
-        }))
+        })
     }
 
-    async fn create_scanner(
+    pub(super) async fn revoke_scanner(
         &self,
-        request: Request<v1::CreateScannerRequest>,
-    ) -> Result<Response<v1::Scanner>, Status> {
-        self.0.run_mutation(request).await
-    }
-
-    async fn revoke_scanner(
-        &self,
+        _: &Caller,
         request: Request<v1::RevokeScannerRequest>,
-    ) -> Result<Response<v1::Scanner>, Status> {
-        let call = self.0.begin_door_call(&request, REVOKE_SCANNER, &request.get_ref().performance)?;
+    ) -> Result<v1::Scanner, Problem> {
+        let call = self.begin_door_call(&request, REVOKE_SCANNER, &request.get_ref().performance)?;
         let number = request.get_ref().scanner;
         let shard = self
-            .0
-            .count_door_call(&call, self.0.decide_door_call(&call, Action::RevokeScanner { number }).await)?;
+            .count_door_call(&call, self.decide_door_call(&call, Action::RevokeScanner { number }).await)?;
         let contact = shard.scanner_contacts().get(&number).copied();
         let scanner =
             shard.read_state(|state| Some(wire_scanner(state.layout(), state.scanner(number)?, contact)));
-        Ok(Response::new(scanner.ok_or_else(foreign_answer)?))
-    }
-
-    async fn get_scanner_table(
-        &self,
-        request: Request<v1::GetScannerTableRequest>,
-    ) -> Result<Response<v1::ScannerTable>, Status> {
-        let caller = Caller::of_request(&request);
-        Ok(Response::new(self.0.get_scanner_table(&caller, request.into_inner()).await?))
+        scanner.ok_or_else(foreign_answer)
     }
 }
 
@@ -141,7 +155,7 @@ impl Api {
         request: &Request<T>,
         kind: CommandKind,
         performance: &str,
-    ) -> Result<DoorCall, Status> {
+    ) -> Result<DoorCall, Problem> {
         let caller = Caller::of_request(request);
         let id = names::performance("performance", performance)?;
         caller.may_see(id)?;
@@ -175,7 +189,7 @@ impl Api {
         outcome
     }
 
-    async fn check_in(
+    async fn decide_scans(
         &self,
         call: &DoorCall,
         scans: Vec<UnverifiedScan>,
@@ -224,40 +238,6 @@ impl Api {
             scans.iter_mut().for_each(|scan| label_scan(scan, &venue.venue));
         }
         Ok(scans)
-    }
-
-    async fn list_check_ins(
-        &self,
-        caller: &Caller,
-        request: v1::ListCheckInsRequest,
-    ) -> Result<v1::ListCheckInsResponse, Status> {
-        let v1::ListCheckInsRequest { parent, conflicts_only, seat, page_size, page_token } = request;
-        let id = names::performance("parent", &parent)?;
-        caller.may_see(id)?;
-        let list = format!("{parent} {conflicts_only} {seat:?}");
-        let (size, last) = CHECK_INS.check_page(&list, page_size, &page_token)?;
-        let shard = self.find_shard(id).await?;
-        let is_wanted = |scan: &Scan| {
-            (!conflicts_only || scan.conflict.is_some())
-                && seat.is_none_or(|seat| scan.reading.seat() == Some(SeatIndex(seat)))
-        };
-        let recorded = shard.read_state(State::count_scans);
-        let mut end = last.and_then(|last| last.parse().ok()).map_or(recorded, |last| recorded.min(last));
-        let mut found = Vec::new();
-        while end > 0 && found.len() <= size {
-            shard.read_state(|state| {
-                let scans =
-                    state.scans_before(end).take(SCANS_PER_LOCK as usize).filter(|(_, scan)| is_wanted(scan));
-                let scans = scans.take(size + 1 - found.len());
-                found.extend(scans.map(|(position, scan)| (position, write_scan(state, scan))));
-            });
-            end = end.saturating_sub(SCANS_PER_LOCK);
-        }
-        self.read_durably(&shard, |_| ()).await?;
-        let next_page_token =
-            CHECK_INS.cut_page(&list, &mut found, size, |(position, _)| position.to_string());
-        let scans = self.label_scans(&shard, found.into_iter().map(|(_, scan)| scan).collect()).await?;
-        Ok(v1::ListCheckInsResponse { scans, next_page_token })
     }
 }
 

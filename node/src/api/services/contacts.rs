@@ -3,168 +3,34 @@
 use earlybird_core::contacts::{ContactFilter, ContactPage, FoundContact, TicketHolder};
 use earlybird_core::runtime::time::to_store;
 use earlybird_persistence::{BuyerId, ContactPlace, ContactRow};
-use earlybird_proto::v1::{self, contacts_server::Contacts};
+use earlybird_proto::v1;
 use earlybird_text::buyers::is_random_id;
 use earlybird_text::contacts::email_key;
 use earlybird_text::search::BuyerSearch;
-use tonic::{Request, Response, Status};
+use tonic::Request;
 
 use super::buyer_export::wire_erasure_request;
 use super::contact_fields::{
     CONTACT_FIELDS, check_buyer, name_order_contact, require_email, set_fields, wire_contact,
 };
+use crate::api::Api;
 use crate::api::admin_log::note::LogNote;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::page::Listing;
 use crate::api::wire::validate;
-use crate::api::{Api, Services};
 
 const CONTACTS: Listing = Listing { name: "contacts", size_default: 50, size_max: 1_000 };
 const ERASURE_REQUESTS: Listing = Listing { name: "erasure requests", ..CONTACTS };
 
-impl Contacts for Services {
-    async fn update_contact(
-        &self,
-        request: Request<v1::UpdateContactRequest>,
-    ) -> Result<Response<v1::Contact>, Status> {
-        let (caller, note, request) =
-            (Caller::of_request(&request), LogNote::of_request(&request), request.into_inner());
-        caller.may_read_orders(request.contact.as_ref().map_or("", |contact| &contact.buyer_id))?;
-        Ok(Response::new(self.0.update_contact(&caller, &note, request).await?))
-    }
-
-    async fn get_contact(
-        &self,
-        request: Request<v1::GetContactRequest>,
-    ) -> Result<Response<v1::Contact>, Status> {
-        let (caller, request) = (Caller::of_request(&request), request.into_inner());
-        caller.may_read_orders(&request.buyer_id)?;
-        let (buyer, organiser) =
-            (check_buyer(request.buyer_id)?, caller.choose_organiser("organiser", request.organiser)?);
-        let found = self.0.node.contacts.get(&buyer, &organiser).await.map_err(Problem::from)?;
-        Ok(Response::new(
-            found
-                .map(wire_contact)
-                .ok_or_else(|| Problem::new(Reason::ContactNotFound, "the buyer has no contact"))?,
-        ))
-    }
-
-    async fn search_contacts(
-        &self,
-        request: Request<v1::SearchContactsRequest>,
-    ) -> Result<Response<v1::SearchContactsResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.may_read_orders("")?;
-        Ok(Response::new(self.0.search_contacts(&caller, request.into_inner()).await?))
-    }
-
-    async fn list_buyer_claims(
-        &self,
-        request: Request<v1::ListBuyerClaimsRequest>,
-    ) -> Result<Response<v1::BuyerClaims>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.may_read_orders(&request.get_ref().buyer_id)?;
-        Ok(Response::new(self.0.list_claims(&caller, &check_buyer(request.into_inner().buyer_id)?).await?))
-    }
-
-    async fn export_buyer(
-        &self,
-        request: Request<v1::ExportBuyerRequest>,
-    ) -> Result<Response<v1::BuyerExport>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.may_act_for(&request.get_ref().buyer_id)?;
-        Ok(Response::new(self.0.export_buyer(&caller, &check_buyer(request.into_inner().buyer_id)?).await?))
-    }
-
-    async fn request_erasure(
-        &self,
-        request: Request<v1::RequestErasureRequest>,
-    ) -> Result<Response<v1::ErasureRequest>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.require_bff()?;
-        let (buyer, node) = (check_buyer(request.into_inner().buyer_id)?, &self.0.node);
-        self.0.require_customer(&caller, &buyer).await?;
-        self.0.require_format_10("a request for erasure")?;
-        let at =
-            node.store.request_erasure(&buyer, to_store(node.clock.now())).await.map_err(Problem::from)?;
-        Ok(Response::new(wire_erasure_request((buyer, at))))
-    }
-
-    async fn list_erasure_requests(
-        &self,
-        request: Request<v1::ListErasureRequestsRequest>,
-    ) -> Result<Response<v1::ListErasureRequestsResponse>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        let (size, first) =
-            ERASURE_REQUESTS.check_page("", request.get_ref().page_size, &request.get_ref().page_token)?;
-        let mut rows = self
-            .0
-            .node
-            .store
-            .erasure_requests(&first.unwrap_or_default(), size + 1)
-            .await
-            .map_err(Problem::from)?;
-        let next_page_token = rows
-            .get(size)
-            .map(|(next, _)| ERASURE_REQUESTS.page_token("", next.as_str()))
-            .unwrap_or_default();
-        rows.truncate(size);
-        Ok(Response::new(v1::ListErasureRequestsResponse {
-            erasure_requests: rows.into_iter().map(wire_erasure_request).collect(),
-            next_page_token,
-        }))
-    }
-
-    async fn dismiss_erasure_request(
-        &self,
-        request: Request<v1::DismissErasureRequestRequest>,
-    ) -> Result<Response<v1::DismissErasureRequestResponse>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        let buyer = check_buyer(request.into_inner().buyer_id)?;
-        self.0.node.store.dismiss_erasure_request(&buyer).await.map_err(Problem::from)?;
-        Ok(Response::new(v1::DismissErasureRequestResponse {}))
-    }
-}
-
 impl Api {
-    /// The contacts of holders, as the caller may see them.
-    pub(super) async fn find_contacts(
+    pub(super) async fn update_contact(
         &self,
         caller: &Caller,
-        holders: &[TicketHolder],
-    ) -> Result<Vec<ContactRow>, Problem> {
-        let found = self.node.contacts.of_holders(holders).await?;
-        Ok(found.iter().map(|found| found.show_to(caller.as_reader()).clone()).collect())
-    }
-
-    /// An organiser may speak for a buyer whom the house does not know, or whose address it has too.
-    async fn require_customer(&self, caller: &Caller, buyer: &BuyerId) -> Result<(), Problem> {
-        let Some(organiser) = caller.organiser().filter(|_| !is_random_id(buyer.as_str())) else {
-            return Ok(());
-        };
-        let contacts = self.node.contacts.of_buyers(std::slice::from_ref(buyer)).await?;
-        let mut addresses = self.node.store.addresses_of(buyer).await?;
-        addresses.extend(contacts.get(buyer, "").map(|house| email_key(&house.email)));
-        if addresses.is_empty() && self.node.members.get(buyer).await?.is_none()
-            || contacts
-                .get(buyer, organiser)
-                .is_some_and(|own| !own.email.is_empty() && addresses.contains(&email_key(&own.email)))
-        {
-            return Ok(());
-        }
-        Err(Problem::new(
-            Reason::PermissionDenied,
-            "the buyer is not a customer of this organiser; ask the house",
-        ))
-    }
-
-    async fn update_contact(
-        &self,
-        caller: &Caller,
-        note: &LogNote,
-        request: v1::UpdateContactRequest,
+        request: Request<v1::UpdateContactRequest>,
     ) -> Result<v1::Contact, Problem> {
+        let (note, request) = (LogNote::of_request(&request), request.into_inner());
+        caller.may_read_orders(request.contact.as_ref().map_or("", |contact| &contact.buyer_id))?;
         let v1::Contact { buyer_id, organiser, name, email, phone, language, .. } =
             request.contact.unwrap_or_default();
         let buyer = check_buyer(buyer_id).map_err(|problem| problem.inside_message("contact"))?;
@@ -198,11 +64,26 @@ impl Api {
         Ok(wire_contact(row))
     }
 
-    async fn search_contacts(
+    pub(super) async fn get_contact(
+        &self,
+        caller: &Caller,
+        request: v1::GetContactRequest,
+    ) -> Result<v1::Contact, Problem> {
+        caller.may_read_orders(&request.buyer_id)?;
+        let (buyer, organiser) =
+            (check_buyer(request.buyer_id)?, caller.choose_organiser("organiser", request.organiser)?);
+        let found = self.node.contacts.get(&buyer, &organiser).await?;
+        found
+            .map(wire_contact)
+            .ok_or_else(|| Problem::new(Reason::ContactNotFound, "the buyer has no contact"))
+    }
+
+    pub(super) async fn search_contacts(
         &self,
         caller: &Caller,
         request: v1::SearchContactsRequest,
     ) -> Result<v1::SearchContactsResponse, Problem> {
+        caller.may_read_orders("")?;
         let v1::SearchContactsRequest { text, email, organiser, page_size, page_token } = request;
         validate::optional_text("text", &text)?;
         let filter = ContactFilter {
@@ -253,5 +134,88 @@ impl Api {
                 .map(|ContactPlace { buyer, scope }| CONTACTS.page_token(&list, &format!("{scope} {buyer}")))
                 .unwrap_or_default(),
         })
+    }
+
+    pub(super) async fn list_buyer_claims(
+        &self,
+        caller: &Caller,
+        request: v1::ListBuyerClaimsRequest,
+    ) -> Result<v1::BuyerClaims, Problem> {
+        caller.may_read_orders(&request.buyer_id)?;
+        self.list_claims(caller, &check_buyer(request.buyer_id)?).await
+    }
+
+    pub(super) async fn request_erasure(
+        &self,
+        caller: &Caller,
+        request: v1::RequestErasureRequest,
+    ) -> Result<v1::ErasureRequest, Problem> {
+        caller.require_bff()?;
+        let (buyer, node) = (check_buyer(request.buyer_id)?, &self.node);
+        self.require_customer(caller, &buyer).await?;
+        self.require_format_10("a request for erasure")?;
+        let at = node.store.request_erasure(&buyer, to_store(node.clock.now())).await?;
+        Ok(wire_erasure_request((buyer, at)))
+    }
+
+    pub(super) async fn list_erasure_requests(
+        &self,
+        caller: &Caller,
+        request: v1::ListErasureRequestsRequest,
+    ) -> Result<v1::ListErasureRequestsResponse, Problem> {
+        caller.require_admin()?;
+        let (size, first) = ERASURE_REQUESTS.check_page("", request.page_size, &request.page_token)?;
+        let mut rows = self.node.store.erasure_requests(&first.unwrap_or_default(), size + 1).await?;
+        let next_page_token = rows
+            .get(size)
+            .map(|(next, _)| ERASURE_REQUESTS.page_token("", next.as_str()))
+            .unwrap_or_default();
+        rows.truncate(size);
+        Ok(v1::ListErasureRequestsResponse {
+            erasure_requests: rows.into_iter().map(wire_erasure_request).collect(),
+            next_page_token,
+        })
+    }
+
+    pub(super) async fn dismiss_erasure_request(
+        &self,
+        caller: &Caller,
+        request: v1::DismissErasureRequestRequest,
+    ) -> Result<v1::DismissErasureRequestResponse, Problem> {
+        caller.require_admin()?;
+        let buyer = check_buyer(request.buyer_id)?;
+        self.node.store.dismiss_erasure_request(&buyer).await?;
+        Ok(v1::DismissErasureRequestResponse {})
+    }
+
+    /// The contacts of holders, as the caller may see them.
+    pub(super) async fn find_contacts(
+        &self,
+        caller: &Caller,
+        holders: &[TicketHolder],
+    ) -> Result<Vec<ContactRow>, Problem> {
+        let found = self.node.contacts.of_holders(holders).await?;
+        Ok(found.iter().map(|found| found.show_to(caller.as_reader()).clone()).collect())
+    }
+
+    /// An organiser may speak for a buyer whom the house does not know, or whose address it has too.
+    async fn require_customer(&self, caller: &Caller, buyer: &BuyerId) -> Result<(), Problem> {
+        let Some(organiser) = caller.organiser().filter(|_| !is_random_id(buyer.as_str())) else {
+            return Ok(());
+        };
+        let contacts = self.node.contacts.of_buyers(std::slice::from_ref(buyer)).await?;
+        let mut addresses = self.node.store.addresses_of(buyer).await?;
+        addresses.extend(contacts.get(buyer, "").map(|house| email_key(&house.email)));
+        if addresses.is_empty() && self.node.members.get(buyer).await?.is_none()
+            || contacts
+                .get(buyer, organiser)
+                .is_some_and(|own| !own.email.is_empty() && addresses.contains(&email_key(&own.email)))
+        {
+            return Ok(());
+        }
+        Err(Problem::new(
+            Reason::PermissionDenied,
+            "the buyer is not a customer of this organiser; ask the house",
+        ))
     }
 }

@@ -3,16 +3,15 @@
 use earlybird_core::jobs::{Arguments, StartError, decode_arguments};
 use earlybird_core::runtime::time::from_store;
 use earlybird_persistence::{Fingerprint, JobCursor, JobId, JobRow, JobState, UnixMillis};
-use earlybird_proto::v1::{self, jobs_server::Jobs};
-use tonic::{Request, Response, Status};
+use earlybird_proto::v1;
 use xxhash_rust::xxh3::xxh3_64;
 
+use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::page::Listing;
 use crate::api::wire::time::wire_time;
 use crate::api::wire::{names, validate};
-use crate::api::{Api, Services};
 
 const JOBS: Listing = Listing { name: "jobs", size_default: 50, size_max: 1_000 };
 /// Most bytes of all arguments together. They are stored with the job, and read at each of its steps.
@@ -62,13 +61,29 @@ fn may_see_job(caller: &Caller, row: &JobRow) -> bool {
     caller.organiser().is_none() || about.any(|id| caller.sees(id))
 }
 
-fn job_response(row: Option<JobRow>) -> Result<Response<v1::Job>, Status> {
+fn job_response(row: Option<JobRow>) -> Result<v1::Job, Problem> {
     let row = row.ok_or_else(|| Problem::new(Reason::JobNotFound, "no such job"))?;
-    Ok(Response::new(wire_job(&row)))
+    Ok(wire_job(&row))
 }
 
 impl Api {
-    async fn list_jobs(&self, request: v1::ListJobsRequest) -> Result<v1::ListJobsResponse, Problem> {
+    pub(super) async fn get_job(
+        &self,
+        caller: &Caller,
+        request: v1::GetJobRequest,
+    ) -> Result<v1::Job, Problem> {
+        caller.require_admin()?;
+        let id = JobId::from(names::job("name", &request.name)?);
+        let row = self.node.jobs.get(&id).await?;
+        job_response(row.filter(|row| may_see_job(caller, row)))
+    }
+
+    pub(super) async fn list_jobs(
+        &self,
+        caller: &Caller,
+        request: v1::ListJobsRequest,
+    ) -> Result<v1::ListJobsResponse, Problem> {
+        caller.require_admin()?;
         let (size, after) = JOBS.check_page("", request.page_size, &request.page_token)?;
         // `check_page` has verified the token, so its content was written below.
         let after = after.as_deref().and_then(|last| {
@@ -81,7 +96,13 @@ impl Api {
         Ok(v1::ListJobsResponse { jobs: rows.iter().map(wire_job).collect(), next_page_token })
     }
 
-    async fn start_job(&self, by: &str, request: v1::StartJobRequest) -> Result<v1::Job, Problem> {
+    pub(super) async fn start_job(
+        &self,
+        caller: &Caller,
+        request: v1::StartJobRequest,
+    ) -> Result<v1::Job, Problem> {
+        caller.require_admin()?;
+        let by = caller.subject().unwrap_or_default();
         let request_id = validate::stored_request_id(&request.request_id)?;
         let arguments: Arguments = request.arguments.into_iter().collect();
         let bytes: usize = arguments.iter().map(|(name, value)| name.len() + value.len()).sum();
@@ -95,35 +116,14 @@ impl Api {
         let row = self.node.jobs.start_by(by, &request.kind, &arguments, (request_id, fingerprint)).await?;
         Ok(wire_job(&row))
     }
-}
 
-impl Jobs for Services {
-    async fn get_job(&self, request: Request<v1::GetJobRequest>) -> Result<Response<v1::Job>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.require_admin()?;
-        let id = JobId::from(names::job("name", &request.get_ref().name)?);
-        let row = self.0.node.jobs.get(&id).await.map_err(Problem::from)?;
-        job_response(row.filter(|row| may_see_job(&caller, row)))
-    }
-
-    async fn list_jobs(
+    pub(super) async fn cancel_job(
         &self,
-        request: Request<v1::ListJobsRequest>,
-    ) -> Result<Response<v1::ListJobsResponse>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        Ok(Response::new(self.0.list_jobs(request.into_inner()).await?))
-    }
-
-    async fn start_job(&self, request: Request<v1::StartJobRequest>) -> Result<Response<v1::Job>, Status> {
-        let caller = Caller::of_request(&request);
+        caller: &Caller,
+        request: v1::CancelJobRequest,
+    ) -> Result<v1::Job, Problem> {
         caller.require_admin()?;
-        let by = caller.subject().unwrap_or_default();
-        Ok(Response::new(self.0.start_job(by, request.into_inner()).await?))
-    }
-
-    async fn cancel_job(&self, request: Request<v1::CancelJobRequest>) -> Result<Response<v1::Job>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        let id = JobId::from(names::job("name", &request.get_ref().name)?);
-        job_response(self.0.node.jobs.cancel_job(&id).await.map_err(Problem::from)?)
+        let id = JobId::from(names::job("name", &request.name)?);
+        job_response(self.node.jobs.cancel_job(&id).await?)
     }
 }

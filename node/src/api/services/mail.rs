@@ -4,97 +4,29 @@ use earlybird_core::mail::{MailError, SmtpOutcome};
 use earlybird_core::runtime::time::{from_store, to_store};
 use earlybird_core::sale::directory::ActivateError;
 use earlybird_persistence::{MailFilter, MailRow, MailState, PerformanceId, UnixMillis};
+use earlybird_proto::v1;
 use earlybird_proto::v1::mail_message::{Kind, State};
-use earlybird_proto::v1::{self, mail_server::Mail};
-use tonic::{Request, Response, Status};
 
 use super::contact_fields::{check_buyer, check_language, require_email};
+use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::Problem;
 use crate::api::wire::page::Listing;
 use crate::api::wire::time::wire_time;
 use crate::api::wire::{names, validate};
-use crate::api::{Api, Services};
 
 const MAIL: Listing = Listing { name: "mail", size_default: 50, size_max: 1_000 };
 const TEXT_CHARS_MAX: usize = 2_000;
 /// The place before the newest message.
 pub(super) const END_OF_TIME: UnixMillis = UnixMillis(u64::MAX);
 
-impl Mail for Services {
-    async fn list_mail(
-        &self,
-        request: Request<v1::ListMailRequest>,
-    ) -> Result<Response<v1::ListMailResponse>, Status> {
-        Ok(Response::new(self.0.list_mail(&admit_admin(&request)?, request.into_inner()).await?))
-    }
-
-    async fn preview_mail(
-        &self,
-        request: Request<v1::PreviewMailRequest>,
-    ) -> Result<Response<v1::MailPreview>, Status> {
-        let caller = admit_admin(&request)?;
-        let row = self.0.find_mail(&caller, &request.get_ref().name).await?;
-        Ok(Response::new(self.0.node.mail.preview(&row, caller.as_reader()).await.map_err(Problem::from)?))
-    }
-
-    async fn resend_mail(
-        &self,
-        request: Request<v1::ResendMailRequest>,
-    ) -> Result<Response<v1::MailMessage>, Status> {
-        let row = self.0.find_mail(&admit_admin(&request)?, &request.get_ref().name).await?;
-        let request_id = validate::stored_request_id(&request.get_ref().request_id)?;
-        Ok(Response::new(wire_mail(self.0.node.mail.resend(row, request_id).await.map_err(Problem::from)?)))
-    }
-
-    async fn resend_failed_mail(
-        &self,
-        request: Request<v1::ResendFailedMailRequest>,
-    ) -> Result<Response<v1::ResendFailedMailResponse>, Status> {
-        Ok(Response::new(
-            self.0.resend_failed_mail(&admit_admin(&request)?, &request.get_ref().performance).await?,
-        ))
-    }
-
-    async fn send_announcement(
-        &self,
-        request: Request<v1::SendAnnouncementRequest>,
-    ) -> Result<Response<v1::MailMessage>, Status> {
-        Ok(Response::new(self.0.announce(&admit_admin(&request)?, request.into_inner()).await?))
-    }
-
-    async fn send_test_mail(
-        &self,
-        request: Request<v1::SendTestMailRequest>,
-    ) -> Result<Response<v1::SendTestMailResponse>, Status> {
-        let (caller, v1::SendTestMailRequest { email, language, organiser }) =
-            (admit_admin(&request)?, request.into_inner());
-        let organiser = caller.choose_organiser("organiser", organiser)?;
-        let answer = self
-            .0
-            .node
-            .mail
-            .send_test(require_email(&email)?, check_language(&language)?, organiser)
-            .await
-            .map_err(Problem::from)?;
-        Ok(Response::new(v1::SendTestMailResponse {
-            accepted: answer.outcome == SmtpOutcome::Accepted,
-            answer: answer.text,
-        }))
-    }
-}
-
-fn admit_admin<T>(request: &Request<T>) -> Result<Caller, Status> {
-    let caller = Caller::of_request(request);
-    caller.require_admin().map(|()| caller)
-}
-
 impl Api {
-    async fn list_mail(
+    pub(super) async fn list_mail(
         &self,
         caller: &Caller,
         request: v1::ListMailRequest,
     ) -> Result<v1::ListMailResponse, Problem> {
+        caller.require_admin()?;
         let state = State::try_from(request.state)
             .map_err(|_| Problem::invalid_field("state", "must be a state of a message, such as FAILED"))?;
         let mut filter = MailFilter {
@@ -126,11 +58,34 @@ impl Api {
         })
     }
 
-    async fn resend_failed_mail(
+    pub(super) async fn preview_mail(
         &self,
         caller: &Caller,
-        mut performance: &str,
+        request: v1::PreviewMailRequest,
+    ) -> Result<v1::MailPreview, Problem> {
+        caller.require_admin()?;
+        let row = self.find_mail(caller, &request.name).await?;
+        Ok(self.node.mail.preview(&row, caller.as_reader()).await?)
+    }
+
+    pub(super) async fn resend_mail(
+        &self,
+        caller: &Caller,
+        request: v1::ResendMailRequest,
+    ) -> Result<v1::MailMessage, Problem> {
+        caller.require_admin()?;
+        let row = self.find_mail(caller, &request.name).await?;
+        let request_id = validate::stored_request_id(&request.request_id)?;
+        Ok(wire_mail(self.node.mail.resend(row, request_id).await?))
+    }
+
+    pub(super) async fn resend_failed_mail(
+        &self,
+        caller: &Caller,
+        request: v1::ResendFailedMailRequest,
     ) -> Result<v1::ResendFailedMailResponse, Problem> {
+        caller.require_admin()?;
+        let mut performance: &str = &request.performance;
         if !performance.is_empty() {
             performance = names::performance("performance", performance)?;
             caller.may_see(performance)?;
@@ -143,28 +98,12 @@ impl Api {
         })
     }
 
-    async fn find_mail(&self, caller: &Caller, name: &str) -> Result<MailRow, Problem> {
-        let id = name
-            .rsplit_once("mail/")
-            .map(|(_, id)| id)
-            .filter(|id| id.len() == 32 && id.bytes().all(|byte| byte.is_ascii_hexdigit()));
-        let id = id.ok_or_else(|| {
-            Problem::invalid_field("name", "must have the form performances/{performance}/mail/{message}")
-        })?;
-        if let Some(performance) = names::performance_in(name) {
-            caller.may_see(performance)?;
-        }
-        let is_meant = |row: &MailRow| {
-            name_mail(row) == name && caller.organiser().is_none_or(|own| own == row.organiser)
-        };
-        Ok(self.node.store.mail(id).await?.filter(is_meant).ok_or(MailError::NotFound)?)
-    }
-
-    async fn announce(
+    pub(super) async fn send_announcement(
         &self,
         caller: &Caller,
         request: v1::SendAnnouncementRequest,
     ) -> Result<v1::MailMessage, Problem> {
+        caller.require_admin()?;
         let id = PerformanceId::from(names::performance("performance", &request.performance)?);
         caller.may_see(id.as_str())?;
         validate::display_name("subject", &request.subject)?;
@@ -184,6 +123,39 @@ impl Api {
             .await?
             .ok_or_else(|| Problem::from_activation(ActivateError::NotFound))?;
         Ok(wire_mail(self.node.mail.announce(&id, request.subject, text, request_id).await?))
+    }
+
+    pub(super) async fn send_test_mail(
+        &self,
+        caller: &Caller,
+        request: v1::SendTestMailRequest,
+    ) -> Result<v1::SendTestMailResponse, Problem> {
+        caller.require_admin()?;
+        let v1::SendTestMailRequest { email, language, organiser } = request;
+        let organiser = caller.choose_organiser("organiser", organiser)?;
+        let answer =
+            self.node.mail.send_test(require_email(&email)?, check_language(&language)?, organiser).await?;
+        Ok(v1::SendTestMailResponse {
+            accepted: answer.outcome == SmtpOutcome::Accepted,
+            answer: answer.text,
+        })
+    }
+
+    async fn find_mail(&self, caller: &Caller, name: &str) -> Result<MailRow, Problem> {
+        let id = name
+            .rsplit_once("mail/")
+            .map(|(_, id)| id)
+            .filter(|id| id.len() == 32 && id.bytes().all(|byte| byte.is_ascii_hexdigit()));
+        let id = id.ok_or_else(|| {
+            Problem::invalid_field("name", "must have the form performances/{performance}/mail/{message}")
+        })?;
+        if let Some(performance) = names::performance_in(name) {
+            caller.may_see(performance)?;
+        }
+        let is_meant = |row: &MailRow| {
+            name_mail(row) == name && caller.organiser().is_none_or(|own| own == row.organiser)
+        };
+        Ok(self.node.store.mail(id).await?.filter(is_meant).ok_or(MailError::NotFound)?)
     }
 }
 

@@ -1,6 +1,5 @@
 //! The `Members` service.
 
-use std::pin::Pin;
 use std::sync::Arc;
 
 use earlybird_core::contacts::ContactReader;
@@ -8,20 +7,20 @@ use earlybird_core::members::{parse_birth_date, show_birth_date, stored_buyer_id
 use earlybird_core::runtime::time::{from_store, to_calendar, to_store};
 use earlybird_engine::Timestamp;
 use earlybird_persistence::{ContactRow, MEMBERS_MAX, MemberFilter, MemberRow};
-use earlybird_proto::v1::{self, members_server::Members};
+use earlybird_proto::v1;
 use earlybird_text::names::{Matching, comparison_key, is_invisible};
-use futures::Stream;
+use futures::stream::BoxStream;
 use jiff::civil::Date;
-use tonic::{Request, Response, Status, Streaming};
+use tonic::{Status, Streaming};
 
 use super::contact_fields::set_fields;
+use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::stream_end::StreamEnd;
 use crate::api::wire::page::Listing;
 use crate::api::wire::time::wire_time;
 use crate::api::wire::validate;
-use crate::api::{Api, Services};
 
 const MEMBERS: Listing = Listing { name: "members", size_default: 50, size_max: 1_000 };
 /// Most invalid members that are listed in the reply to one message.
@@ -193,10 +192,44 @@ fn wire_member(member: &MemberRow) -> v1::Member {
 }
 
 impl Api {
-    async fn list_members(
+    pub(super) async fn import_members(
+        self: &Arc<Self>,
+        caller: &Caller,
+        request: Streaming<v1::ImportMembersRequest>,
+    ) -> Result<BoxStream<'static, Result<v1::ImportMembersResponse, Status>>, Problem> {
+        caller.require_admin()?;
+        let import = Import {
+            end: self.end_of_stream(caller),
+            api: Arc::clone(self),
+            caller: caller.clone(),
+            messages: request,
+            progress: v1::ImportMembersResponse::default(),
+        };
+        // The client's reads drive the import: while it does not read replies, no messages are read either.
+        let answers = futures::stream::try_unfold(import, async |mut import: Import| {
+            Ok(import.next().await?.map(|answer| (answer, import)))
+        });
+        Ok(Box::pin(answers))
+    }
+
+    pub(super) async fn get_member(
         &self,
+        caller: &Caller,
+        request: v1::GetMemberRequest,
+    ) -> Result<v1::Member, Problem> {
+        let id = validate::member(request.member_id)?;
+        caller.may_act_for(id.as_str())?;
+        let found = self.node.members.get(&id).await?;
+        let member = found.ok_or_else(|| Problem::new(Reason::MemberNotFound, "no such member"))?;
+        Ok(show_member(caller, member))
+    }
+
+    pub(super) async fn list_members(
+        &self,
+        caller: &Caller,
         request: v1::ListMembersRequest,
     ) -> Result<v1::ListMembersResponse, Problem> {
+        caller.require_bff()?;
         let grade = validate::grade(request.grade)?;
         let parent = grade.as_ref().map_or("", |grade| &grade.0);
         let (size, after) = MEMBERS.check_page(parent, request.page_size, &request.page_token)?;
@@ -207,65 +240,15 @@ impl Api {
         let next_page_token = MEMBERS.cut_page(parent, &mut rows, size, |row| row.id.to_string());
         Ok(v1::ListMembersResponse { members: rows.iter().map(wire_member).collect(), next_page_token })
     }
-}
 
-impl Members for Services {
-    type ImportMembersStream =
-        Pin<Box<dyn Stream<Item = Result<v1::ImportMembersResponse, Status>> + Send + 'static>>;
-
-    async fn import_members(
+    pub(super) async fn delete_member(
         &self,
-        request: Request<Streaming<v1::ImportMembersRequest>>,
-    ) -> Result<Response<Self::ImportMembersStream>, Status> {
-        let caller = Caller::of_request(&request);
+        caller: &Caller,
+        request: v1::DeleteMemberRequest,
+    ) -> Result<v1::DeleteMemberResponse, Problem> {
         caller.require_admin()?;
-        let import = Import {
-            end: self.0.end_of_stream(&caller),
-            api: Arc::clone(&self.0),
-            caller,
-            messages: request.into_inner(),
-            progress: v1::ImportMembersResponse::default(),
-        };
-        // The client's reads drive the import: while it does not read replies, no messages are read either.
-        let answers = futures::stream::try_unfold(import, async |mut import: Import| {
-            Ok(import.next().await?.map(|answer| (answer, import)))
-        });
-        Ok(Response::new(Box::pin(answers)))
-    }
-
-    async fn get_member(
-        &self,
-        request: Request<v1::GetMemberRequest>,
-    ) -> Result<Response<v1::Member>, Status> {
-        let caller = Caller::of_request(&request);
-        let id = validate::member(request.into_inner().member_id)?;
-        caller.may_act_for(id.as_str())?;
-        let found = self.0.node.members.get(&id).await.map_err(Problem::from)?;
-        let member = found.ok_or_else(|| Problem::new(Reason::MemberNotFound, "no such member"))?;
-        Ok(Response::new(show_member(&caller, member)))
-    }
-
-    async fn list_members(
-        &self,
-        request: Request<v1::ListMembersRequest>,
-    ) -> Result<Response<v1::ListMembersResponse>, Status> {
-        Caller::of_request(&request).require_bff()?;
-        Ok(Response::new(self.0.list_members(request.into_inner()).await?))
-    }
-
-    async fn delete_member(
-        &self,
-        request: Request<v1::DeleteMemberRequest>,
-    ) -> Result<Response<v1::DeleteMemberResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.require_admin()?;
-        let id = validate::member(request.into_inner().member_id)?;
-        self.0
-            .node
-            .members
-            .delete_member(&id, caller.name_as_cause(Some(id.as_str())))
-            .await
-            .map_err(Problem::from)?;
-        Ok(Response::new(v1::DeleteMemberResponse {}))
+        let id = validate::member(request.member_id)?;
+        self.node.members.delete_member(&id, caller.name_as_cause(Some(id.as_str()))).await?;
+        Ok(v1::DeleteMemberResponse {})
     }
 }

@@ -1,4 +1,5 @@
-//! The services of `earlybird.v1`: each method reads its request, asks the node, and writes the reply.
+//! The services of `earlybird.v1`: each method reads its request, asks the node, and writes the reply. `handlers.rs` says how
+//! a call finds its method.
 //! `CONTRIBUTING.md` has the steps to a new method.
 
 mod access_codes;
@@ -19,6 +20,7 @@ mod contact_fields;
 mod contacts;
 mod coupons;
 mod drafts;
+mod handlers;
 mod jobs;
 mod mail;
 mod members;

@@ -23,7 +23,7 @@ const ORDERS: Listing = Listing { name: "orders", size_default: 50, size_max: 1_
 const ORDERS_MORE: usize = 10;
 
 impl Api {
-    pub(super) async fn list_orders(
+    pub(super) async fn read_order_page(
         &self,
         caller: &Caller,
         mut request: v1::ListOrdersRequest,

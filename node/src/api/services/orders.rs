@@ -7,18 +7,17 @@ use earlybird_core::changes::{seat_numbers, sum_taxes};
 use earlybird_core::payments::{PaymentOutcome, RefundOutcome};
 use earlybird_core::sale::shard::{Shard, tax_details};
 use earlybird_engine::{OrderId, RefundBy, RefundId, State};
-use earlybird_proto::v1::{self, orders_server::Orders};
+use earlybird_proto::v1;
 use tokio::time::Instant;
-use tonic::{Request, Response, Status};
 
 use super::order;
 use super::order_actions::read_actions;
+use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::time::wire_time;
 use crate::api::wire::validate::SEATS_NAMED_MAX;
 use crate::api::wire::{names, validate};
-use crate::api::{Api, Services};
 
 /// When a client may ask again about a payment whose outcome is unknown: the node asks the provider about once a second.
 const PAYMENT_RETRY_DELAY: Duration = Duration::from_secs(1);
@@ -101,11 +100,37 @@ impl Api {
         order::read_durable_order(&self.node, &current, order).await
     }
 
-    async fn quote_resale(
+    pub(super) async fn get_order(
+        &self,
+        caller: &Caller,
+        request: v1::GetOrderRequest,
+    ) -> Result<v1::Order, Problem> {
+        let (id, order) = names::order("name", &request.name)?;
+        caller.may_see(id)?;
+        let shard = self.find_shard(id).await?;
+        let message = order::read_durable_order(&self.node, &shard, order).await?;
+        caller.may_read_orders(&message.buyer_id)?;
+        let mut message = self.refresh_order(caller, &shard, order, message).await?;
+        if request.with_actions {
+            message.actions = read_actions(&shard, order, true);
+        }
+        Ok(message)
+    }
+
+    pub(super) async fn list_orders(
+        &self,
+        caller: &Caller,
+        request: v1::ListOrdersRequest,
+    ) -> Result<v1::ListOrdersResponse, Problem> {
+        caller.may_read_orders(&request.buyer_id)?;
+        self.read_order_page(caller, request).await
+    }
+
+    pub(super) async fn quote_resale(
         &self,
         caller: &Caller,
         request: v1::QuoteResaleRequest,
-    ) -> Result<v1::QuoteResaleResponse, Status> {
+    ) -> Result<v1::QuoteResaleResponse, Problem> {
         let ((id, order), seats) =
             (names::order("name", &request.name)?, validate::seats(&request.seats, SEATS_NAMED_MAX)?);
         let buyer = validate::buyer(request.buyer_id)?;
@@ -136,11 +161,11 @@ impl Api {
     }
 
     /// Calculates what a refund would pay back now.
-    async fn quote_refund(
+    pub(super) async fn quote_refund(
         &self,
         caller: &Caller,
         request: v1::QuoteRefundRequest,
-    ) -> Result<v1::QuoteRefundResponse, Status> {
+    ) -> Result<v1::QuoteRefundResponse, Problem> {
         let seats = validate::seats(&request.seats, SEATS_NAMED_MAX)?;
         let (id, order) = names::order("name", &request.name)?;
         let by = validate::refund_by(request.buyer_id, request.fee_minor)?;
@@ -173,115 +198,5 @@ impl Api {
             refund_account_required: is_deposit && quote.amount_minor > 0,
             taxes: sum_taxes(&tax_details(&taxes)),
         })
-    }
-}
-
-impl Orders for Services {
-    async fn pay_hold(&self, request: Request<v1::PayHoldRequest>) -> Result<Response<v1::Order>, Status> {
-        self.0.run_mutation(request).await
-    }
-
-    async fn cancel_payment(
-        &self,
-        request: Request<v1::CancelPaymentRequest>,
-    ) -> Result<Response<v1::Order>, Status> {
-        self.0.cancel_payment(request).await.map(Response::new)
-    }
-
-    async fn begin_payment(
-        &self,
-        request: Request<v1::BeginPaymentRequest>,
-    ) -> Result<Response<v1::Order>, Status> {
-        self.0.run_mutation(request).await
-    }
-
-    async fn settle_payment(
-        &self,
-        request: Request<v1::SettlePaymentRequest>,
-    ) -> Result<Response<v1::Order>, Status> {
-        self.0.settle_outside_payment(request).await.map(Response::new)
-    }
-
-    async fn settle_refund(
-        &self,
-        request: Request<v1::SettleRefundRequest>,
-    ) -> Result<Response<v1::Order>, Status> {
-        self.0.settle_outside_refund(request).await.map(Response::new)
-    }
-
-    async fn get_order(&self, request: Request<v1::GetOrderRequest>) -> Result<Response<v1::Order>, Status> {
-        let caller = Caller::of_request(&request);
-        let request = request.into_inner();
-        let (id, order) = names::order("name", &request.name)?;
-        caller.may_see(id)?;
-        let shard = self.0.find_shard(id).await?;
-        let message = order::read_durable_order(&self.0.node, &shard, order).await?;
-        caller.may_read_orders(&message.buyer_id)?;
-        let mut message = self.0.refresh_order(&caller, &shard, order, message).await?;
-        if request.with_actions {
-            message.actions = read_actions(&shard, order, true);
-        }
-        Ok(Response::new(message))
-    }
-
-    async fn list_orders(
-        &self,
-        request: Request<v1::ListOrdersRequest>,
-    ) -> Result<Response<v1::ListOrdersResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        let request = request.into_inner();
-        caller.may_read_orders(&request.buyer_id)?;
-        Ok(Response::new(self.0.list_orders(&caller, request).await?))
-    }
-
-    async fn refund_order(
-        &self,
-        request: Request<v1::RefundOrderRequest>,
-    ) -> Result<Response<v1::Order>, Status> {
-        self.0.run_mutation(request).await
-    }
-
-    async fn exchange_seats(
-        &self,
-        request: Request<v1::ExchangeSeatsRequest>,
-    ) -> Result<Response<v1::Order>, Status> {
-        self.0.run_mutation(request).await
-    }
-
-    async fn list_for_resale(
-        &self,
-        request: Request<v1::ListForResaleRequest>,
-    ) -> Result<Response<v1::Order>, Status> {
-        self.0.run_mutation(request).await
-    }
-
-    async fn withdraw_from_resale(
-        &self,
-        request: Request<v1::WithdrawFromResaleRequest>,
-    ) -> Result<Response<v1::Order>, Status> {
-        self.0.run_mutation(request).await
-    }
-
-    async fn quote_resale(
-        &self,
-        request: Request<v1::QuoteResaleRequest>,
-    ) -> Result<Response<v1::QuoteResaleResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        Ok(Response::new(self.0.quote_resale(&caller, request.into_inner()).await?))
-    }
-
-    async fn cancel_deposit(
-        &self,
-        request: Request<v1::CancelDepositRequest>,
-    ) -> Result<Response<v1::Order>, Status> {
-        self.0.run_mutation(request).await
-    }
-
-    async fn quote_refund(
-        &self,
-        request: Request<v1::QuoteRefundRequest>,
-    ) -> Result<Response<v1::QuoteRefundResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        Ok(Response::new(self.0.quote_refund(&caller, request.into_inner()).await?))
     }
 }

@@ -7,7 +7,7 @@ use earlybird_core::sale::shard::Shard;
 use earlybird_engine::{OrderId, RefundId, State};
 use earlybird_proto::v1;
 use tokio::time::{Instant, timeout_at};
-use tonic::{Request, Status};
+use tonic::Request;
 
 use crate::api::Api;
 use crate::api::auth::{Caller, Role};
@@ -17,9 +17,9 @@ use crate::api::wire::{deadline, names, validate};
 impl Api {
     pub(super) async fn settle_outside_payment(
         &self,
+        caller: &Caller,
         request: Request<v1::SettlePaymentRequest>,
-    ) -> Result<v1::Order, Status> {
-        let caller = Caller::of_request(&request);
+    ) -> Result<v1::Order, Problem> {
         caller.require_role(Role::Cashier)?;
         let expires_at = deadline::of_call(request.metadata(), self.config.request_timeout);
         let request = request.into_inner();
@@ -37,9 +37,9 @@ impl Api {
 
     pub(super) async fn settle_outside_refund(
         &self,
+        caller: &Caller,
         request: Request<v1::SettleRefundRequest>,
-    ) -> Result<v1::Order, Status> {
-        let caller = Caller::of_request(&request);
+    ) -> Result<v1::Order, Problem> {
         caller.require_role(Role::Cashier)?;
         let expires_at = deadline::of_call(request.metadata(), self.config.request_timeout);
         let request = request.into_inner();
@@ -85,12 +85,12 @@ impl Api {
         order: OrderId,
         expires_at: Instant,
         settling: impl Future<Output = Result<(), Failure>>,
-    ) -> Result<v1::Order, Status> {
+    ) -> Result<v1::Order, Problem> {
         // Whether it was written by then is unknown, so the caller says it again.
         let settled = timeout_at(expires_at, settling).await;
         let settled = settled.unwrap_or(Err(Failure::Unavailable(Unavailable::Store)));
         settled.map_err(|failure| Problem::from_failure(failure, &shard.performance().name))?;
-        Ok(self.order_now(shard, order).await.map_err(Problem::after_execution)?)
+        self.order_now(shard, order).await.map_err(Problem::after_execution)
     }
 }
 

@@ -1,6 +1,5 @@
 //! The `Payments` service.
 
-use std::pin::Pin;
 use std::time::Duration;
 
 use earlybird_core::payments::reconciliation::report::Report;
@@ -11,20 +10,20 @@ use earlybird_core::runtime::traces;
 use earlybird_core::sale::directory::ActivateError;
 use earlybird_engine::{OrderId, Timestamp};
 use earlybird_persistence::{DifferenceClosure, DifferenceCursor, DifferenceRow, UnixMillis};
-use earlybird_proto::v1::{self, payments_server::Payments, reconcile_response::Event};
-use futures::Stream;
+use earlybird_proto::v1::{self, reconcile_response::Event};
+use futures::stream::BoxStream;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
-use tonic::{Request, Response, Status};
+use tonic::Status;
 
 use super::order::channel_number;
 use super::sheets::{minor, name_orders, wire_taxes};
+use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::page::Listing;
 use crate::api::wire::time::{parse_time, required_time, wire_time};
 use crate::api::wire::{names, validate};
-use crate::api::{Api, Services};
 
 /// Most messages that are buffered for a slow client.
 const MESSAGES_MAX: usize = 64;
@@ -33,27 +32,7 @@ const ORGANISER_COMPARES_EVERY: Duration = Duration::from_secs(1);
 const DIFFERENCES: Listing = Listing { name: "differences", size_default: 50, size_max: 1_000 };
 
 impl Api {
-    async fn list_differences(
-        &self,
-        request: &v1::ListDifferencesRequest,
-    ) -> Result<v1::ListDifferencesResponse, Problem> {
-        let asked_for = request.show_closed.to_string();
-        let (size, last) = DIFFERENCES.check_page(&asked_for, request.page_size, &request.page_token)?;
-        // `check_page` has verified the token, so its content was written below.
-        let after = last.as_deref().and_then(|last| {
-            let (found_at, payment_key) = last.split_once(' ')?;
-            let found_at = UnixMillis(found_at.parse().ok()?);
-            Some(DifferenceCursor { found_at, payment_key: payment_key.into() })
-        });
-        let mut rows =
-            self.node.store.list_differences(request.show_closed, after.as_ref(), size + 1).await?;
-        let last = |row: &DifferenceRow| format!("{} {}", row.found_at, row.payment_key);
-        let next_page_token = DIFFERENCES.cut_page(&asked_for, &mut rows, size, last);
-        let differences = rows.into_iter().map(wire_listed_difference).collect();
-        Ok(v1::ListDifferencesResponse { differences, next_page_token })
-    }
-
-    pub(super) async fn get_report(
+    pub(super) async fn build_report(
         &self,
         caller: &Caller,
         request: v1::GetReportRequest,
@@ -97,47 +76,22 @@ impl Api {
         Ok(wire_report(report, journals))
     }
 
-    async fn close_difference(
+    pub(super) async fn reconcile(
         &self,
-        request: &v1::CloseDifferenceRequest,
-        by: &str,
-    ) -> Result<v1::PaymentDifference, Problem> {
-        validate::reason(&request.reason)?;
-        let closure = DifferenceClosure {
-            closed_at: to_store(self.node.clock.now()),
-            closed_by: by.into(),
-            note: request.reason.as_str().into(),
-        };
-        let is_closed = self.node.store.close_difference(&request.payment_key, &closure).await?;
-        let row = if is_closed { self.node.store.difference(&request.payment_key).await? } else { None };
-        let missing = || {
-            Problem::new(
-                Reason::DifferenceNotFound,
-                "there is no open reconciliation difference for this payment key",
-            )
-        };
-        row.map(wire_listed_difference).ok_or_else(missing)
-    }
-}
-
-type Messages = Pin<Box<dyn Stream<Item = Result<v1::ReconcileResponse, Status>> + Send>>;
-
-impl Payments for Services {
-    type ReconcileStream = Messages;
-
-    async fn reconcile(&self, request: Request<v1::ReconcileRequest>) -> Result<Response<Messages>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        let request = request.into_inner();
+        caller: &Caller,
+        request: v1::ReconcileRequest,
+    ) -> Result<BoxStream<'static, Result<v1::ReconcileResponse, Status>>, Problem> {
+        caller.require_admin()?;
         let from = required_time("from_time", request.from_time)?;
         let to = required_time("to_time", request.to_time)?;
         let window =
             check_window(from, to).map_err(|message| Problem::invalid_field("from_time", message))?;
-        let reconciliation = self.0.node.reconciliation.clone();
-        if self.0.node.payments.is_off() {
-            return Err(Problem::payments_off().into());
+        let reconciliation = self.node.reconciliation.clone();
+        if self.node.payments.is_off() {
+            return Err(Problem::payments_off());
         }
         // Differences that this call finds are not reviewed a second time.
-        let began_at = self.0.node.clock.now();
+        let began_at = self.node.clock.now();
         let (sender, receiver) = mpsc::channel(MESSAGES_MAX);
         tokio::spawn(traces::follow(async move {
             let teller = sender.clone();
@@ -161,55 +115,64 @@ impl Payments for Services {
                 Err(error) => drop(sender.send(Err(Problem::from(error).into())).await),
             }
         }));
-        Ok(Response::new(Box::pin(ReceiverStream::new(receiver))))
+        Ok(Box::pin(ReceiverStream::new(receiver)))
     }
 
-    async fn get_report(
+    pub(super) async fn get_report(
         &self,
-        request: Request<v1::GetReportRequest>,
-    ) -> Result<Response<v1::Report>, Status> {
-        let caller = Caller::of_request(&request);
+        caller: &Caller,
+        request: v1::GetReportRequest,
+    ) -> Result<v1::Report, Problem> {
         caller.require_admin()?;
         // Without a performance it is about all of them.
-        caller.may_see(names::performance_in(&request.get_ref().performance).unwrap_or_default())?;
-        Ok(Response::new(self.0.get_report(&caller, request.into_inner()).await?))
+        caller.may_see(names::performance_in(&request.performance).unwrap_or_default())?;
+        self.build_report(caller, request).await
     }
 
-    async fn get_settlement_sheet(
+    pub(super) async fn list_differences(
         &self,
-        request: Request<v1::GetSettlementSheetRequest>,
-    ) -> Result<Response<v1::SettlementSheet>, Status> {
-        self.0
-            .get_settlement_sheet(&Caller::of_request(&request), &request.get_ref().name)
-            .await
-            .map(Response::new)
-    }
-
-    async fn get_settlement(
-        &self,
-        request: Request<v1::GetSettlementRequest>,
-    ) -> Result<Response<v1::Settlement>, Status> {
-        let caller = Caller::of_request(&request);
+        caller: &Caller,
+        request: v1::ListDifferencesRequest,
+    ) -> Result<v1::ListDifferencesResponse, Problem> {
         caller.require_admin()?;
-        Ok(Response::new(self.0.get_settlement(&caller, &request.get_ref().performance).await?))
+        let asked_for = request.show_closed.to_string();
+        let (size, last) = DIFFERENCES.check_page(&asked_for, request.page_size, &request.page_token)?;
+        // `check_page` has verified the token, so its content was written below.
+        let after = last.as_deref().and_then(|last| {
+            let (found_at, payment_key) = last.split_once(' ')?;
+            let found_at = UnixMillis(found_at.parse().ok()?);
+            Some(DifferenceCursor { found_at, payment_key: payment_key.into() })
+        });
+        let mut rows =
+            self.node.store.list_differences(request.show_closed, after.as_ref(), size + 1).await?;
+        let last = |row: &DifferenceRow| format!("{} {}", row.found_at, row.payment_key);
+        let next_page_token = DIFFERENCES.cut_page(&asked_for, &mut rows, size, last);
+        let differences = rows.into_iter().map(wire_listed_difference).collect();
+        Ok(v1::ListDifferencesResponse { differences, next_page_token })
     }
 
-    async fn list_differences(
+    pub(super) async fn close_difference(
         &self,
-        request: Request<v1::ListDifferencesRequest>,
-    ) -> Result<Response<v1::ListDifferencesResponse>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        Ok(Response::new(self.0.list_differences(request.get_ref()).await?))
-    }
-
-    async fn close_difference(
-        &self,
-        request: Request<v1::CloseDifferenceRequest>,
-    ) -> Result<Response<v1::PaymentDifference>, Status> {
-        let caller = Caller::of_request(&request);
+        caller: &Caller,
+        request: v1::CloseDifferenceRequest,
+    ) -> Result<v1::PaymentDifference, Problem> {
         caller.require_admin()?;
         let by = caller.subject().unwrap_or_default();
-        Ok(Response::new(self.0.close_difference(request.get_ref(), by).await?))
+        validate::reason(&request.reason)?;
+        let closure = DifferenceClosure {
+            closed_at: to_store(self.node.clock.now()),
+            closed_by: by.into(),
+            note: request.reason.as_str().into(),
+        };
+        let is_closed = self.node.store.close_difference(&request.payment_key, &closure).await?;
+        let row = if is_closed { self.node.store.difference(&request.payment_key).await? } else { None };
+        let missing = || {
+            Problem::new(
+                Reason::DifferenceNotFound,
+                "there is no open reconciliation difference for this payment key",
+            )
+        };
+        row.map(wire_listed_difference).ok_or_else(missing)
     }
 }
 

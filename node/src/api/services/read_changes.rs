@@ -12,13 +12,14 @@ use earlybird_core::changes::{ChangeFilter, ChangeReader, ChangesError, HistoryS
 use earlybird_core::runtime::traces;
 use earlybird_engine::{OrderId, SeatIndex};
 use earlybird_persistence::{self as store, PerformanceId};
+use earlybird_proto::v1;
 use earlybird_proto::v1::change::Type;
-use earlybird_proto::v1::{self, changes_server::Changes};
 use futures::stream::{self, BoxStream, StreamExt as _};
 use tokio::sync::mpsc;
 use tokio_util::task::AbortOnDropHandle;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Status};
 
+use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::listener::open_call::OpenCall;
@@ -26,7 +27,6 @@ use crate::api::metrics::{LiveStream, StreamKind};
 use crate::api::stream_end::StreamEnd;
 use crate::api::wire::page::Listing;
 use crate::api::wire::{names, validate};
-use crate::api::{Api, Services};
 
 const HISTORY: Listing = Listing { name: "history", size_default: 100, size_max: 1_000 };
 /// The most performances that a reader may name.
@@ -97,22 +97,18 @@ impl Reading {
     }
 }
 
-impl Changes for Services {
-    type ReadChangesStream = BoxStream<'static, Result<v1::ReadChangesResponse, Status>>;
-
-    async fn read_changes(
+impl Api {
+    pub(super) async fn read_changes(
         &self,
+        caller: &Caller,
         request: Request<v1::ReadChangesRequest>,
-    ) -> Result<Response<Self::ReadChangesStream>, Status> {
-        let caller = Caller::of_request(&request);
+    ) -> Result<BoxStream<'static, Result<v1::ReadChangesResponse, Status>>, Problem> {
         caller.require_bff()?;
         let call = request.extensions().get().cloned();
         let request = request.into_inner();
         let filter = read_filter(&request)?;
-        let reader = self.0.node.changes.read(&request.cursor, filter, request.follow).await;
-        let reader = reader.map_err(Problem::from)?;
-        let (end, live) =
-            (self.0.end_of_stream(&caller), self.0.meters.count_stream(StreamKind::ReadChanges));
+        let reader = self.node.changes.read(&request.cursor, filter, request.follow).await?;
+        let (end, live) = (self.end_of_stream(caller), self.meters.count_stream(StreamKind::ReadChanges));
         let reading = Reading { reader, end, call, _live: live };
         // The stream is not polled while its client does not read. If it read the journals itself, it would then keep a connection to the
         // store, or the turn to read for all who follow.
@@ -127,26 +123,17 @@ impl Changes for Services {
             let message = "the change reader stopped before all changes were sent";
             task.await.err().map(|_| (Err(Problem::new(Reason::Internal, message).into()), None))
         });
-        Ok(Response::new(stream.boxed()))
+        Ok(stream.boxed())
     }
 
-    async fn list_history(
+    pub(super) async fn list_history(
         &self,
-        request: Request<v1::ListHistoryRequest>,
-    ) -> Result<Response<v1::ListHistoryResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.require_admin()?;
-        // What names no performance is refused by its form.
-        caller.may_see(names::performance_in(&request.get_ref().parent).unwrap_or_default())?;
-        Ok(Response::new(self.0.list_history(request.into_inner()).await?))
-    }
-}
-
-impl Api {
-    async fn list_history(
-        &self,
+        caller: &Caller,
         request: v1::ListHistoryRequest,
     ) -> Result<v1::ListHistoryResponse, Problem> {
+        caller.require_admin()?;
+        // What names no performance is refused by its form.
+        caller.may_see(names::performance_in(&request.parent).unwrap_or_default())?;
         let v1::ListHistoryRequest { parent, seat, buyer_id, page_size, page_token } = request;
         let of = format!("{parent} {seat:?} {buyer_id}");
         let (size, last) = HISTORY.check_page(&of, page_size, &page_token)?;

@@ -66,7 +66,7 @@ impl Api {
             inside: update.seats.iter().map(|(_, ticket)| ticket.is_inside).collect(),
             ticket_type_numbers: update.seats.iter().map(|(_, ticket)| ticket.ticket_type).collect(),
             ticket_types: update.ticket_types,
-            keys: self.list_ticket_keys().await?,
+            keys: self.read_ticket_keys().await?,
             ..table
         })
     }

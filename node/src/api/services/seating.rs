@@ -8,7 +8,7 @@ use earlybird_engine::{HoldId, State};
 use earlybird_persistence::PerformanceId;
 use earlybird_proto::SeatingService;
 use earlybird_proto::v1;
-use earlybird_proto::v1::seating_server::{Seating, SeatingServer};
+use earlybird_proto::v1::seating_server::SeatingServer;
 use futures::StreamExt as _;
 use futures::stream::BoxStream;
 use tonic::server::StreamingService;
@@ -23,27 +23,26 @@ use crate::api::viewers::Viewers;
 use crate::api::wire::{names, validate};
 use crate::api::{Api, Services};
 
-impl Seating for Services {
-    type WatchSeatMapStream = BoxStream<'static, Result<v1::WatchSeatMapResponse, Status>>;
-
-    async fn get_seat_map(
+impl Api {
+    pub(super) async fn get_seat_map(
         &self,
-        request: Request<v1::GetSeatMapRequest>,
-    ) -> Result<Response<v1::SeatMap>, Status> {
-        let caller = Caller::of_request(&request);
-        let name = request.into_inner().performance;
+        caller: &Caller,
+        request: v1::GetSeatMapRequest,
+    ) -> Result<v1::SeatMap, Problem> {
+        let name = request.performance;
         let id = names::performance("performance", &name)?;
         caller.may_see(id)?;
-        let shard = self.0.find_shard(id).await?;
-        self.0.hide_draft(&caller, id).await?;
-        Ok(Response::new(wire_seat_map(&name, &shard.performance().layout, &shard.seat_map())))
+        let shard = self.find_shard(id).await?;
+        self.hide_draft(caller, id).await?;
+        Ok(wire_seat_map(&name, &shard.performance().layout, &shard.seat_map()))
     }
 
-    async fn watch_seat_map(
-        &self,
+    pub(super) async fn watch_seat_map(
+        self: &Arc<Self>,
+        _: &Caller,
         request: Request<v1::WatchSeatMapRequest>,
-    ) -> Result<Response<Self::WatchSeatMapStream>, Status> {
-        let origin = Origin::of_request(&request, &self.0.node.cluster);
+    ) -> Result<BoxStream<'static, Result<v1::WatchSeatMapResponse, Status>>, Status> {
+        let origin = Origin::of_request(&request, &self.node.cluster);
         let crowded =
             || Problem::new(Reason::Overloaded, "too many seat maps are open; poll the resource /seats");
         let viewers = request.extensions().get::<Arc<Viewers>>();
@@ -53,51 +52,26 @@ impl Seating for Services {
         let request = request.into_inner();
         let id = PerformanceId::from(names::performance("performance", &request.performance)?);
         origin.caller.may_see(id.as_str())?;
-        self.0.hide_draft(&origin.caller, id.as_str()).await?;
+        self.hide_draft(&origin.caller, id.as_str()).await?;
         // Versions count from 1, so 0 is "none yet".
         let resume =
             (request.resume_version > 0).then_some((request.resume_generation, request.resume_version));
-        let stream = Api::watch_seat_map(&self.0, &id, origin, resume).await?;
-        Ok(Response::new(
-            stream
-                .inspect(move |_| {
-                    let _until_dropped = &counted;
-                })
-                .boxed(),
-        ))
+        let stream = self.open_seat_map_watch(&id, origin, resume).await?;
+        Ok(stream
+            .inspect(move |_| {
+                let _until_dropped = &counted;
+            })
+            .boxed())
     }
 
-    async fn hold_seats(&self, request: Request<v1::HoldSeatsRequest>) -> Result<Response<v1::Hold>, Status> {
-        self.0.run_mutation(request).await
-    }
-
-    async fn hold_best_available(
+    pub(super) async fn get_hold(
         &self,
-        request: Request<v1::HoldBestAvailableRequest>,
-    ) -> Result<Response<v1::Hold>, Status> {
-        self.0.run_mutation(request).await
-    }
-
-    async fn extend_hold(
-        &self,
-        request: Request<v1::ExtendHoldRequest>,
-    ) -> Result<Response<v1::Hold>, Status> {
-        self.0.run_mutation(request).await
-    }
-
-    async fn release_hold(
-        &self,
-        request: Request<v1::ReleaseHoldRequest>,
-    ) -> Result<Response<v1::Hold>, Status> {
-        self.0.run_mutation(request).await
-    }
-
-    async fn get_hold(&self, request: Request<v1::GetHoldRequest>) -> Result<Response<v1::Hold>, Status> {
-        let caller = Caller::of_request(&request);
-        let request = request.into_inner();
+        caller: &Caller,
+        request: v1::GetHoldRequest,
+    ) -> Result<v1::Hold, Problem> {
         let (id, hold) = names::hold("name", &request.name)?;
         caller.may_see(id)?;
-        let shard = self.0.find_shard(id).await?;
+        let shard = self.find_shard(id).await?;
         let buyer = validate::buyer(request.buyer_id)?;
         caller.may_serve_in(id, &buyer.0)?;
         let now = shard.now();
@@ -112,19 +86,18 @@ impl Seating for Services {
             };
             (result, Some(hold))
         };
-        Ok(Response::new(self.0.read_holds_durably(&shard, read_hold).await??))
+        self.read_holds_durably(&shard, read_hold).await?
     }
 
-    async fn list_holds(
+    pub(super) async fn list_holds(
         &self,
-        request: Request<v1::ListHoldsRequest>,
-    ) -> Result<Response<v1::ListHoldsResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        let request = request.into_inner();
+        caller: &Caller,
+        request: v1::ListHoldsRequest,
+    ) -> Result<v1::ListHoldsResponse, Problem> {
         let id = names::performance("parent", &request.parent)?;
         let buyer = validate::buyer(request.buyer_id)?;
         caller.may_serve_in(id, &buyer.0)?;
-        let shard = self.0.find_shard(id).await?;
+        let shard = self.find_shard(id).await?;
         let now = shard.now();
         let live = |state: &State| {
             let live = state.holds_of(&buyer).filter_map(|view| state.live_hold(now, view));
@@ -135,9 +108,9 @@ impl Seating for Services {
             let newest = holds.last().map(|(id, _)| *id);
             (holds, newest)
         };
-        let holds = self.0.read_holds_durably(&shard, live).await?;
+        let holds = self.read_holds_durably(&shard, live).await?;
         let holds = holds.into_iter().map(|(_, hold)| hold).collect();
-        Ok(Response::new(v1::ListHoldsResponse { holds }))
+        Ok(v1::ListHoldsResponse { holds })
     }
 }
 

@@ -13,13 +13,12 @@ use earlybird_persistence::PerformanceId;
 use earlybird_proto::v1::{self, SalesChannel};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use tonic::Status;
 
 use super::catalog::CatalogService;
 use super::order::channel_number;
 use super::totals::{sum_by_channel, sum_by_currency, sum_by_rate, sum_dates, sum_lines};
 use crate::api::Api;
-use crate::api::auth::{Caller, STAFF_PREFIX};
+use crate::api::auth::{Caller, Role, STAFF_PREFIX};
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
 use crate::api::wire::time::{parse_time_zone, required_time};
@@ -30,8 +29,9 @@ impl Api {
     pub(super) async fn get_cash_up(
         &self,
         caller: &Caller,
-        request: &v1::GetCashUpRequest,
+        request: v1::GetCashUpRequest,
     ) -> Result<v1::CashUp, Problem> {
+        caller.require_role(Role::Cashier)?;
         let time_zone = match request.time_zone.as_str() {
             "" => self
                 .node
@@ -93,8 +93,10 @@ impl Api {
     pub(super) async fn get_settlement(
         &self,
         caller: &Caller,
-        name: &str,
+        request: v1::GetSettlementRequest,
     ) -> Result<v1::Settlement, Problem> {
+        caller.require_admin()?;
+        let name = &request.performance;
         let id = names::performance("performance", name)?;
         caller.may_see(id)?;
         let shard = self.find_shard(id).await?;
@@ -106,8 +108,9 @@ impl Api {
     pub(super) async fn get_settlement_sheet(
         &self,
         caller: &Caller,
-        name: &str,
-    ) -> Result<v1::SettlementSheet, Status> {
+        request: v1::GetSettlementSheetRequest,
+    ) -> Result<v1::SettlementSheet, Problem> {
+        let name = &request.name;
         let mut performances = vec![name.to_owned()];
         if let Ok(show) = names::show("name", name) {
             caller.may_see(show)?;
@@ -118,7 +121,7 @@ impl Api {
         for name in &performances {
             let id = names::performance("name", name)?;
             caller.may_see(id)?;
-            let info = self.node.catalog.performance(&id.into()).await.map_err(Problem::from)?;
+            let info = self.node.catalog.performance(&id.into()).await?;
             let info = info.ok_or_else(|| {
                 Problem::new(Reason::PerformanceNotFound, format!("there is no performance named {name}"))
             })?;

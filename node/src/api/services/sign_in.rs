@@ -4,127 +4,121 @@ use earlybird_core::contacts::BuyerAccount;
 use earlybird_core::mail::SignInScope;
 use earlybird_core::runtime::time::to_store;
 use earlybird_persistence::{BuyerId, ContactRow};
-use earlybird_proto::v1::{self, SignInPurpose, sign_in_server::SignIn};
+use earlybird_proto::v1::{self, SignInPurpose};
 use earlybird_text::contacts::email_key;
-use tonic::{Request, Response, Status};
 
 use super::contact_fields::{check_buyer, check_language, require_email};
+use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::time::wire_time;
 use crate::api::wire::validate;
-use crate::api::{Api, Services};
 
 const IDENTITY_BYTES_MAX: usize = 1_000;
 const BROWSER_PROOFS_MAX: usize = 16;
 
-impl SignIn for Services {
-    async fn begin_sign_in(
+impl Api {
+    pub(super) async fn begin_sign_in(
         &self,
-        request: Request<v1::BeginSignInRequest>,
-    ) -> Result<Response<v1::BeginSignInResponse>, Status> {
-        let v1::BeginSignInRequest { email, purpose, language, browser_proofs } = request.get_ref();
-        let (scope, language) = (
-            read_scope(&Caller::of_request(&request), email, *purpose, browser_proofs)?,
-            check_language(language)?,
-        );
-        self.0.require_format_10("sign-in")?;
+        caller: &Caller,
+        request: v1::BeginSignInRequest,
+    ) -> Result<v1::BeginSignInResponse, Problem> {
+        let v1::BeginSignInRequest { email, purpose, language, browser_proofs } = &request;
+        let (scope, language) =
+            (read_scope(caller, email, *purpose, browser_proofs)?, check_language(language)?);
+        self.require_format_10("sign-in")?;
         if scope.purpose == SignInPurpose::SignInNewAddress {
-            self.0.require_format_11("a change of address")?;
+            self.require_format_11("a change of address")?;
         }
-        let expires_at =
-            self.0.node.mail.begin_sign_in(scope, language, true).await.map_err(Problem::from)?.expires_at;
-        let expected_wait = self.0.node.mail.estimate_code_wait().and_then(|wait| wait.try_into().ok());
-        Ok(Response::new(v1::BeginSignInResponse { expire_time: Some(wire_time(expires_at)), expected_wait }))
+        let expires_at = self.node.mail.begin_sign_in(scope, language, true).await?.expires_at;
+        let expected_wait = self.node.mail.estimate_code_wait().and_then(|wait| wait.try_into().ok());
+        Ok(v1::BeginSignInResponse { expire_time: Some(wire_time(expires_at)), expected_wait })
     }
 
-    async fn complete_sign_in(
+    pub(super) async fn complete_sign_in(
         &self,
-        request: Request<v1::CompleteSignInRequest>,
-    ) -> Result<Response<v1::CompleteSignInResponse>, Status> {
-        let v1::CompleteSignInRequest { email, purpose, code, browser_proofs, retry_secret } =
-            request.get_ref();
-        let scope = read_scope(&Caller::of_request(&request), email, *purpose, browser_proofs)?;
+        caller: &Caller,
+        request: v1::CompleteSignInRequest,
+    ) -> Result<v1::CompleteSignInResponse, Problem> {
+        let v1::CompleteSignInRequest { email, purpose, code, browser_proofs, retry_secret } = &request;
+        let scope = read_scope(caller, email, *purpose, browser_proofs)?;
         let retry_secret = validate::optional_text("retry_secret", retry_secret)?;
-        let buyer = self
-            .0
-            .node
-            .mail
-            .complete_sign_in(&scope, require_code(code)?, retry_secret)
-            .await
-            .map_err(Problem::from)?;
-        Ok(Response::new(self.0.open_account_session(buyer.as_ref(), &scope).await?))
+        let buyer = self.node.mail.complete_sign_in(&scope, require_code(code)?, retry_secret).await?;
+        self.open_account_session(buyer.as_ref(), &scope).await
     }
 
-    async fn sign_in_with_identity(
+    pub(super) async fn sign_in_with_identity(
         &self,
-        request: Request<v1::SignInWithIdentityRequest>,
-    ) -> Result<Response<v1::CompleteSignInResponse>, Status> {
-        Caller::of_request(&request).require_bff()?;
-        let v1::SignInWithIdentityRequest { issuer, subject, verified_email } = request.get_ref();
+        caller: &Caller,
+        request: v1::SignInWithIdentityRequest,
+    ) -> Result<v1::CompleteSignInResponse, Problem> {
+        caller.require_bff()?;
+        let v1::SignInWithIdentityRequest { issuer, subject, verified_email } = &request;
         for (field, text) in [("issuer", issuer), ("subject", subject)] {
             if !(1..=IDENTITY_BYTES_MAX).contains(&text.len()) {
-                return Err(Problem::invalid_field(field, "must have 1 to 1,000 bytes").into());
+                return Err(Problem::invalid_field(field, "must have 1 to 1,000 bytes"));
             }
         }
         let email = if verified_email.is_empty() { String::new() } else { require_email(verified_email)? };
-        self.0.require_format_10("sign-in")?;
-        let buyer =
-            self.0.node.mail.sign_in_with_identity(issuer, subject, &email).await.map_err(Problem::from)?;
-        Ok(Response::new(self.0.open_account_session(Some(&buyer), &scope_of_buyer(email)).await?))
+        self.require_format_10("sign-in")?;
+        let buyer = self.node.mail.sign_in_with_identity(issuer, subject, &email).await?;
+        self.open_account_session(Some(&buyer), &scope_of_buyer(email)).await
     }
 
-    async fn check_session(
+    pub(super) async fn check_session(
         &self,
-        request: Request<v1::CheckSessionRequest>,
-    ) -> Result<Response<v1::CheckSessionResponse>, Status> {
-        Caller::of_request(&request).require_bff()?;
-        let session = request.into_inner().session.unwrap_or_default();
-        let account = self.0.find_session(Some(session.clone())).await?.ok_or_else(session_ended)?;
+        caller: &Caller,
+        request: v1::CheckSessionRequest,
+    ) -> Result<v1::CheckSessionResponse, Problem> {
+        caller.require_bff()?;
+        let session = request.session.unwrap_or_default();
+        let account = self.find_session(Some(session.clone())).await?.ok_or_else(session_ended)?;
         let [buyer_id, former_buyer_id] =
             [0, 1].map(|index| account.ids.get(index).map(ToString::to_string).unwrap_or_default());
-        let first = match self.0.has_format_11() {
+        let first = match self.has_format_11() {
             // The provider has verified an address that another account had by then.
             true if account.address().is_none() => Some(session.email).filter(|email| !email.is_empty()),
-            true => self.0.node.contacts.find_first_address(&account).await.map_err(Problem::from)?,
+            true => self.node.contacts.find_first_address(&account).await?,
             false => None,
         };
         let (duplicate, first_email) = (first.is_some(), first.unwrap_or_default());
-        Ok(Response::new(v1::CheckSessionResponse { buyer_id, former_buyer_id, duplicate, first_email }))
+        Ok(v1::CheckSessionResponse { buyer_id, former_buyer_id, duplicate, first_email })
     }
 
-    async fn end_sessions(
+    pub(super) async fn end_sessions(
         &self,
-        request: Request<v1::EndSessionsRequest>,
-    ) -> Result<Response<v1::EndSessionsResponse>, Status> {
-        Caller::of_request(&request).require_bff()?;
-        self.0.require_format_11("the end of sessions")?;
-        if let Some(account) = self.0.find_session(request.into_inner().session).await? {
-            self.0
-                .node
-                .contacts
-                .end_sessions(&account, to_store(self.0.node.clock.now()))
-                .await
-                .map_err(Problem::from)?;
+        caller: &Caller,
+        request: v1::EndSessionsRequest,
+    ) -> Result<v1::EndSessionsResponse, Problem> {
+        caller.require_bff()?;
+        self.require_format_11("the end of sessions")?;
+        if let Some(account) = self.find_session(request.session).await? {
+            self.node.contacts.end_sessions(&account, to_store(self.node.clock.now())).await?;
         }
-        Ok(Response::new(v1::EndSessionsResponse {}))
+        Ok(v1::EndSessionsResponse {})
     }
 
-    async fn change_address(
+    pub(super) async fn change_address(
         &self,
-        request: Request<v1::ChangeAddressRequest>,
-    ) -> Result<Response<v1::CompleteSignInResponse>, Status> {
-        let scope = read_scope(
-            &Caller::of_request(&request),
-            &request.get_ref().email,
-            SignInPurpose::SignInNewAddress.into(),
-            &[],
-        )?;
-        Ok(Response::new(self.0.change_address(&scope, request.into_inner()).await?))
+        caller: &Caller,
+        request: v1::ChangeAddressRequest,
+    ) -> Result<v1::CompleteSignInResponse, Problem> {
+        let scope = read_scope(caller, &request.email, SignInPurpose::SignInNewAddress.into(), &[])?;
+        self.require_format_11("a change of address")?;
+        let (account, node) =
+            (self.find_session(request.session).await?.ok_or_else(session_ended)?, &self.node);
+        node.mail.complete_sign_in(&scope, require_code(&request.code)?, None).await?;
+        let (buyer, now) = (&account.ids[0], to_store(node.clock.now()));
+        if !node.contacts.change_address(&account, &scope.email, now).await? {
+            return Err(Problem::new(Reason::AddressTaken, "an account signs in with this address already"));
+        }
+        let contact =
+            node.contacts.get(buyer, "").await?.unwrap_or_else(|| ContactRow::blank(buyer.clone(), ""));
+        let email = account.email_key().unwrap_or_default().to_owned();
+        node.mail.tell_former_addresses(vec![ContactRow { email, updated_at: now, ..contact }]).await?;
+        self.open_account_session(Some(buyer), &scope_of_buyer(scope.email.clone())).await
     }
-}
 
-impl Api {
     async fn open_account_session(
         &self,
         buyer: Option<&BuyerId>,
@@ -152,26 +146,6 @@ impl Api {
         Ok(Some(self.node.contacts.find_account(&buyer).await?)
             .filter(|account| account.has_session(&buyer, &email, generation)))
     }
-
-    async fn change_address(
-        &self,
-        scope: &SignInScope,
-        request: v1::ChangeAddressRequest,
-    ) -> Result<v1::CompleteSignInResponse, Problem> {
-        self.require_format_11("a change of address")?;
-        let (account, node) =
-            (self.find_session(request.session).await?.ok_or_else(session_ended)?, &self.node);
-        node.mail.complete_sign_in(scope, require_code(&request.code)?, None).await?;
-        let (buyer, now) = (&account.ids[0], to_store(node.clock.now()));
-        if !node.contacts.change_address(&account, &scope.email, now).await? {
-            return Err(Problem::new(Reason::AddressTaken, "an account signs in with this address already"));
-        }
-        let contact =
-            node.contacts.get(buyer, "").await?.unwrap_or_else(|| ContactRow::blank(buyer.clone(), ""));
-        let email = account.email_key().unwrap_or_default().to_owned();
-        node.mail.tell_former_addresses(vec![ContactRow { email, updated_at: now, ..contact }]).await?;
-        self.open_account_session(Some(buyer), &scope_of_buyer(scope.email.clone())).await
-    }
 }
 
 fn session_ended() -> Problem {
@@ -197,7 +171,7 @@ fn scope_of_buyer(email: String) -> SignInScope {
     }
 }
 
-fn read_scope(caller: &Caller, email: &str, purpose: i32, proofs: &[String]) -> Result<SignInScope, Status> {
+fn read_scope(caller: &Caller, email: &str, purpose: i32, proofs: &[String]) -> Result<SignInScope, Problem> {
     caller.require_bff()?;
     let purpose = match purpose.try_into() {
         Ok(SignInPurpose::Unspecified) => SignInPurpose::SignInBuyer,
@@ -206,16 +180,14 @@ fn read_scope(caller: &Caller, email: &str, purpose: i32, proofs: &[String]) -> 
             return Err(Problem::new(
                 Reason::PermissionDenied,
                 "a token that names an organiser cannot change an address",
-            )
-            .into());
+            ));
         }
         Ok(purpose) => purpose,
         Err(_) => {
             return Err(Problem::invalid_field(
                 "purpose",
                 "must be SIGN_IN_BUYER, SIGN_IN_STAFF or SIGN_IN_NEW_ADDRESS",
-            )
-            .into());
+            ));
         }
     };
     Ok(SignInScope {

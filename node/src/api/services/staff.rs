@@ -4,18 +4,18 @@ use earlybird_core::mail::{MailError, RequestedCode, SignInScope};
 use earlybird_core::runtime::time::{from_store, to_store};
 use earlybird_persistence::{ApiKeyRow, PAGE_ROWS_MAX, StaffRow};
 use earlybird_proto::names::{organiser_of, organiser_prefix};
-use earlybird_proto::v1::{self, SignInPurpose, staff_server::Staff};
+use earlybird_proto::v1::{self, SignInPurpose};
 use earlybird_text::contacts::{email_key, parse_name};
-use tonic::{Request, Response, Status};
+use tonic::Request;
 
 use super::contact_fields::{check_language, require_email};
 use super::sign_in::{check_proofs, require_code};
+use crate::api::Api;
 use crate::api::admin_log::note::LogNote;
 use crate::api::auth::{Caller, Role, STAFF_PREFIX, StaffTokens};
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
 use crate::api::wire::time::wire_time;
-use crate::api::{Api, Services};
 
 /// Accounts that are not removed. Each node reads all of them every second.
 const LIVE_ACCOUNTS_MAX: usize = 1_000;
@@ -23,112 +23,110 @@ const LIVE_ACCOUNTS_MAX: usize = 1_000;
 const STEM_CHARS_MAX: usize = 30;
 const URL_BYTES_MAX: usize = 1_000;
 
-impl Staff for Services {
-    async fn invite_staff(
+impl Api {
+    pub(super) async fn list_staff(
         &self,
-        request: Request<v1::InviteStaffRequest>,
-    ) -> Result<Response<v1::StaffAccount>, Status> {
-        let caller = Caller::of_request(&request);
+        caller: &Caller,
+        _: v1::ListStaffRequest,
+    ) -> Result<v1::ListStaffResponse, Problem> {
+        let store = &self.node.store;
         caller.require_admin()?;
-        let (note, account) =
-            (LogNote::of_request(&request), self.0.invite_staff(&caller, request.into_inner()).await?);
-        note.write(format!("account: {}", account.name));
-        Ok(Response::new(account))
-    }
-
-    async fn list_staff(
-        &self,
-        request: Request<v1::ListStaffRequest>,
-    ) -> Result<Response<v1::ListStaffResponse>, Status> {
-        let (caller, store) = (Caller::of_request(&request), &self.0.node.store);
-        caller.require_admin()?;
-        let (rows, keys) =
-            futures::try_join!(store.staff(true), store.api_keys(true)).map_err(Problem::from)?;
+        let (rows, keys) = futures::try_join!(store.staff(true), store.api_keys(true))?;
         let accounts =
             rows.into_iter().filter(|row| caller.sees(&row.id)).map(|row| wire_account(row, &keys));
-        Ok(Response::new(v1::ListStaffResponse { accounts: accounts.collect() }))
+        Ok(v1::ListStaffResponse { accounts: accounts.collect() })
     }
 
-    async fn remove_staff(
+    pub(super) async fn remove_staff(
         &self,
-        request: Request<v1::RemoveStaffRequest>,
-    ) -> Result<Response<v1::StaffAccount>, Status> {
-        let caller = Caller::of_request(&request);
+        caller: &Caller,
+        request: v1::RemoveStaffRequest,
+    ) -> Result<v1::StaffAccount, Problem> {
         caller.require_admin()?;
-        Ok(Response::new(self.0.remove_staff(&caller, &request.get_ref().name).await?))
+        let name = &request.name;
+        let id = name.strip_prefix(STAFF_PREFIX).filter(|id| names::is_id(id));
+        let id = id.ok_or_else(|| Problem::invalid_field("name", "must have the form staff/{staff}"))?;
+        caller.may_see(id)?;
+        let (store, now) = (&self.node.store, to_store(self.node.clock.now()));
+        store.remove_staff(id, now).await?;
+        let account = store.staff(true).await?.into_iter().find(|account| account.id == id);
+        let account = account.ok_or_else(|| {
+            Problem::new(Reason::StaffNotFound, format!("there is no staff account named {id}"))
+        })?;
+        let keys = store.api_keys(true).await?;
+        for key in find_keys(id, &keys) {
+            store.revoke_api_key(key, now).await?;
+        }
+        Ok(v1::StaffAccount {
+            remaining_access: Some(self.find_remaining_access(name.to_owned()).await?),
+            ..wire_account(account, &keys)
+        })
     }
 
-    async fn begin_staff_sign_in(
+    pub(super) async fn begin_staff_sign_in(
         &self,
+        _: &Caller,
         request: Request<v1::BeginStaffSignInRequest>,
-    ) -> Result<Response<v1::BeginSignInResponse>, Status> {
+    ) -> Result<v1::BeginSignInResponse, Problem> {
         let (scope, language) = (
             read_scope(&request.get_ref().email, &request.get_ref().browser_proofs)?,
             check_language(&request.get_ref().language)?,
         );
-        self.0.require_format_10("sign-in")?;
-        let accounts = self.0.find_staff(&scope.email).await?;
-        let RequestedCode { expires_at, is_queued } = self
-            .0
-            .node
-            .mail
-            .begin_sign_in(scope, language, !accounts.is_empty())
-            .await
-            .map_err(Problem::from)?;
+        self.require_format_10("sign-in")?;
+        let accounts = self.find_staff(&scope.email).await?;
+        let RequestedCode { expires_at, is_queued } =
+            self.node.mail.begin_sign_in(scope, language, !accounts.is_empty()).await?;
         if is_queued {
             note_accounts(&LogNote::of_request(&request), &accounts);
         }
-        let expected_wait = self.0.node.mail.estimate_code_wait().and_then(|wait| wait.try_into().ok());
-        Ok(Response::new(v1::BeginSignInResponse { expire_time: Some(wire_time(expires_at)), expected_wait }))
+        let expected_wait = self.node.mail.estimate_code_wait().and_then(|wait| wait.try_into().ok());
+        Ok(v1::BeginSignInResponse { expire_time: Some(wire_time(expires_at)), expected_wait })
     }
 
-    async fn complete_staff_sign_in(
+    pub(super) async fn complete_staff_sign_in(
         &self,
+        _: &Caller,
         request: Request<v1::CompleteStaffSignInRequest>,
-    ) -> Result<Response<v1::StaffSession>, Status> {
+    ) -> Result<v1::StaffSession, Problem> {
         let (node, scope) =
-            (&self.0.node, read_scope(&request.get_ref().email, &request.get_ref().browser_proofs)?);
-        let (code, accounts) =
-            (require_code(&request.get_ref().code)?, self.0.find_staff(&scope.email).await?);
+            (&self.node, read_scope(&request.get_ref().email, &request.get_ref().browser_proofs)?);
+        let (code, accounts) = (require_code(&request.get_ref().code)?, self.find_staff(&scope.email).await?);
         let checked = node.mail.complete_sign_in(&scope, code, None).await;
         // Only these use up an attempt, which limits the records that a stranger can cause.
         if matches!(checked, Ok(_) | Err(MailError::WrongCode)) {
             note_accounts(&LogNote::of_request(&request), &accounts);
         }
-        let oldest =
-            checked.and_then(|_| accounts.first().ok_or(MailError::WrongCode)).map_err(Problem::from)?;
+        let oldest = checked.and_then(|_| accounts.first().ok_or(MailError::WrongCode))?;
         let (tokens, now) = (StaffTokens::new(&node.ticket_keys), node.clock.now());
         let (token, expires_at) = tokens.issue(&oldest.id, now);
         let several = accounts.iter().filter(|_| accounts.len() > 1);
         let account_tokens = several
             .map(|account| (format!("{STAFF_PREFIX}{}", account.id), tokens.issue(&account.id, now).0))
             .collect();
-        Ok(Response::new(v1::StaffSession {
+        Ok(v1::StaffSession {
             token,
             expire_time: Some(wire_time(expires_at)),
             account_tokens,
             browser_proof: node.mail.derive_browser_proof(&scope),
-        }))
+        })
     }
 
-    async fn get_caller(
+    pub(super) async fn get_caller(
         &self,
-        request: Request<v1::GetCallerRequest>,
-    ) -> Result<Response<v1::GetCallerResponse>, Status> {
-        let caller = Caller::of_request(&request);
+        caller: &Caller,
+        _: v1::GetCallerRequest,
+    ) -> Result<v1::GetCallerResponse, Problem> {
         let roles = [("bff", Role::Bff), ("cashier", Role::Cashier), ("admin", Role::Admin)].into_iter();
-        Ok(Response::new(v1::GetCallerResponse {
+        Ok(v1::GetCallerResponse {
             subject: caller.subject().unwrap_or_default().to_owned(),
             roles: roles
                 .filter(|(_, role)| caller.require_role(*role).is_ok())
                 .map(|(name, _)| name.to_owned())
                 .collect(),
             organiser: caller.organiser().unwrap_or_default().to_owned(),
-        }))
+        })
     }
-}
 
-impl Api {
     /// The accounts of an address, the oldest first.
     async fn find_staff(&self, email: &str) -> Result<Vec<StaffRow>, Problem> {
         let (email, mut accounts) = (email_key(email), self.node.store.staff(false).await?);
@@ -137,12 +135,15 @@ impl Api {
         Ok(accounts)
     }
 
-    async fn invite_staff(
+    pub(super) async fn invite_staff(
         &self,
         caller: &Caller,
-        request: v1::InviteStaffRequest,
+        request: Request<v1::InviteStaffRequest>,
     ) -> Result<v1::StaffAccount, Problem> {
-        let v1::InviteStaffRequest { email, display_name, role, organiser, console_url, language } = request;
+        caller.require_admin()?;
+        let note = LogNote::of_request(&request);
+        let v1::InviteStaffRequest { email, display_name, role, organiser, console_url, language } =
+            request.into_inner();
         let (organiser, language) =
             (caller.choose_organiser("organiser", organiser)?, check_language(&language)?);
         if !matches!(role.as_str(), "admin" | "cashier") {
@@ -163,7 +164,9 @@ impl Api {
         self.node.mail.require_on()?;
         let account = self.add_staff(wanted, &organiser).await?;
         self.node.mail.invite(&account.id, console_url, language).await?;
-        Ok(wire_account(account, &self.node.store.api_keys(true).await?))
+        let account = wire_account(account, &self.node.store.api_keys(true).await?);
+        note.write(format!("account: {}", account.name));
+        Ok(account)
     }
 
     /// Returns the address's account, which may have existed. Each further round follows an account that another call has added.
@@ -197,26 +200,6 @@ impl Api {
                 return Ok(account);
             }
         }
-    }
-
-    async fn remove_staff(&self, caller: &Caller, name: &str) -> Result<v1::StaffAccount, Problem> {
-        let id = name.strip_prefix(STAFF_PREFIX).filter(|id| names::is_id(id));
-        let id = id.ok_or_else(|| Problem::invalid_field("name", "must have the form staff/{staff}"))?;
-        caller.may_see(id)?;
-        let (store, now) = (&self.node.store, to_store(self.node.clock.now()));
-        store.remove_staff(id, now).await?;
-        let account = store.staff(true).await?.into_iter().find(|account| account.id == id);
-        let account = account.ok_or_else(|| {
-            Problem::new(Reason::StaffNotFound, format!("there is no staff account named {id}"))
-        })?;
-        let keys = store.api_keys(true).await?;
-        for key in find_keys(id, &keys) {
-            store.revoke_api_key(key, now).await?;
-        }
-        Ok(v1::StaffAccount {
-            remaining_access: Some(self.find_remaining_access(name.to_owned()).await?),
-            ..wire_account(account, &keys)
-        })
     }
 }
 

@@ -9,171 +9,30 @@ use earlybird_core::runtime::time::rfc3339;
 use earlybird_core::sale::shard::{SEATS_PER_LOCK, Shard};
 use earlybird_core::tickets::{RotationError, START_AFTER_MIN};
 use earlybird_engine::{BuyerId, Millis, OrderId, SeatIndex, State};
-use earlybird_proto::v1::{self, tickets_server::Tickets};
-use tonic::{Request, Response, Status};
+use earlybird_proto::v1;
+use tonic::{Request, Status};
 
 use super::contact_fields::check_language;
 use super::order::read_durable_order;
+use crate::api::Api;
 use crate::api::auth::{Caller, Role};
 use crate::api::errors::Problem;
 use crate::api::issued_tickets::{CodeRelease, UnsignedTicket, wire_ticket_key};
 use crate::api::wire::page::Listing;
 use crate::api::wire::time::parse_span;
 use crate::api::wire::{names, validate};
-use crate::api::{Api, Services};
 
 const TICKETS: Listing = Listing { name: "tickets", size_default: 1_000, size_max: 5_000 };
 const CALENDAR_TEXT_CHARS_MAX: usize = 20_000;
 const START_AFTER_DEFAULT: Millis = Millis(3_600_000);
 const START_AFTER_MAX: Millis = Millis(30 * 86_400_000);
 
-impl Tickets for Services {
-    async fn list_tickets(
-        &self,
-        request: Request<v1::ListTicketsRequest>,
-    ) -> Result<Response<v1::ListTicketsResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        Ok(Response::new(self.0.list_tickets(&caller, request.into_inner()).await?))
-    }
-
-    async fn get_tickets_pdf(
-        &self,
-        request: Request<v1::GetTicketsPdfRequest>,
-    ) -> Result<Response<v1::TicketsPdf>, Status> {
-        let (caller, request) = (Caller::of_request(&request), request.into_inner());
-        let language = check_language(&request.language)?;
-        let (shard, order, holder) = self.0.find_holder(&caller, &request.order, request.buyer_id).await?;
-        let is_staff = caller.require_role(Role::Cashier).is_ok();
-        Ok(Response::new(
-            self.0
-                .node
-                .mail
-                .print_tickets(shard, (order, &holder), language, (is_staff, caller.as_reader()))
-                .await
-                .map_err(Problem::from)?,
-        ))
-    }
-
-    async fn get_calendar_entry(
-        &self,
-        request: Request<v1::GetCalendarEntryRequest>,
-    ) -> Result<Response<v1::CalendarEntry>, Status> {
-        let caller = Caller::of_request(&request);
-        let v1::GetCalendarEntryRequest { order, language, buyer_id, url, description } =
-            request.into_inner();
-        let language = check_language(&language)?;
-        validate::lines("description", &description, CALENDAR_TEXT_CHARS_MAX)?;
-        if url.len() > CALENDAR_TEXT_CHARS_MAX || validate::has_control_characters(&url) {
-            return Err(Problem::invalid_field("url", "must be a web address").into());
-        }
-        let (shard, order, holder) = self.0.find_holder(&caller, &order, buyer_id).await?;
-        let written =
-            self.0.node.mail.write_calendar(shard, (order, &holder), language, [url, description]).await;
-        Ok(Response::new(v1::CalendarEntry { content: written.map_err(Problem::from)? }))
-    }
-
-    async fn reissue_ticket(
-        &self,
-        request: Request<v1::ReissueTicketRequest>,
-    ) -> Result<Response<v1::IssuedTicket>, Status> {
-        self.0.run_mutation(request).await
-    }
-
-    async fn transfer_ticket(
-        &self,
-        request: Request<v1::TransferTicketRequest>,
-    ) -> Result<Response<v1::TicketTransfer>, Status> {
-        self.0.transfer_ticket(request).await
-    }
-
-    async fn get_transfer(
-        &self,
-        request: Request<v1::GetTransferRequest>,
-    ) -> Result<Response<v1::TicketTransfer>, Status> {
-        let caller = Caller::of_request(&request);
-        Ok(Response::new(self.0.get_transfer(&caller, request.into_inner()).await?))
-    }
-
-    async fn list_transfers(
-        &self,
-        request: Request<v1::ListTransfersRequest>,
-    ) -> Result<Response<v1::ListTransfersResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        Ok(Response::new(self.0.list_transfers(&caller, request.into_inner()).await?))
-    }
-
-    async fn accept_transfer(
-        &self,
-        mut request: Request<v1::AcceptTransferRequest>,
-    ) -> Result<Response<v1::TicketTransfer>, Status> {
-        if request.get_ref().contact.is_some() {
-            self.0.store_recipient(&Caller::of_request(&request), request.get_ref()).await?;
-            // No fingerprint in the journal may depend on it.
-            request.get_mut().contact = None;
-        }
-        self.0.run_mutation(request).await
-    }
-
-    async fn cancel_transfer(
-        &self,
-        request: Request<v1::CancelTransferRequest>,
-    ) -> Result<Response<v1::TicketTransfer>, Status> {
-        self.0.run_mutation(request).await
-    }
-
-    async fn return_ticket(
-        &self,
-        request: Request<v1::ReturnTicketRequest>,
-    ) -> Result<Response<v1::TicketTransfer>, Status> {
-        self.0.run_mutation(request).await
-    }
-
-    async fn list_ticket_keys(
-        &self,
-        _: Request<v1::ListTicketKeysRequest>,
-    ) -> Result<Response<v1::ListTicketKeysResponse>, Status> {
-        Ok(Response::new(v1::ListTicketKeysResponse { keys: self.0.list_ticket_keys().await? }))
-    }
-
-    async fn rotate_ticket_key(
-        &self,
-        request: Request<v1::RotateTicketKeyRequest>,
-    ) -> Result<Response<v1::TicketKey>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        let v1::RotateTicketKeyRequest { start_after, request_id } = request.into_inner();
-        let request_id = validate::stored_request_id(&request_id)?;
-        let parse = |span| {
-            parse_span(&span, Millis(millis(START_AFTER_MIN)), START_AFTER_MAX, "10 seconds to 30 days")
-        };
-        let start_after = start_after.map_or(Ok(START_AFTER_DEFAULT), parse);
-        let start_after = start_after.map_err(|what| Problem::invalid_field("start_after", what))?;
-        let rotated = self.0.node.ticket_keys.rotate(Duration::from_millis(start_after.0), request_id).await;
-        Ok(Response::new(wire_ticket_key(&rotated.map_err(explain_rotation_error)?)))
-    }
-}
-
 impl Api {
-    /// The named holder of an order's tickets, or else its payer, if the caller may read their orders.
-    async fn find_holder(
-        &self,
-        caller: &Caller,
-        order: &str,
-        buyer_id: String,
-    ) -> Result<(Arc<Shard>, OrderId, String), Status> {
-        let (id, order) = names::order("order", order)?;
-        caller.may_see(id)?;
-        let shard = self.find_shard(id).await?;
-        let payer = read_durable_order(&self.node, &shard, order).await?.buyer_id;
-        let holder = validate::buyer_if_named(buyer_id)?.map_or(payer, |buyer| buyer.0.into_string());
-        caller.may_read_orders(&holder)?;
-        Ok((shard, order, holder))
-    }
-
-    async fn list_tickets(
+    pub(super) async fn list_tickets(
         &self,
         caller: &Caller,
         request: v1::ListTicketsRequest,
-    ) -> Result<v1::ListTicketsResponse, Status> {
+    ) -> Result<v1::ListTicketsResponse, Problem> {
         let v1::ListTicketsRequest {
             parent,
             buyer_id,
@@ -242,6 +101,92 @@ impl Api {
         let contacts = self.find_contacts(caller, &holders).await?;
         named.into_iter().zip(contacts).for_each(|(ticket, contact)| ticket.buyer_name = contact.name);
         Ok(v1::ListTicketsResponse { tickets, next_page_token })
+    }
+
+    pub(super) async fn get_tickets_pdf(
+        &self,
+        caller: &Caller,
+        request: v1::GetTicketsPdfRequest,
+    ) -> Result<v1::TicketsPdf, Problem> {
+        let language = check_language(&request.language)?;
+        let (shard, order, holder) = self.find_holder(caller, &request.order, request.buyer_id).await?;
+        let is_staff = caller.require_role(Role::Cashier).is_ok();
+        Ok(self
+            .node
+            .mail
+            .print_tickets(shard, (order, &holder), language, (is_staff, caller.as_reader()))
+            .await?)
+    }
+
+    pub(super) async fn get_calendar_entry(
+        &self,
+        caller: &Caller,
+        request: v1::GetCalendarEntryRequest,
+    ) -> Result<v1::CalendarEntry, Problem> {
+        let v1::GetCalendarEntryRequest { order, language, buyer_id, url, description } = request;
+        let language = check_language(&language)?;
+        validate::lines("description", &description, CALENDAR_TEXT_CHARS_MAX)?;
+        if url.len() > CALENDAR_TEXT_CHARS_MAX || validate::has_control_characters(&url) {
+            return Err(Problem::invalid_field("url", "must be a web address"));
+        }
+        let (shard, order, holder) = self.find_holder(caller, &order, buyer_id).await?;
+        let written =
+            self.node.mail.write_calendar(shard, (order, &holder), language, [url, description]).await;
+        Ok(v1::CalendarEntry { content: written? })
+    }
+
+    pub(super) async fn accept_transfer(
+        &self,
+        caller: &Caller,
+        mut request: Request<v1::AcceptTransferRequest>,
+    ) -> Result<v1::TicketTransfer, Status> {
+        if request.get_ref().contact.is_some() {
+            self.store_recipient(caller, request.get_ref()).await?;
+            // No fingerprint in the journal may depend on it.
+            request.get_mut().contact = None;
+        }
+        self.run_mutation(request).await
+    }
+
+    pub(super) async fn list_ticket_keys(
+        &self,
+        _: &Caller,
+        _: v1::ListTicketKeysRequest,
+    ) -> Result<v1::ListTicketKeysResponse, Problem> {
+        Ok(v1::ListTicketKeysResponse { keys: self.read_ticket_keys().await? })
+    }
+
+    pub(super) async fn rotate_ticket_key(
+        &self,
+        caller: &Caller,
+        request: v1::RotateTicketKeyRequest,
+    ) -> Result<v1::TicketKey, Problem> {
+        caller.require_admin()?;
+        let v1::RotateTicketKeyRequest { start_after, request_id } = request;
+        let request_id = validate::stored_request_id(&request_id)?;
+        let parse = |span| {
+            parse_span(&span, Millis(millis(START_AFTER_MIN)), START_AFTER_MAX, "10 seconds to 30 days")
+        };
+        let start_after = start_after.map_or(Ok(START_AFTER_DEFAULT), parse);
+        let start_after = start_after.map_err(|what| Problem::invalid_field("start_after", what))?;
+        let rotated = self.node.ticket_keys.rotate(Duration::from_millis(start_after.0), request_id).await;
+        Ok(wire_ticket_key(&rotated.map_err(explain_rotation_error)?))
+    }
+
+    /// The named holder of an order's tickets, or else its payer, if the caller may read their orders.
+    async fn find_holder(
+        &self,
+        caller: &Caller,
+        order: &str,
+        buyer_id: String,
+    ) -> Result<(Arc<Shard>, OrderId, String), Problem> {
+        let (id, order) = names::order("order", order)?;
+        caller.may_see(id)?;
+        let shard = self.find_shard(id).await?;
+        let payer = read_durable_order(&self.node, &shard, order).await?.buyer_id;
+        let holder = validate::buyer_if_named(buyer_id)?.map_or(payer, |buyer| buyer.0.into_string());
+        caller.may_read_orders(&holder)?;
+        Ok((shard, order, holder))
     }
 }
 

@@ -3,7 +3,7 @@
 use earlybird_engine::State;
 use earlybird_proto::v1;
 use earlybird_text::contacts::parse_email;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Status};
 
 use super::order::read_durable_order;
 use crate::api::Api;
@@ -15,8 +15,9 @@ use crate::api::wire::{names, validate};
 impl Api {
     pub(super) async fn transfer_ticket(
         &self,
+        _: &Caller,
         request: Request<v1::TransferTicketRequest>,
-    ) -> Result<Response<v1::TicketTransfer>, Status> {
+    ) -> Result<v1::TicketTransfer, Status> {
         let v1::TransferTicketRequest { order, buyer_id, recipient_email, .. } = request.get_ref().clone();
         let email =
             parse_email(&recipient_email).map_err(|what| Problem::invalid_field("recipient_email", what))?;
@@ -33,13 +34,9 @@ impl Api {
         }
         let response = self.run_mutation(request).await?;
         if !email.is_empty()
-            && self.is_link_open(id, &response.get_ref().token).await.map_err(Problem::after_execution)?
+            && self.is_link_open(id, &response.token).await.map_err(Problem::after_execution)?
         {
-            let queued = self
-                .node
-                .mail
-                .send_transfer_link(id, buyer_id, response.get_ref().token.clone(), email)
-                .await;
+            let queued = self.node.mail.send_transfer_link(id, buyer_id, response.token.clone(), email).await;
             queued.map_err(|error| Problem::from(error).after_execution())?;
         }
         Ok(response)
@@ -56,7 +53,7 @@ impl Api {
         &self,
         caller: &Caller,
         request: v1::GetTransferRequest,
-    ) -> Result<v1::TicketTransfer, Status> {
+    ) -> Result<v1::TicketTransfer, Problem> {
         let id = names::performance("performance", &request.performance)?;
         caller.may_see(id)?;
         let (order, secret) = validate::transfer_token(&request.token)?;
@@ -71,7 +68,7 @@ impl Api {
         &self,
         caller: &Caller,
         request: v1::ListTransfersRequest,
-    ) -> Result<v1::ListTransfersResponse, Status> {
+    ) -> Result<v1::ListTransfersResponse, Problem> {
         let (id, order) = names::order("order", &request.order)?;
         caller.may_see(id)?;
         let shard = self.find_shard(id).await?;

@@ -5,14 +5,13 @@ use std::sync::Arc;
 use earlybird_core::access_codes::describe_use;
 use earlybird_core::members::stored_buyer_id;
 use earlybird_persistence::{AccessCodeUse, BuyerId, PerformanceId};
-use earlybird_proto::v1::{self, waiting_rooms_server::WaitingRooms};
-use tonic::{Request, Response, Status};
+use earlybird_proto::v1;
 
+use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::page::Listing;
 use crate::api::wire::{names, validate};
-use crate::api::{Api, Services};
 
 const ROOMS: Listing = Listing { name: "waiting rooms", size_default: 100, size_max: 1_000 };
 /// The most buyers in one `EnterWaitingRoom`.
@@ -25,16 +24,12 @@ fn see_room<'n>(caller: &Caller, name: &'n str) -> Result<&'n str, Problem> {
     Ok(id)
 }
 
-fn split_request<T>(request: Request<T>) -> (Caller, T) {
-    (Caller::of_request(&request), request.into_inner())
-}
-
 /// Checks the fields `buyer_id` and `performance`, and that the caller may act for that buyer in that performance.
 fn check_turn(
     caller: &Caller,
     buyer_id: String,
     performance: &str,
-) -> Result<(BuyerId, PerformanceId), Status> {
+) -> Result<(BuyerId, PerformanceId), Problem> {
     let buyer = validate::buyer(buyer_id)?;
     let performance = names::performance("performance", performance)?;
     caller.may_act_in(performance, &buyer.0)?;
@@ -61,10 +56,10 @@ fn check_access_code(
     typed: &str,
     performance: &str,
     buyers: &[BuyerId],
-) -> Result<Option<AccessCodeUse>, Status> {
+) -> Result<Option<AccessCodeUse>, Problem> {
     let Some(key) = validate::access_code("access_code", typed)? else { return Ok(None) };
     let [buyer] = buyers else {
-        return Err(Problem::invalid_field("access_code", "needs exactly one of buyer_ids").into());
+        return Err(Problem::invalid_field("access_code", "needs exactly one of buyer_ids"));
     };
     let performance = names::performance("performance", performance)?;
     caller.may_act_in(performance, buyer.as_str())?;
@@ -73,7 +68,7 @@ fn check_access_code(
 
 impl Api {
     /// Checks that the caller may act for these buyers in a room. The performance of a browser session must have joined the room.
-    async fn may_act_in_room(&self, caller: &Caller, room: &str, buyers: &[BuyerId]) -> Result<(), Status> {
+    async fn may_act_in_room(&self, caller: &Caller, room: &str, buyers: &[BuyerId]) -> Result<(), Problem> {
         let Some(performance) = caller.only_performance() else {
             return buyers.iter().try_for_each(|buyer| caller.may_act_for(buyer.as_str()));
         };
@@ -82,7 +77,7 @@ impl Api {
             return Ok(());
         }
         let message = "the session is for a performance that has not joined the waiting room";
-        Err(Problem::new(Reason::PermissionDenied, message).into())
+        Err(Problem::new(Reason::PermissionDenied, message))
     }
 
     /// The status is in memory, so a crowd costs the store nothing. Only the store knows a performance that has just joined.
@@ -91,123 +86,117 @@ impl Api {
         Ok(rooms.get_status(room).await?.dates.iter().any(|date| date.performance == performance)
             || rooms.get_room(room).await?.performances.iter().any(|joined| joined == performance))
     }
-}
 
-fn respond<T>(result: Result<T, impl Into<Problem>>) -> Result<Response<T>, Status> {
-    result.map(Response::new).map_err(|error| error.into().into())
-}
-
-impl WaitingRooms for Services {
-    async fn create_waiting_room(
+    pub(super) async fn create_waiting_room(
         &self,
-        request: Request<v1::CreateWaitingRoomRequest>,
-    ) -> Result<Response<v1::WaitingRoom>, Status> {
-        let (caller, v1::CreateWaitingRoomRequest { name, waiting_room }) = split_request(request);
-        let room = see_room(&caller, &name)?;
-        respond(self.0.node.waiting_rooms.create_room(room, waiting_room.unwrap_or_default()).await)
+        caller: &Caller,
+        request: v1::CreateWaitingRoomRequest,
+    ) -> Result<v1::WaitingRoom, Problem> {
+        let v1::CreateWaitingRoomRequest { name, waiting_room } = request;
+        let room = see_room(caller, &name)?;
+        Ok(self.node.waiting_rooms.create_room(room, waiting_room.unwrap_or_default()).await?)
     }
 
-    async fn get_waiting_room(
+    pub(super) async fn get_waiting_room(
         &self,
-        request: Request<v1::GetWaitingRoomRequest>,
-    ) -> Result<Response<v1::WaitingRoom>, Status> {
-        let (caller, request) = split_request(request);
-        respond(self.0.node.waiting_rooms.get_room(see_room(&caller, &request.name)?).await)
+        caller: &Caller,
+        request: v1::GetWaitingRoomRequest,
+    ) -> Result<v1::WaitingRoom, Problem> {
+        Ok(self.node.waiting_rooms.get_room(see_room(caller, &request.name)?).await?)
     }
 
-    async fn list_waiting_rooms(
+    pub(super) async fn list_waiting_rooms(
         &self,
-        request: Request<v1::ListWaitingRoomsRequest>,
-    ) -> Result<Response<v1::ListWaitingRoomsResponse>, Status> {
-        let (caller, request) = split_request(request);
+        caller: &Caller,
+        request: v1::ListWaitingRoomsRequest,
+    ) -> Result<v1::ListWaitingRoomsResponse, Problem> {
         let (size, after) = ROOMS.check_page("", request.page_size, &request.page_token)?;
-        let listed =
-            self.0.node.waiting_rooms.list_rooms(caller.organiser(), after.as_deref(), size + 1).await;
-        let mut waiting_rooms = listed.map_err(Problem::from)?;
+        let listed = self.node.waiting_rooms.list_rooms(caller.organiser(), after.as_deref(), size + 1).await;
+        let mut waiting_rooms = listed?;
         let id_of =
             |room: &v1::WaitingRoom| names::waiting_room_in(&room.name).unwrap_or_default().to_owned();
         let next_page_token = ROOMS.cut_page("", &mut waiting_rooms, size, id_of);
-        Ok(Response::new(v1::ListWaitingRoomsResponse { waiting_rooms, next_page_token }))
+        Ok(v1::ListWaitingRoomsResponse { waiting_rooms, next_page_token })
     }
 
-    async fn update_waiting_room(
+    pub(super) async fn update_waiting_room(
         &self,
-        request: Request<v1::UpdateWaitingRoomRequest>,
-    ) -> Result<Response<v1::WaitingRoom>, Status> {
-        let (caller, v1::UpdateWaitingRoomRequest { name, waiting_room, update_mask }) =
-            split_request(request);
-        let (room, paths) = (see_room(&caller, &name)?, update_mask.unwrap_or_default().paths);
-        respond(self.0.node.waiting_rooms.update_room(room, waiting_room.unwrap_or_default(), paths).await)
+        caller: &Caller,
+        request: v1::UpdateWaitingRoomRequest,
+    ) -> Result<v1::WaitingRoom, Problem> {
+        let v1::UpdateWaitingRoomRequest { name, waiting_room, update_mask } = request;
+        let (room, paths) = (see_room(caller, &name)?, update_mask.unwrap_or_default().paths);
+        Ok(self.node.waiting_rooms.update_room(room, waiting_room.unwrap_or_default(), paths).await?)
     }
 
-    async fn delete_waiting_room(
+    pub(super) async fn delete_waiting_room(
         &self,
-        request: Request<v1::DeleteWaitingRoomRequest>,
-    ) -> Result<Response<v1::DeleteWaitingRoomResponse>, Status> {
-        let (caller, request) = split_request(request);
-        let deleted = self.0.node.waiting_rooms.delete_room(see_room(&caller, &request.name)?).await;
-        respond(deleted.map(|()| v1::DeleteWaitingRoomResponse {}))
+        caller: &Caller,
+        request: v1::DeleteWaitingRoomRequest,
+    ) -> Result<v1::DeleteWaitingRoomResponse, Problem> {
+        let deleted = self.node.waiting_rooms.delete_room(see_room(caller, &request.name)?).await;
+        Ok(deleted.map(|()| v1::DeleteWaitingRoomResponse {})?)
     }
 
     /// The status is public, so every browser session may read it.
-    async fn get_waiting_room_status(
+    pub(super) async fn get_waiting_room_status(
         &self,
-        request: Request<v1::GetWaitingRoomStatusRequest>,
-    ) -> Result<Response<v1::WaitingRoomStatus>, Status> {
-        let (caller, request) = split_request(request);
-        let status = self.0.node.waiting_rooms.get_status(see_room(&caller, &request.name)?).await;
-        respond(status.map(Arc::unwrap_or_clone))
+        caller: &Caller,
+        request: v1::GetWaitingRoomStatusRequest,
+    ) -> Result<v1::WaitingRoomStatus, Problem> {
+        let status = self.node.waiting_rooms.get_status(see_room(caller, &request.name)?).await;
+        Ok(status.map(Arc::unwrap_or_clone)?)
     }
 
-    async fn enter_waiting_room(
+    pub(super) async fn enter_waiting_room(
         &self,
-        request: Request<v1::EnterWaitingRoomRequest>,
-    ) -> Result<Response<v1::EnterWaitingRoomResponse>, Status> {
-        let (caller, request) = split_request(request);
-        let room = see_room(&caller, &request.name)?;
+        caller: &Caller,
+        request: v1::EnterWaitingRoomRequest,
+    ) -> Result<v1::EnterWaitingRoomResponse, Problem> {
+        let room = see_room(caller, &request.name)?;
         let buyers = check_buyers(request.buyer_ids)?;
-        let code = check_access_code(&caller, &request.access_code, &request.performance, &buyers)?;
-        self.0.may_act_in_room(&caller, room, &buyers).await?;
-        let entered = self.0.node.waiting_rooms.enter(room, buyers, request.rejoin, code).await;
-        respond(entered.map(|entrants| v1::EnterWaitingRoomResponse { entrants }))
+        let code = check_access_code(caller, &request.access_code, &request.performance, &buyers)?;
+        self.may_act_in_room(caller, room, &buyers).await?;
+        let entered = self.node.waiting_rooms.enter(room, buyers, request.rejoin, code).await;
+        Ok(entered.map(|entrants| v1::EnterWaitingRoomResponse { entrants })?)
     }
 
-    async fn take_turn(
+    pub(super) async fn take_turn(
         &self,
-        request: Request<v1::TakeTurnRequest>,
-    ) -> Result<Response<v1::Entrant>, Status> {
-        let (caller, request) = split_request(request);
-        let room = see_room(&caller, &request.name)?;
-        let (buyer, performance) = check_turn(&caller, request.buyer_id, &request.performance)?;
-        respond(self.0.node.waiting_rooms.take_turn(room, buyer, performance).await)
+        caller: &Caller,
+        request: v1::TakeTurnRequest,
+    ) -> Result<v1::Entrant, Problem> {
+        let room = see_room(caller, &request.name)?;
+        let (buyer, performance) = check_turn(caller, request.buyer_id, &request.performance)?;
+        Ok(self.node.waiting_rooms.take_turn(room, buyer, performance).await?)
     }
 
-    async fn leave_waiting_room(
+    pub(super) async fn leave_waiting_room(
         &self,
-        request: Request<v1::LeaveWaitingRoomRequest>,
-    ) -> Result<Response<v1::Entrant>, Status> {
-        let (caller, request) = split_request(request);
-        let room = see_room(&caller, &request.name)?;
+        caller: &Caller,
+        request: v1::LeaveWaitingRoomRequest,
+    ) -> Result<v1::Entrant, Problem> {
+        let room = see_room(caller, &request.name)?;
         let buyer = BuyerId::from(&*validate::buyer(request.buyer_id)?.0);
-        self.0.may_act_in_room(&caller, room, std::slice::from_ref(&buyer)).await?;
-        respond(self.0.node.waiting_rooms.leave(room, buyer).await)
+        self.may_act_in_room(caller, room, std::slice::from_ref(&buyer)).await?;
+        Ok(self.node.waiting_rooms.leave(room, buyer).await?)
     }
 
-    async fn admit_buyer(
+    pub(super) async fn admit_buyer(
         &self,
-        request: Request<v1::AdmitBuyerRequest>,
-    ) -> Result<Response<v1::Entrant>, Status> {
-        let (caller, request) = split_request(request);
-        let room = see_room(&caller, &request.name)?;
-        let (buyer, performance) = check_turn(&caller, request.buyer_id, &request.performance)?;
-        respond(self.0.node.waiting_rooms.admit_buyer(room, buyer, performance).await)
+        caller: &Caller,
+        request: v1::AdmitBuyerRequest,
+    ) -> Result<v1::Entrant, Problem> {
+        let room = see_room(caller, &request.name)?;
+        let (buyer, performance) = check_turn(caller, request.buyer_id, &request.performance)?;
+        Ok(self.node.waiting_rooms.admit_buyer(room, buyer, performance).await?)
     }
 
-    async fn draw_locally(
+    pub(super) async fn draw_locally(
         &self,
-        request: Request<v1::DrawLocallyRequest>,
-    ) -> Result<Response<v1::QueueDraw>, Status> {
-        let (caller, request) = split_request(request);
-        respond(self.0.node.waiting_rooms.draw_locally(see_room(&caller, &request.name)?).await)
+        caller: &Caller,
+        request: v1::DrawLocallyRequest,
+    ) -> Result<v1::QueueDraw, Problem> {
+        Ok(self.node.waiting_rooms.draw_locally(see_room(caller, &request.name)?).await?)
     }
 }

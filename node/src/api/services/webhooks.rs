@@ -7,16 +7,15 @@ use earlybird_engine::Millis;
 use earlybird_persistence::{
     DeliveryRow, DeliveryState, PerformanceId, ReceiverId, Sequence, StoreError, UnixMillis,
 };
+use earlybird_proto::v1;
 use earlybird_proto::v1::change::Type;
-use earlybird_proto::v1::{self, webhooks_server::Webhooks};
-use tonic::{Request, Response, Status};
 
+use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::page::Listing;
 use crate::api::wire::time::{parse_span, wire_time};
 use crate::api::wire::{names, validate};
-use crate::api::{Api, Services};
 
 const DELIVERIES: Listing = Listing { name: "deliveries", size_default: 50, size_max: 1_000 };
 const PREVIOUS_SECRET_TTL_MAX: Millis = Millis(30 * 24 * 60 * 60 * 1_000);
@@ -88,7 +87,12 @@ fn read_last(text: &str) -> Option<DeliveryRow> {
 }
 
 impl Api {
-    async fn put_receiver(&self, request: v1::PutReceiverRequest) -> Result<v1::Receiver, Problem> {
+    pub(super) async fn put_receiver(
+        &self,
+        caller: &Caller,
+        request: v1::PutReceiverRequest,
+    ) -> Result<v1::Receiver, Problem> {
+        caller.require_admin()?;
         let wanted = request.receiver.unwrap_or_default();
         let id = read_id("receiver.name", &wanted.name)?;
         let is_type = |kind: &i32| Type::try_from(*kind).is_ok_and(|kind| kind != Type::Unspecified);
@@ -117,10 +121,49 @@ impl Api {
         Ok(v1::Receiver { secret: receiver.secret.clone(), ..wire_receiver(&id, &receiver) })
     }
 
-    async fn list_deliveries(
+    pub(super) async fn list_receivers(
         &self,
+        caller: &Caller,
+        _: v1::ListReceiversRequest,
+    ) -> Result<v1::ListReceiversResponse, Problem> {
+        caller.require_admin()?;
+        let receivers = self.node.deliveries.receivers().await?;
+        let receivers = receivers.iter().map(|(id, receiver)| wire_receiver(id, receiver)).collect();
+        Ok(v1::ListReceiversResponse { receivers })
+    }
+
+    pub(super) async fn disable_receiver(
+        &self,
+        caller: &Caller,
+        request: v1::DisableReceiverRequest,
+    ) -> Result<v1::Receiver, Problem> {
+        caller.require_admin()?;
+        let v1::DisableReceiverRequest { name, reason } = request;
+        let id = read_id("name", &name)?;
+        validate::reason(&reason)?;
+        let reason = if reason.is_empty() { "by an administrator" } else { reason.as_str() };
+        let receiver = self.node.deliveries.disable_receiver(&id, reason).await?;
+        Ok(wire_receiver(&id, &receiver))
+    }
+
+    pub(super) async fn test_receiver(
+        &self,
+        caller: &Caller,
+        request: v1::TestReceiverRequest,
+    ) -> Result<v1::TestReceiverResponse, Problem> {
+        caller.require_admin()?;
+        let id = read_id("name", &request.name)?;
+        let answer = self.node.deliveries.test_receiver(&id).await?;
+        let accepted = answer.is_accepted();
+        Ok(v1::TestReceiverResponse { accepted, answer: answer.text })
+    }
+
+    pub(super) async fn list_deliveries(
+        &self,
+        caller: &Caller,
         request: v1::ListDeliveriesRequest,
     ) -> Result<v1::ListDeliveriesResponse, Problem> {
+        caller.require_admin()?;
         let id = read_id("parent", &request.parent)?;
         let state = match request.state() {
             v1::delivery::State::Delivered => DeliveryState::Delivered,
@@ -147,78 +190,28 @@ impl Api {
         }
         Ok(v1::ListDeliveriesResponse { deliveries, next_page_token })
     }
-}
 
-impl Webhooks for Services {
-    async fn put_receiver(
+    pub(super) async fn skip_delivery(
         &self,
-        request: Request<v1::PutReceiverRequest>,
-    ) -> Result<Response<v1::Receiver>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        Ok(Response::new(self.0.put_receiver(request.into_inner()).await?))
-    }
-
-    async fn list_receivers(
-        &self,
-        request: Request<v1::ListReceiversRequest>,
-    ) -> Result<Response<v1::ListReceiversResponse>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        let receivers = self.0.node.deliveries.receivers().await.map_err(Problem::from)?;
-        let receivers = receivers.iter().map(|(id, receiver)| wire_receiver(id, receiver)).collect();
-        Ok(Response::new(v1::ListReceiversResponse { receivers }))
-    }
-
-    async fn disable_receiver(
-        &self,
-        request: Request<v1::DisableReceiverRequest>,
-    ) -> Result<Response<v1::Receiver>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        let v1::DisableReceiverRequest { name, reason } = request.into_inner();
-        let id = read_id("name", &name)?;
-        validate::reason(&reason)?;
-        let reason = if reason.is_empty() { "by an administrator" } else { reason.as_str() };
-        let receiver = self.0.node.deliveries.disable_receiver(&id, reason).await.map_err(Problem::from)?;
-        Ok(Response::new(wire_receiver(&id, &receiver)))
-    }
-
-    async fn test_receiver(
-        &self,
-        request: Request<v1::TestReceiverRequest>,
-    ) -> Result<Response<v1::TestReceiverResponse>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        let id = read_id("name", &request.get_ref().name)?;
-        let answer = self.0.node.deliveries.test_receiver(&id).await.map_err(Problem::from)?;
-        let accepted = answer.is_accepted();
-        Ok(Response::new(v1::TestReceiverResponse { accepted, answer: answer.text }))
-    }
-
-    async fn list_deliveries(
-        &self,
-        request: Request<v1::ListDeliveriesRequest>,
-    ) -> Result<Response<v1::ListDeliveriesResponse>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        Ok(Response::new(self.0.list_deliveries(request.into_inner()).await?))
-    }
-
-    async fn skip_delivery(
-        &self,
-        request: Request<v1::SkipDeliveryRequest>,
-    ) -> Result<Response<v1::SkipDeliveryResponse>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        let v1::SkipDeliveryRequest { name, change } = request.into_inner();
+        caller: &Caller,
+        request: v1::SkipDeliveryRequest,
+    ) -> Result<v1::SkipDeliveryResponse, Problem> {
+        caller.require_admin()?;
+        let v1::SkipDeliveryRequest { name, change } = request;
         let (id, (performance, place)) = (read_id("name", &name)?, read_change(&change)?);
-        self.0.node.deliveries.skip(&id, &performance, place).await.map_err(Problem::from)?;
-        Ok(Response::new(v1::SkipDeliveryResponse {}))
+        self.node.deliveries.skip(&id, &performance, place).await?;
+        Ok(v1::SkipDeliveryResponse {})
     }
 
-    async fn replay_delivery(
+    pub(super) async fn replay_delivery(
         &self,
-        request: Request<v1::ReplayDeliveryRequest>,
-    ) -> Result<Response<v1::ReplayDeliveryResponse>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        let v1::ReplayDeliveryRequest { name, change } = request.into_inner();
+        caller: &Caller,
+        request: v1::ReplayDeliveryRequest,
+    ) -> Result<v1::ReplayDeliveryResponse, Problem> {
+        caller.require_admin()?;
+        let v1::ReplayDeliveryRequest { name, change } = request;
         let (id, (performance, place)) = (read_id("name", &name)?, read_change(&change)?);
-        self.0.node.deliveries.replay(&id, &performance, place).await.map_err(Problem::from)?;
-        Ok(Response::new(v1::ReplayDeliveryResponse {}))
+        self.node.deliveries.replay(&id, &performance, place).await?;
+        Ok(v1::ReplayDeliveryResponse {})
     }
 }

@@ -100,16 +100,16 @@ struct OffersNews {
 
 impl Api {
     /// Watches the offers to `buyer` in a performance, except `known` ones.
-    pub(in crate::api) async fn watch_offers(
-        api: &Arc<Self>,
+    pub(in crate::api) async fn open_offers_watch(
+        self: &Arc<Self>,
         performance: &PerformanceId,
         origin: Origin,
         buyer: BuyerId,
         known: KnownOffers,
     ) -> Result<BoxStream<'static, Result<v1::WatchOffersResponse, Status>>, Status> {
         let news = OffersNews { performance: names::of_performance(performance), buyer, known };
-        let live = api.meters.count_stream(StreamKind::WatchOffers);
-        Watcher::start_stream(api, performance, origin, news, live).await
+        let live = self.meters.count_stream(StreamKind::WatchOffers);
+        Watcher::start_stream(self, performance, origin, news, live).await
     }
 }
 

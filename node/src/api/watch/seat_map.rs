@@ -30,15 +30,15 @@ struct SeatMapNews {
 
 impl Api {
     /// Watches the seat map of a performance from `resume` (generation, version) on.
-    pub(in crate::api) async fn watch_seat_map(
-        api: &Arc<Self>,
+    pub(in crate::api) async fn open_seat_map_watch(
+        self: &Arc<Self>,
         performance: &PerformanceId,
         origin: Origin,
         resume: Option<(u64, u64)>,
     ) -> Result<BoxStream<'static, Result<v1::WatchSeatMapResponse, Status>>, Status> {
         let news = SeatMapNews { performance: names::of_performance(performance), client_version: resume };
-        let live = api.meters.count_stream(StreamKind::WatchSeatMap);
-        Watcher::start_stream(api, performance, origin, news, live).await
+        let live = self.meters.count_stream(StreamKind::WatchSeatMap);
+        Watcher::start_stream(self, performance, origin, news, live).await
     }
 }
 

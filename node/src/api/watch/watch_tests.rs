@@ -40,7 +40,7 @@ async fn start(house: &House) -> (Arc<Api>, Arc<Node>, Arc<Shard>) {
 
 async fn watch_seat_map(api: &Arc<Api>, shard: &Shard) -> WatchStream<v1::WatchSeatMapResponse> {
     let (performance, origin) = (&shard.performance().id, origin(api));
-    Api::watch_seat_map(api, performance, origin, None).await.expect("it is served here")
+    Api::open_seat_map_watch(api, performance, origin, None).await.expect("it is served here")
 }
 
 /// Watches the offers of ben, who says that he knows of some.
@@ -50,7 +50,7 @@ async fn watch_offers(
     known: KnownOffers,
 ) -> WatchStream<v1::WatchOffersResponse> {
     let (performance, origin) = (&shard.performance().id, origin(api));
-    let stream = Api::watch_offers(api, performance, origin, BuyerId::from("ben"), known).await;
+    let stream = Api::open_offers_watch(api, performance, origin, BuyerId::from("ben"), known).await;
     stream.expect("it is served here")
 }
 

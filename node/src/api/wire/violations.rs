@@ -1,10 +1,6 @@
 //! Collects all invalid fields of a request, so that the caller sees them in one error.
 
-use std::collections::HashMap;
-
-use earlybird_proto::{ERROR_DOMAIN, Reason};
-use tonic::Status;
-use tonic_types::{ErrorDetails, FieldViolation, StatusExt};
+use earlybird_proto::Reason;
 
 use crate::api::errors::{Detail, Problem};
 
@@ -14,7 +10,7 @@ const LISTED_MAX: usize = 50;
 /// The invalid fields of a request, in its order.
 #[derive(Debug, Default)]
 pub(crate) struct Violations {
-    listed: Vec<FieldViolation>,
+    listed: Vec<(String, String)>,
     unlisted: usize,
 }
 
@@ -23,7 +19,7 @@ impl Violations {
         if self.listed.len() == LISTED_MAX {
             self.unlisted += 1;
         } else {
-            self.listed.push(FieldViolation::new(field, description));
+            self.listed.push((field.into(), description.into()));
         }
     }
 
@@ -50,16 +46,14 @@ impl Violations {
     }
 
     /// Fails with `reason` and all violations, if there are any.
-    pub(crate) fn into_result(self, reason: Reason) -> Result<(), Status> {
-        let Some(first) = self.listed.first() else { return Ok(()) };
-        let mut message = format!("{}: {}", first.field, first.description);
+    pub(crate) fn into_result(self, reason: Reason) -> Result<(), Problem> {
+        let Some((field, description)) = self.listed.first() else { return Ok(()) };
+        let mut message = format!("{field}: {description}");
         let more = self.listed.len() - 1 + self.unlisted;
         if more > 0 {
             message += &format!(" (and {more} more)");
         }
-        let metadata = HashMap::from([("field".to_owned(), first.field.clone())]);
-        let mut details = ErrorDetails::with_error_info(reason.as_str_name(), ERROR_DOMAIN, metadata);
-        details.set_bad_request(self.listed);
-        Err(Status::with_error_details(reason.code(), message, details))
+        let problem = Problem::new(reason, message).with_fact("field", field);
+        Err(Problem { detail: Some(Box::new(Detail::Fields(self.listed))), ..problem })
     }
 }

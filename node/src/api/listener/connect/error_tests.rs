@@ -49,6 +49,9 @@ fn build_status(problem: &Problem) -> Status {
         Some(Detail::Quota { subject, description }) => {
             details.add_quota_failure_violation(subject, description)
         }
+        Some(Detail::Fields(fields)) => fields
+            .into_iter()
+            .fold(&mut details, |all, (field, what)| all.add_bad_request_violation(field, what)),
         None => &mut details,
     };
     Status::with_error_details(problem.reason.code(), problem.message.clone(), details)

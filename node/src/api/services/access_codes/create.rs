@@ -17,7 +17,9 @@ use prost::Message as _;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::reply::{count_fitting, wire_access_code};
+use super::see_set;
 use crate::api::Api;
+use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::{names, validate};
 
@@ -28,11 +30,12 @@ const CODE_CHARS_MIN: usize = 3;
 const CODE_CHARS_MAX: usize = 64;
 
 impl Api {
-    pub(super) async fn create_access_codes(
+    pub(in crate::api::services) async fn create_access_codes(
         &self,
-        set: AccessCodeSetId,
+        caller: &Caller,
         mut request: v1::CreateAccessCodesRequest,
     ) -> Result<v1::CreateAccessCodesResponse, Problem> {
+        let set = see_set(caller, &request.parent)?;
         let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
         let fingerprint = Fingerprint(xxh3_64(&request.encode_to_vec()));
         let (terms, codes) = (self.check_code_terms(&set, &request)?, check_codes(&set, &request)?);

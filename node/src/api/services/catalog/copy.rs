@@ -10,7 +10,7 @@ use jiff::Zoned;
 use jiff::civil::DateTime;
 use prost::Message as _;
 use prost_types::FieldMask;
-use tonic::{Code, Status};
+use tonic::Code;
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -36,16 +36,16 @@ impl Api {
         &self,
         caller: &Caller,
         request: v1::CopyPerformanceRequest,
-    ) -> Result<v1::Performance, Status> {
+    ) -> Result<v1::Performance, Problem> {
         let (catalog, shows) = (CatalogService::new(Arc::clone(&self.node)), &self.node.shows);
         let original = PerformanceId::from(names::performance("name", &request.name)?);
         caller.may_see(original.as_str())?;
         let copy = catalog.create_copy(&original, request).await?;
         let id = PerformanceId::from(names::performance("name", &copy.name)?);
-        shows.read_changes().await.map_err(Problem::from)?;
-        let changes = self.node.catalog.changes(&id, &id).await.map_err(Problem::from)?;
+        shows.read_changes().await?;
+        let changes = self.node.catalog.changes(&id, &id).await?;
         let is_deleted = changes.iter().any(|(_, changes)| changes.is_deleted);
-        for show in shows.list_shows_of(&original).await.map_err(Problem::from)? {
+        for show in shows.list_shows_of(&original).await? {
             if caller.sees(show.id.as_str()) && !is_deleted {
                 self.add_to_show(caller, &catalog, &show.id, &id).await?;
             }
@@ -59,7 +59,7 @@ impl Api {
         catalog: &CatalogService,
         id: &ShowId,
         added: &PerformanceId,
-    ) -> Result<(), Status> {
+    ) -> Result<(), Problem> {
         let performance = names::of_performance(added);
         loop {
             let mut show = catalog.read_show(id).await?;
@@ -71,7 +71,7 @@ impl Api {
             let dates = show.dates.iter().filter(|date| is_called_off || !date.cancelled);
             let covered: Vec<PerformanceId> =
                 dates.filter_map(|date| names::performance_in(&date.performance)).map(Into::into).collect();
-            self.node.store.extend_access_codes(&covered, added).await.map_err(Problem::from)?;
+            self.node.store.extend_access_codes(&covered, added).await?;
             self.extend_campaigns(caller, &covered, added).await?;
             show.dates.push(v1::ShowDate { performance: performance.clone(), ..Default::default() });
             let update_mask = Some(FieldMask { paths: vec!["dates".to_owned()] });
@@ -83,7 +83,7 @@ impl Api {
                 })
                 .await
             {
-                Err(status) if status.code() == Code::Aborted => {}
+                Err(problem) if problem.reason.code() == Code::Aborted => {}
                 outcome => return outcome.map(drop),
             }
         }
@@ -95,19 +95,14 @@ impl CatalogService {
         &self,
         original: &PerformanceId,
         mut request: v1::CopyPerformanceRequest,
-    ) -> Result<v1::Performance, Status> {
+    ) -> Result<v1::Performance, Problem> {
         let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
         let (stamp, start) = (
             (request_id, Fingerprint(xxh3_64(&request.encode_to_vec()))),
             required_time("start_time", request.start_time)?,
         );
-        let info = self
-            .node
-            .catalog
-            .performance(original)
-            .await
-            .map_err(Problem::from)?
-            .ok_or_else(|| performance_not_found(original))?;
+        let info =
+            self.node.catalog.performance(original).await?.ok_or_else(|| performance_not_found(original))?;
         let (zone, now) =
             (find_zone(&self.node, original.as_str(), &info.venue).await?, self.node.clock.now());
         let id = match request.performance_id.as_str() {
@@ -121,7 +116,7 @@ impl CatalogService {
         if earlybird_proto::names::organiser_of(&id)
             != earlybird_proto::names::organiser_of(original.as_str())
         {
-            return Err(Problem::invalid_field("performance_id", "must have the original's organiser").into());
+            return Err(Problem::invalid_field("performance_id", "must have the original's organiser"));
         }
         if let Some(first) = self.find_first_creation(&id, stamp).await? {
             return Ok(first);
@@ -130,12 +125,10 @@ impl CatalogService {
         self.show_stored_changes(&mut found, original, original).await?;
         let present = found.pop().ok_or_else(|| performance_not_found(original))?;
         if present.start_time.is_none() {
-            return Err(
-                Problem::invalid_field("name", "has no start_time; set one with UpdatePerformance").into()
-            );
+            return Err(Problem::invalid_field("name", "has no start_time; set one with UpdatePerformance"));
         }
         if start <= now {
-            return Err(Problem::invalid_field("start_time", "must be in the future").into());
+            return Err(Problem::invalid_field("start_time", "must be in the future"));
         }
         let mut copy = v1::Performance {
             start_time: request.start_time,

@@ -12,7 +12,6 @@ use earlybird_plans::{
 };
 use earlybird_proto::v1;
 use prost::Message;
-use tonic::Status;
 use xxhash_rust::xxh3::{Xxh3, xxh3_64};
 
 use super::defaults::{fill_in_defaults, find_zone};
@@ -23,12 +22,19 @@ use super::refunds::check_policy_format;
 use super::rooms::{join_rooms, named_rooms, require_same_sign_in};
 use super::venue::{wire_seat, wire_venue};
 use super::{CatalogService, venue_not_found};
+use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
 impl CatalogService {
-    pub(super) async fn create_venue(&self, request: v1::ImportVenueRequest) -> Result<v1::Venue, Status> {
+    pub(in crate::api::services) async fn import_venue(
+        &self,
+        caller: &Caller,
+        request: v1::ImportVenueRequest,
+    ) -> Result<v1::Venue, Problem> {
+        caller.require_admin()?;
+        caller.may_see(&request.venue_id)?;
         let mut wrong = Violations::default();
         let request_id = wrong.check_field(validate::stored_request_id(&request.request_id));
         wrong.check_field(names::chosen_id("venue_id", &request.venue_id));
@@ -39,7 +45,7 @@ impl CatalogService {
         let named = SeatingHints { front, wheelchair_categories: request.wheelchair_categories.clone() };
         let id = VenueId::from(request.venue_id.as_str());
         let fingerprint = fingerprint_import(&request, &named);
-        if let Some(row) = self.node.store.venue(&id).await.map_err(Problem::from)?
+        if let Some(row) = self.node.store.venue(&id).await?
             && self.is_retry((row.request_id, row.fingerprint), (request_id, fingerprint)).await?
         {
             return self.answer_import_again(&row, self.read_plan(&request, named).await.ok()).await;
@@ -56,7 +62,7 @@ impl CatalogService {
             areas: areas.into(),
             created_at: to_store(self.node.clock.now()),
         };
-        match self.node.catalog.create_venue(&new).await.map_err(Problem::from)? {
+        match self.node.catalog.create_venue(&new).await? {
             CreateOutcome::Created => {
                 let summary = self.node.catalog.keep_summary(&id, &venue, new.created_at).await;
                 Ok(v1::Venue { import_report, ..wire_venue(&summary) })
@@ -65,23 +71,25 @@ impl CatalogService {
             CreateOutcome::Replayed(row) => {
                 Ok(v1::Venue { import_report, ..self.answer_import_again(&row, None).await? })
             }
-            CreateOutcome::RequestIdReused => Err(Problem::request_id_reused().into()),
+            CreateOutcome::RequestIdReused => Err(Problem::request_id_reused()),
             CreateOutcome::AlreadyExists => {
                 let message = format!("there is a venue named venues/{id} already");
-                Err(Problem::new(Reason::VenueExists, message).into())
+                Err(Problem::new(Reason::VenueExists, message))
             }
         }
     }
 
-    pub(super) async fn preview_plan(
+    pub(in crate::api::services) async fn preview_venue(
         &self,
-        request: &v1::ImportVenueRequest,
-    ) -> Result<v1::PreviewVenueResponse, Status> {
+        caller: &Caller,
+        request: v1::ImportVenueRequest,
+    ) -> Result<v1::PreviewVenueResponse, Problem> {
+        caller.require_admin()?;
         let mut wrong = Violations::default();
         let front = wrong.check_value("front", read_front(request.front.as_ref())).flatten();
         wrong.into_result(Reason::InvalidVenue)?;
         let named = SeatingHints { front, wheelchair_categories: request.wheelchair_categories.clone() };
-        let (ImportedPlan { venue, front, warnings }, _) = self.read_plan(request, named).await?;
+        let (ImportedPlan { venue, front, warnings }, _) = self.read_plan(&request, named).await?;
         let summary = VenueSummary::new(&VenueId::from(""), &venue, to_store(self.node.clock.now()));
         let import_report = Some(v1::ImportReport { front, warnings });
         Ok(v1::PreviewVenueResponse {
@@ -112,8 +120,8 @@ impl CatalogService {
         &self,
         row: &VenueRow,
         read_now: Option<(ImportedPlan, [Vec<u8>; 2])>,
-    ) -> Result<v1::Venue, Status> {
-        let summary = self.node.catalog.summarize_venue(&row.id).await.map_err(Problem::from)?;
+    ) -> Result<v1::Venue, Problem> {
+        let summary = self.node.catalog.summarize_venue(&row.id).await?;
         let same = read_now.filter(|(_, [body, areas])| row.body == *body && row.areas == *areas);
         let import_report =
             same.map(|(ImportedPlan { front, warnings, .. }, _)| v1::ImportReport { front, warnings });
@@ -126,7 +134,7 @@ impl CatalogService {
         &self,
         request: &v1::ImportVenueRequest,
         named: SeatingHints,
-    ) -> Result<(ImportedPlan, [Vec<u8>; 2]), Status> {
+    ) -> Result<(ImportedPlan, [Vec<u8>; 2]), Problem> {
         let permit = self.imports.clone().acquire_owned().await.map_err(|_| internal_error())?;
         let plan = request.seating_plan.clone();
         let form = self.node.cluster.journal_form().form_to_write();
@@ -155,10 +163,16 @@ impl CatalogService {
         self.node.clock.machine().run_blocking(async move { work() }).await.map_err(|_| internal_error())?
     }
 
-    pub(super) async fn new_performance(
+    pub(in crate::api::services) async fn create_performance(
         &self,
+        caller: &Caller,
         mut request: v1::CreatePerformanceRequest,
-    ) -> Result<v1::Performance, Status> {
+    ) -> Result<v1::Performance, Problem> {
+        caller.require_admin()?;
+        caller.may_see(&request.performance_id)?;
+        if let Some(performance) = &request.performance {
+            caller.may_see(performance.venue.strip_prefix("venues/").unwrap_or_default())?;
+        }
         let mut wrong = Violations::default();
         let request_id =
             wrong.check_field(validate::stored_request_id(&std::mem::take(&mut request.request_id)));
@@ -190,8 +204,8 @@ impl CatalogService {
         &self,
         id: &str,
         stamp: (RequestId, Fingerprint),
-    ) -> Result<Option<v1::Performance>, Status> {
-        match self.node.store.performance(&id.into()).await.map_err(Problem::from)? {
+    ) -> Result<Option<v1::Performance>, Problem> {
+        match self.node.store.performance(&id.into()).await? {
             Some(row) if self.is_retry((row.request_id, row.fingerprint), stamp).await? => {
                 answer_creation_again(&row).map(Some)
             }
@@ -206,7 +220,7 @@ impl CatalogService {
         mut performance: v1::Performance,
         stamp: Option<(RequestId, Fingerprint)>,
         mut wrong: Violations,
-    ) -> Result<v1::Performance, Status> {
+    ) -> Result<v1::Performance, Problem> {
         let id = PerformanceId::from(name.as_str());
         let imported = self.find_venue(&venue).await?;
         let layout = imported.venue.layout.0.clone();
@@ -217,9 +231,7 @@ impl CatalogService {
         let mut spec = check_spec(&performance, &layout, now, &mut wrong);
         wrong.into_result(Reason::InvalidPerformance)?;
         // Read from the store, because the cache can be a second behind a change on another node.
-        if let Some(changes) =
-            self.node.store.venue_changes(&venue, &venue).await.map_err(Problem::from)?.pop()
-        {
+        if let Some(changes) = self.node.store.venue_changes(&venue, &venue).await?.pop() {
             spec.hints = changed_hints(&changes)?.filter(|hints| *hints != imported.venue.hints());
         }
         let form = self.node.cluster.journal_form().form_to_write();
@@ -230,12 +242,12 @@ impl CatalogService {
         }
         check_policy_format(&spec.settings, form)?;
         if form < spec.oldest_form() {
-            return Err(Problem::from_rejection(Rejection::OlderNodes, "").into());
+            return Err(Problem::from_rejection(Rejection::OlderNodes, ""));
         }
         let (request_id, fingerprint) = stamp.ok_or_else(internal_error)?;
         let rooms = named_rooms(&spec.settings);
         // If the id is taken, the call fails, and must not change a room.
-        if !rooms.is_empty() && self.node.store.performance(&id).await.map_err(Problem::from)?.is_none() {
+        if !rooms.is_empty() && self.node.store.performance(&id).await?.is_none() {
             require_same_sign_in(&self.node, &id, &spec.settings, &[]).await?;
             join_rooms(&self.node, &id, &rooms).await?;
         }
@@ -250,7 +262,7 @@ impl CatalogService {
         request_id: RequestId,
         fingerprint: Fingerprint,
         now: Timestamp,
-    ) -> Result<v1::Performance, Status> {
+    ) -> Result<v1::Performance, Problem> {
         let bucket = Bucket::new(earlybird_cluster::bucket_of(&id)).ok_or_else(internal_error)?;
         let body = spec.encode().map_err(|error| encoding_failed(&error))?.into();
         let id = PerformanceId::from(id);
@@ -267,7 +279,7 @@ impl CatalogService {
         let created = self.node.catalog.create_performance(&new).await.map_err(|error| match error {
             // Somebody has deleted it since it was read.
             StoreError::Invalid { .. } => venue_not_found(&venue),
-            error => Problem::from(error).into(),
+            error => Problem::from(error),
         });
         match created? {
             CreateOutcome::Created => {
@@ -278,10 +290,10 @@ impl CatalogService {
                 Ok(wire_performance(id.as_str(), venue.as_str(), &spec))
             }
             CreateOutcome::Replayed(row) => answer_creation_again(&row),
-            CreateOutcome::RequestIdReused => Err(Problem::request_id_reused().into()),
+            CreateOutcome::RequestIdReused => Err(Problem::request_id_reused()),
             CreateOutcome::AlreadyExists => {
                 let message = format!("there is a performance named performances/{id} already");
-                Err(Problem::new(Reason::PerformanceExists, message).into())
+                Err(Problem::new(Reason::PerformanceExists, message))
             }
         }
     }
@@ -306,7 +318,7 @@ fn fingerprint_import(request: &v1::ImportVenueRequest, named: &SeatingHints) ->
 }
 
 /// The performance as it was stored.
-fn answer_creation_again(row: &PerformanceRow) -> Result<v1::Performance, Status> {
+fn answer_creation_again(row: &PerformanceRow) -> Result<v1::Performance, Problem> {
     let spec = PerformanceSpec::decode(&row.body)
         .map_err(|error| Problem::new(Reason::StoreCorrupt, error.to_string()))?;
     Ok(wire_performance(row.id.as_str(), row.venue.as_str(), &spec))
@@ -330,10 +342,10 @@ fn drop_wheelchair_seats(ImportedPlan { venue, warnings, .. }: &mut ImportedPlan
 }
 
 /// Keeps a venue readable for nodes without format 9. Its seats stay ranked from the front that was named.
-fn drop_extension(imported: &mut ImportedPlan) -> Result<(), Status> {
+fn drop_extension(imported: &mut ImportedPlan) -> Result<(), Problem> {
     if !imported.venue.hints().wheelchair_categories.is_empty() || !imported.venue.standing_areas().is_empty()
     {
-        return Err(Problem::from_rejection(Rejection::OlderNodes, "").into());
+        return Err(Problem::from_rejection(Rejection::OlderNodes, ""));
     }
     let extension = imported.venue.extension.take().unwrap_or_default();
     if !extension.companions.is_empty() {
@@ -350,7 +362,7 @@ fn drop_extension(imported: &mut ImportedPlan) -> Result<(), Status> {
 }
 
 /// Names the field of the request if that has the fault, and otherwise the field of the plan.
-fn plan_error(error: &PlanError, named: &SeatingHints) -> Status {
+fn plan_error(error: &PlanError, named: &SeatingHints) -> Problem {
     let is_of_request = (error.path == "front" && named.front.is_some())
         || error.path.starts_with("standing_areas")
         || (error.path.starts_with("wheelchair_categories") && !named.wheelchair_categories.is_empty());
@@ -358,21 +370,19 @@ fn plan_error(error: &PlanError, named: &SeatingHints) -> Status {
         path if is_of_request => path.to_owned(),
         "" => "seating_plan".to_owned(),
         path if path.starts_with("line ") => {
-            return Problem::new(Reason::InvalidVenue, "")
-                .with_field("seating_plan", error.to_string())
-                .into();
+            return Problem::new(Reason::InvalidVenue, "").with_field("seating_plan", error.to_string());
         }
         path => format!("seating_plan.{path}"),
     };
-    Problem::new(Reason::InvalidVenue, "").with_field(field, error.message.clone()).into()
+    Problem::new(Reason::InvalidVenue, "").with_field(field, error.message.clone())
 }
 
-fn encoding_failed(error: &BodyError) -> Status {
+fn encoding_failed(error: &BodyError) -> Problem {
     tracing::error!(%error, "cannot encode what was checked");
     internal_error()
 }
 
 /// The error for a bug in the server.
-fn internal_error() -> Status {
-    Problem::new(Reason::Internal, "internal error").into()
+fn internal_error() -> Problem {
+    Problem::new(Reason::Internal, "internal error")
 }

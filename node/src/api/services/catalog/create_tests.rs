@@ -62,7 +62,7 @@ fn performance() -> v1::Performance {
     }
 }
 
-fn read(performance: &v1::Performance) -> Result<PerformanceSpec, Status> {
+fn read(performance: &v1::Performance) -> Result<PerformanceSpec, Problem> {
     let mut wrong = Violations::default();
     let spec = check_spec(performance, &layout(), Timestamp(5), &mut wrong);
     wrong.into_result(Reason::InvalidPerformance).map(|()| spec)
@@ -73,7 +73,7 @@ fn read(performance: &v1::Performance) -> Result<PerformanceSpec, Status> {
 fn check(change: impl FnOnce(&mut v1::Performance), expected: &[&str]) {
     let mut performance = performance();
     change(&mut performance);
-    let status = read(&performance).unwrap_err();
+    let status = tonic::Status::from(read(&performance).unwrap_err());
     assert_eq!(status.code(), Code::InvalidArgument);
     assert_eq!(status.get_details_error_info().unwrap().reason, Reason::InvalidPerformance);
     let told = status.get_details_bad_request().unwrap().field_violations;
@@ -356,7 +356,7 @@ fn all_that_is_wrong_is_told_at_once_within_reason() {
         ],
     );
     let many = v1::Performance { prices: vec![v1::Price::default(); 1000], ..performance() };
-    let status = read(&many).unwrap_err();
+    let status = tonic::Status::from(read(&many).unwrap_err());
     assert_eq!(status.get_details_bad_request().unwrap().field_violations.len(), 50);
     assert!(status.message().ends_with("(and 1001 more)"), "{}", status.message());
 }

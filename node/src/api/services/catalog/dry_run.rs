@@ -10,7 +10,6 @@ use earlybird_persistence::{PerformanceId, VenueChangesRow, VenueId};
 use earlybird_plans::SEATS_MAX;
 use earlybird_proto::v1;
 use prost_types::FieldMask;
-use tonic::Status;
 
 use super::defaults::{choose_zone, fill_in_defaults};
 use super::performance::{check_spec, wire_performance};
@@ -29,7 +28,7 @@ impl CatalogService {
         &self,
         id: &VenueId,
         request: v1::ValidateVenueRequest,
-    ) -> Result<(), Status> {
+    ) -> Result<(), Problem> {
         let (wanted, fields) =
             (request.venue.unwrap_or_default(), request.update_mask.unwrap_or_default().paths);
         if !request.is_new {
@@ -45,9 +44,9 @@ impl CatalogService {
             hints: None,
         };
         change_fields(imported, &wanted, &fields)?;
-        if self.node.catalog.summarize_venue(id).await.map_err(Problem::from)?.is_some() {
+        if self.node.catalog.summarize_venue(id).await?.is_some() {
             let message = format!("there is a venue named venues/{id} already, or there was one");
-            return Err(Problem::new(Reason::VenueExists, message).into());
+            return Err(Problem::new(Reason::VenueExists, message));
         }
         if wanted.front.is_some()
             || !wanted.wheelchair_categories.is_empty()
@@ -62,10 +61,10 @@ impl CatalogService {
         &self,
         id: &PerformanceId,
         request: v1::ValidatePerformanceRequest,
-    ) -> Result<(), Status> {
+    ) -> Result<(), Problem> {
         let (mut wanted, venue) =
             (request.performance.unwrap_or_default(), request.venue.unwrap_or_default());
-        let stored = self.node.catalog.performance(id).await.map_err(Problem::from)?;
+        let stored = self.node.catalog.performance(id).await?;
         if let Some(mask) = request.update_mask {
             let stored = stored.ok_or_else(|| performance_not_found(id))?;
             return self.dry_run_update(&stored, wanted, mask, &venue.time_zone).await;
@@ -81,7 +80,7 @@ impl CatalogService {
         check_organiser(id, &named_rooms(&spec.settings))?;
         if stored.is_some() {
             let message = format!("there is a performance named performances/{id} already, or there was one");
-            return Err(Problem::new(Reason::PerformanceExists, message).into());
+            return Err(Problem::new(Reason::PerformanceExists, message));
         }
         if self.require_form(Form::V4).is_err() {
             // `CreatePerformance` drops these limits for older nodes.
@@ -96,14 +95,14 @@ impl CatalogService {
         mut wanted: v1::Performance,
         mask: FieldMask,
         time_zone: &str,
-    ) -> Result<(), Status> {
+    ) -> Result<(), Problem> {
         let (id, fields) = (&stored.id, validate::update_mask(Some(mask), &update::FIELDS)?);
         let mut present = vec![wire_performance(id.as_str(), stored.venue.as_str(), &stored.spec)];
         self.show_stored_changes(&mut present, id, id).await?;
         let present = present.pop().ok_or_else(|| performance_not_found(id))?;
-        if !self.node.store.cancellations(id, id).await.map_err(Problem::from)?.is_empty() {
+        if !self.node.store.cancellations(id, id).await?.is_empty() {
             let message = format!("performances/{id} is cancelled and cannot change");
-            return Err(Problem::new(Reason::PerformanceCancelled, message).into());
+            return Err(Problem::new(Reason::PerformanceCancelled, message));
         }
         let mut wrong = Violations::default();
         if fields.iter().any(|field| field == "refund_policy") {
@@ -125,14 +124,14 @@ impl CatalogService {
         self.require_form_of(&spec)
     }
 
-    fn require_form_of(&self, spec: &PerformanceSpec) -> Result<(), Status> {
+    fn require_form_of(&self, spec: &PerformanceSpec) -> Result<(), Problem> {
         check_policy_format(&spec.settings, self.node.cluster.journal_form().form_to_write())?;
         self.require_form(spec.oldest_form())
     }
 
-    fn require_form(&self, needed: Form) -> Result<(), Status> {
+    fn require_form(&self, needed: Form) -> Result<(), Problem> {
         if self.node.cluster.journal_form().form_to_write() < needed {
-            return Err(Problem::from_rejection(Rejection::OlderNodes, "").into());
+            return Err(Problem::from_rejection(Rejection::OlderNodes, ""));
         }
         Ok(())
     }

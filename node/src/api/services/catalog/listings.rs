@@ -72,9 +72,7 @@ mod tests {
     use std::sync::Arc;
 
     use earlybird_proto::v1;
-    use earlybird_proto::v1::catalog_server::Catalog as _;
-    use earlybird_proto::v1::shows_server::Shows as _;
-    use tonic::{Code, Request};
+    use tonic::Code;
 
     use super::super::CatalogService;
     use super::*;
@@ -91,12 +89,6 @@ mod tests {
         assert!(add("ann", now + MINUTE));
     }
 
-    fn from<T>(caller: &Caller, message: T) -> Request<T> {
-        let mut request = Request::new(message);
-        request.extensions_mut().insert(caller.clone());
-        request
-    }
-
     #[tokio::test(flavor = "multi_thread")]
     async fn every_list_that_is_long_counts() {
         let house = House::new();
@@ -105,11 +97,10 @@ mod tests {
         let list = async |name: &str, role| {
             let caller = Caller::new(name, [role]);
             let seats = v1::ListSeatsRequest { parent: "venues/club".into(), ..Default::default() };
-            let seats =
-                catalog.list_seats(from(&caller, seats)).await.map(|page| page.into_inner().seats.len());
-            let performances = catalog.list_performances(from(&caller, Default::default())).await;
-            let performances = performances.map(|page| page.into_inner().performances.len());
-            [seats, performances].map(|listed| listed.map_err(|refusal| refusal.code()))
+            let seats = catalog.list_seats(&caller, seats).await.map(|page| page.seats.len());
+            let performances = catalog.list_performances(&caller, Default::default()).await;
+            let performances = performances.map(|page| page.performances.len());
+            [seats, performances].map(|listed| listed.map_err(|refusal| refusal.reason.code()))
         };
         let capacity = carmen.performance().layout.capacity();
         let listed = |name: &str| catalog.listings.0.lock().listed.get(name).copied();
@@ -117,7 +108,7 @@ mod tests {
         assert_eq!(listed("ann"), Some(capacity + SEATS_PER_PERFORMANCE));
         let search =
             v1::ListSeatsRequest { parent: "venues/club".into(), guid: "none".into(), ..Default::default() };
-        catalog.list_seats(from(&Caller::new("ben", [Role::Buyer]), search)).await.expect("an empty page");
+        catalog.list_seats(&Caller::new("ben", [Role::Buyer]), search).await.expect("an empty page");
         assert_eq!(listed("ben"), Some(capacity.div_ceil(100)), "a search counts without a result");
         catalog.listings.add_seats("ann", SEATS_MAX, Instant::now()).unwrap();
         assert_eq!(list("ann", Role::Buyer).await, [Err(Code::ResourceExhausted); 2]);
@@ -138,19 +129,19 @@ mod tests {
             show: Some(v1::Show { title: "Carmen".into(), dates: vec![date], ..Default::default() }),
             request_id: "6f1c2a34-58d7-4b0e-9a3c-2f6d1e0b7c55".into(),
         };
-        catalog.create_show(from(&ops, create)).await.expect("a good show");
+        catalog.create_show(&ops, create).await.expect("a good show");
         let get = v1::GetShowRequest { name: "shows/carmen".into() };
         let listed = || catalog.listings.0.lock().listed.get("ann").copied().unwrap_or_default();
 
-        catalog.get_show(from(&ann, get.clone())).await.expect("it exists");
+        catalog.get_show(&ann, get.clone()).await.expect("it exists");
         assert_eq!(listed(), SEATS_PER_PERFORMANCE + SEATS_PER_DATE);
         let before = listed();
-        let found = catalog.search_shows(from(&ann, Default::default())).await.expect("a page").into_inner();
+        let found = catalog.search_shows(&ann, Default::default()).await.expect("a page");
         assert_eq!(found.shows.len(), 1);
         assert!(listed() > before + SEATS_PER_DATE, "the search counts, and the date that it found");
         catalog.listings.add_seats("ann", SEATS_MAX, Instant::now()).unwrap();
-        let refused = catalog.get_show(from(&ann, get)).await.expect_err("she has listed too much");
-        assert_eq!(refused.code(), Code::ResourceExhausted);
+        let refused = catalog.get_show(&ann, get).await.expect_err("she has listed too much");
+        assert_eq!(refused.reason.code(), Code::ResourceExhausted);
         node.drain().await;
     }
 }

@@ -36,10 +36,8 @@ use earlybird_core::catalog::list_current_performances;
 use earlybird_core::node::Node;
 use earlybird_persistence::{PerformanceId, VenueId};
 use earlybird_proto::v1;
-use earlybird_proto::v1::catalog_server::Catalog;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
-use tonic::{Request, Response, Status};
 
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
@@ -77,18 +75,18 @@ impl CatalogService {
     }
 
     /// A venue with its seats.
-    async fn find_venue(&self, id: &VenueId) -> Result<Arc<StoredVenue>, Status> {
-        let found = self.node.catalog.venue(id).await.map_err(Problem::from)?;
+    async fn find_venue(&self, id: &VenueId) -> Result<Arc<StoredVenue>, Problem> {
+        let found = self.node.catalog.venue(id).await?;
         let found = found.ok_or_else(|| venue_not_found(id))?;
-        let changes = self.node.catalog.venue_changes(id).await.map_err(Problem::from)?;
+        let changes = self.node.catalog.venue_changes(id).await?;
         if changes.is_some_and(|changes| changes.is_deleted) { Err(venue_not_found(id)) } else { Ok(found) }
     }
 
     /// A venue as it is shown.
-    async fn read_venue(&self, id: &VenueId) -> Result<v1::Venue, Status> {
-        let found = self.node.catalog.summarize_venue(id).await.map_err(Problem::from)?;
+    async fn read_venue(&self, id: &VenueId) -> Result<v1::Venue, Problem> {
+        let found = self.node.catalog.summarize_venue(id).await?;
         let mut shown = wire_venue(&*found.ok_or_else(|| venue_not_found(id))?);
-        match self.node.catalog.venue_changes(id).await.map_err(Problem::from)? {
+        match self.node.catalog.venue_changes(id).await? {
             Some(changes) if changes.is_deleted => return Err(venue_not_found(id)),
             Some(changes) => show_venue_changes(&mut shown, &changes),
             None => {}
@@ -102,8 +100,8 @@ impl CatalogService {
         venues: &mut Vec<v1::Venue>,
         first: &VenueId,
         last: &VenueId,
-    ) -> Result<(), Status> {
-        for changes in self.node.store.venue_changes(first, last).await.map_err(Problem::from)? {
+    ) -> Result<(), Problem> {
+        for changes in self.node.store.venue_changes(first, last).await? {
             let name = names::of_venue(&changes.venue);
             if changes.is_deleted {
                 venues.retain(|venue| venue.name != name);
@@ -121,8 +119,8 @@ impl CatalogService {
         first: &PerformanceId,
         last: &PerformanceId,
         caller: &Caller,
-    ) -> Result<(), Status> {
-        for row in self.node.store.cancellations(first, last).await.map_err(Problem::from)? {
+    ) -> Result<(), Problem> {
+        for row in self.node.store.cancellations(first, last).await? {
             let name = names::of_performance(&row.performance);
             if let Some(shown) = performances.iter_mut().find(|performance| performance.name == name) {
                 let cancellation = shown.cancellation.insert(wire_cancellation(row));
@@ -140,8 +138,8 @@ impl CatalogService {
         performances: &mut Vec<v1::Performance>,
         first: &PerformanceId,
         last: &PerformanceId,
-    ) -> Result<(), Status> {
-        for (id, changes) in self.node.catalog.changes(first, last).await.map_err(Problem::from)? {
+    ) -> Result<(), Problem> {
+        for (id, changes) in self.node.catalog.changes(first, last).await? {
             let name = names::of_performance(&id);
             if changes.is_deleted {
                 performances.retain(|performance| performance.name != name);
@@ -153,8 +151,8 @@ impl CatalogService {
     }
 }
 
-fn venue_not_found(id: &VenueId) -> Status {
-    Problem::new(Reason::VenueNotFound, format!("there is no venue named venues/{id}")).into()
+fn venue_not_found(id: &VenueId) -> Problem {
+    Problem::new(Reason::VenueNotFound, format!("there is no venue named venues/{id}"))
 }
 
 /// The `{venue}` of a name, if the caller may see it.
@@ -164,173 +162,99 @@ fn see_venue(caller: &Caller, field: &'static str, name: &str) -> Result<VenueId
     Ok(id.into())
 }
 
-impl Catalog for CatalogService {
-    async fn import_venue(
+impl CatalogService {
+    pub(super) async fn get_venue(
         &self,
-        request: Request<v1::ImportVenueRequest>,
-    ) -> Result<Response<v1::Venue>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.require_admin()?;
-        caller.may_see(&request.get_ref().venue_id)?;
-        self.create_venue(request.into_inner()).await.map(Response::new)
+        caller: &Caller,
+        request: v1::GetVenueRequest,
+    ) -> Result<v1::Venue, Problem> {
+        let id = see_venue(caller, "name", &request.name)?;
+        self.read_venue(&id).await
     }
 
-    async fn preview_venue(
+    pub(super) async fn list_venues(
         &self,
-        request: Request<v1::ImportVenueRequest>,
-    ) -> Result<Response<v1::PreviewVenueResponse>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        self.preview_plan(request.get_ref()).await.map(Response::new)
-    }
-
-    async fn get_venue(&self, request: Request<v1::GetVenueRequest>) -> Result<Response<v1::Venue>, Status> {
-        let id = see_venue(&Caller::of_request(&request), "name", &request.get_ref().name)?;
-        self.read_venue(&id).await.map(Response::new)
-    }
-
-    async fn update_venue(
-        &self,
-        request: Request<v1::UpdateVenueRequest>,
-    ) -> Result<Response<v1::Venue>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.require_admin()?;
-        if let Some(venue) = &request.get_ref().venue {
-            see_venue(&caller, "venue.name", &venue.name)?;
-        }
-        self.change_venue(request.into_inner()).await.map(Response::new)
-    }
-
-    async fn delete_venue(
-        &self,
-        request: Request<v1::DeleteVenueRequest>,
-    ) -> Result<Response<v1::DeleteVenueResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.require_admin()?;
-        see_venue(&caller, "name", &request.get_ref().name)?;
-        self.remove_venue(request.into_inner()).await.map(Response::new)
-    }
-
-    async fn list_venues(
-        &self,
-        request: Request<v1::ListVenuesRequest>,
-    ) -> Result<Response<v1::ListVenuesResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        let request = request.into_inner();
+        caller: &Caller,
+        request: v1::ListVenuesRequest,
+    ) -> Result<v1::ListVenuesResponse, Problem> {
         let (size, after) = VENUES.check_page("", request.page_size, &request.page_token)?;
         let after = caller.list_after(after).map(VenueId::from);
-        let (mut found, size) =
-            self.node.catalog.list_venues(after.as_ref(), size).await.map_err(Problem::from)?;
+        let (mut found, size) = self.node.catalog.list_venues(after.as_ref(), size).await?;
         found.retain(|venue| caller.sees(venue.id.as_str()));
         let next_page_token = VENUES.cut_page("", &mut found, size, |venue| venue.id.to_string());
         let mut venues: Vec<v1::Venue> = found.iter().map(|venue| wire_venue(venue)).collect();
         if let (Some(first), Some(last)) = (found.first(), found.last()) {
             self.show_changes_of_venues(&mut venues, &first.id, &last.id).await?;
         }
-        Ok(Response::new(v1::ListVenuesResponse { venues, next_page_token }))
+        Ok(v1::ListVenuesResponse { venues, next_page_token })
     }
 
-    async fn list_seats(
+    pub(super) async fn list_seats(
         &self,
-        request: Request<v1::ListSeatsRequest>,
-    ) -> Result<Response<v1::ListSeatsResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        let request = request.into_inner();
-        let id = see_venue(&caller, "parent", &request.parent)?;
+        caller: &Caller,
+        request: v1::ListSeatsRequest,
+    ) -> Result<v1::ListSeatsResponse, Problem> {
+        let id = see_venue(caller, "parent", &request.parent)?;
         let query = SeatQuery::check(request)?;
         let venue = self.find_venue(&id).await?;
-        Ok(Response::new(
-            query.read_page(venue, &self.listings, caller.buyer(), self.node.clock.machine()).await?,
-        ))
+        query.read_page(venue, &self.listings, caller.buyer(), self.node.clock.machine()).await
     }
 
-    async fn create_performance(
+    pub(super) async fn upload_picture(
         &self,
-        request: Request<v1::CreatePerformanceRequest>,
-    ) -> Result<Response<v1::Performance>, Status> {
-        let caller = Caller::of_request(&request);
+        _: &Caller,
+        request: v1::UploadPictureRequest,
+    ) -> Result<v1::Picture, Problem> {
+        let row = self.prepare_picture(request).await?;
+        self.node.store.add_picture(&row).await?;
+        Ok(pictures::wire_picture(&row))
+    }
+
+    pub(super) async fn validate_picture(
+        &self,
+        _: &Caller,
+        request: v1::UploadPictureRequest,
+    ) -> Result<v1::Picture, Problem> {
+        Ok(pictures::wire_picture(&self.prepare_picture(request).await?))
+    }
+
+    pub(super) async fn validate_venue(
+        &self,
+        caller: &Caller,
+        request: v1::ValidateVenueRequest,
+    ) -> Result<v1::ValidateVenueResponse, Problem> {
         caller.require_admin()?;
-        caller.may_see(&request.get_ref().performance_id)?;
-        if let Some(performance) = &request.get_ref().performance {
-            caller.may_see(performance.venue.strip_prefix("venues/").unwrap_or_default())?;
-        }
-        self.new_performance(request.into_inner()).await.map(Response::new)
+        let id = see_venue(caller, "venue.name", request.venue.as_ref().map_or("", |it| &it.name))?;
+        self.dry_run_venue(&id, request).await?;
+        Ok(v1::ValidateVenueResponse {})
     }
 
-    async fn get_seller(
+    pub(super) async fn validate_performance(
         &self,
-        request: Request<v1::GetSellerRequest>,
-    ) -> Result<Response<v1::Seller>, Status> {
-        Ok(Response::new(self.read_seller(&Caller::of_request(&request), request.into_inner()).await?))
-    }
-
-    async fn update_seller(
-        &self,
-        request: Request<v1::UpdateSellerRequest>,
-    ) -> Result<Response<v1::Seller>, Status> {
-        self.change_seller(&Caller::of_request(&request), request.into_inner()).await.map(Response::new)
-    }
-
-    async fn upload_picture(
-        &self,
-        request: Request<v1::UploadPictureRequest>,
-    ) -> Result<Response<v1::Picture>, Status> {
-        let row = self.prepare_picture(request.into_inner()).await?;
-        self.node.store.add_picture(&row).await.map_err(Problem::from)?;
-        Ok(Response::new(pictures::wire_picture(&row)))
-    }
-
-    async fn validate_picture(
-        &self,
-        request: Request<v1::UploadPictureRequest>,
-    ) -> Result<Response<v1::Picture>, Status> {
-        Ok(Response::new(pictures::wire_picture(&self.prepare_picture(request.into_inner()).await?)))
-    }
-
-    async fn get_picture(
-        &self,
-        request: Request<v1::GetPictureRequest>,
-    ) -> Result<Response<v1::Picture>, Status> {
-        Ok(Response::new(self.read_picture(&request.get_ref().name).await?))
-    }
-
-    async fn validate_venue(
-        &self,
-        request: Request<v1::ValidateVenueRequest>,
-    ) -> Result<Response<v1::ValidateVenueResponse>, Status> {
-        let caller = Caller::of_request(&request);
+        caller: &Caller,
+        request: v1::ValidatePerformanceRequest,
+    ) -> Result<v1::ValidatePerformanceResponse, Problem> {
         caller.require_admin()?;
-        let id =
-            see_venue(&caller, "venue.name", request.get_ref().venue.as_ref().map_or("", |it| &it.name))?;
-        self.dry_run_venue(&id, request.into_inner()).await?;
-        Ok(Response::new(v1::ValidateVenueResponse {}))
-    }
-
-    async fn validate_performance(
-        &self,
-        request: Request<v1::ValidatePerformanceRequest>,
-    ) -> Result<Response<v1::ValidatePerformanceResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.require_admin()?;
-        let name = request.get_ref().performance.as_ref().map_or("", |it| &it.name);
+        let name = request.performance.as_ref().map_or("", |it| &it.name);
         let id = PerformanceId::from(names::performance("performance.name", name)?);
         caller.may_see(id.as_str())?;
-        self.dry_run_performance(&id, request.into_inner()).await?;
-        Ok(Response::new(v1::ValidatePerformanceResponse {}))
+        self.dry_run_performance(&id, request).await?;
+        Ok(v1::ValidatePerformanceResponse {})
     }
 
-    async fn get_performance(
+    pub(super) async fn get_performance(
         &self,
-        request: Request<v1::GetPerformanceRequest>,
-    ) -> Result<Response<v1::Performance>, Status> {
-        let caller = Caller::of_request(&request);
-        let name = &request.get_ref().name;
+        caller: &Caller,
+        request: v1::GetPerformanceRequest,
+    ) -> Result<v1::Performance, Problem> {
+        let name = &request.name;
         let id = PerformanceId::from(names::performance("name", name)?);
         caller.may_see(id.as_str())?;
         // A performance on sale is in memory.
         let shard = self.node.directory.active_shard(id.as_str());
         let found = match &shard {
             Some(shard) => Some(Arc::clone(shard.performance())),
-            None => self.node.catalog.performance(&id).await.map_err(Problem::from)?,
+            None => self.node.catalog.performance(&id).await?,
         };
         let not_found =
             || Problem::new(Reason::PerformanceNotFound, format!("there is no performance named {name}"));
@@ -339,9 +263,9 @@ impl Catalog for CatalogService {
         // The store need only be asked for what the shard does not know.
         let may_be_cancelled = match &shard {
             Some(shard) => {
-                let changes = shard.durable_changes(self.node.ack_timeout).await.map_err(Problem::from)?;
+                let changes = shard.durable_changes(self.node.ack_timeout).await?;
                 if changes.is_deleted {
-                    return Err(not_found().into());
+                    return Err(not_found());
                 }
                 show_changes(&mut performance[0], &changes);
                 shard.read_state(|state| state.cancelled_at()).is_some()
@@ -352,19 +276,18 @@ impl Catalog for CatalogService {
             }
         };
         if may_be_cancelled {
-            self.show_cancellations(&mut performance, &id, &id, &caller).await?;
+            self.show_cancellations(&mut performance, &id, &id, caller).await?;
         }
-        hide_from_buyers(&mut performance, &caller);
+        hide_from_buyers(&mut performance, caller);
         performance.retain(|shown| !shown.draft || caller.sees_drafts());
-        Ok(Response::new(performance.pop().ok_or_else(not_found)?))
+        performance.pop().ok_or_else(not_found)
     }
 
-    async fn list_performances(
+    pub(super) async fn list_performances(
         &self,
-        request: Request<v1::ListPerformancesRequest>,
-    ) -> Result<Response<v1::ListPerformancesResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        let request = request.into_inner();
+        caller: &Caller,
+        request: v1::ListPerformancesRequest,
+    ) -> Result<v1::ListPerformancesResponse, Problem> {
         let from = request.from_time.map(|time| required_time("from_time", Some(time))).transpose()?;
         let (size, after) = PERFORMANCES.check_page("", request.page_size, &request.page_token)?;
         let after = caller.list_after(after).map(PerformanceId::from);
@@ -374,7 +297,7 @@ impl Catalog for CatalogService {
         }
         let found =
             list_current_performances(&*self.node.store, from.unwrap_or_default(), after, size + 1).await;
-        let mut found = found.map_err(Problem::from)?;
+        let mut found = found?;
         found.retain(|(item, _)| caller.sees(item.id.as_str()));
         if let Some(buyer) = caller.buyer() {
             self.listings.add_performances(buyer, found.len(), Instant::now())?;
@@ -387,11 +310,11 @@ impl Catalog for CatalogService {
             performances.push(shown);
         }
         if let (Some((first, _)), Some((last, _))) = (found.first(), found.last()) {
-            self.show_cancellations(&mut performances, &first.id, &last.id, &caller).await?;
+            self.show_cancellations(&mut performances, &first.id, &last.id, caller).await?;
         }
-        hide_from_buyers(&mut performances, &caller);
+        hide_from_buyers(&mut performances, caller);
         performances.retain(|shown| !shown.draft || caller.sees_drafts());
-        Ok(Response::new(v1::ListPerformancesResponse { performances, next_page_token }))
+        Ok(v1::ListPerformancesResponse { performances, next_page_token })
     }
 }
 

@@ -7,6 +7,7 @@ use earlybird_proto::v1;
 use ring::digest::{SHA256, digest};
 
 use super::CatalogService;
+use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::violations::Violations;
 
@@ -31,8 +32,12 @@ impl CatalogService {
             .map_err(|error| Problem::new(Reason::Internal, error.to_string()))?
     }
 
-    pub(super) async fn read_picture(&self, name: &str) -> Result<v1::Picture, Problem> {
-        let row = self.node.store.picture(read_picture_id(name).unwrap_or_default()).await?;
+    pub(in crate::api::services) async fn get_picture(
+        &self,
+        _: &Caller,
+        request: v1::GetPictureRequest,
+    ) -> Result<v1::Picture, Problem> {
+        let row = self.node.store.picture(read_picture_id(&request.name).unwrap_or_default()).await?;
         let row = row.ok_or_else(|| Problem::invalid_field("name", UNKNOWN))?;
         Ok(v1::Picture { content: row.content.clone(), ..wire_picture(&row) })
     }

@@ -6,8 +6,7 @@ use earlybird_proto::time::unix_ms;
 use earlybird_proto::v1;
 use jiff::Span;
 use jiff::tz::TimeZone;
-use tokio::time::Instant;
-use tonic::Status;
+use tonic::Request;
 
 use super::update::TermsPlan;
 use crate::api::Api;
@@ -15,7 +14,7 @@ use crate::api::auth::Caller;
 use crate::api::errors::Problem;
 use crate::api::wire::fingerprint::fingerprint_postponement;
 use crate::api::wire::time::required_time;
-use crate::api::wire::{names, validate};
+use crate::api::wire::{deadline, names, validate};
 
 const FULL_REFUND_DAYS: i64 = 14;
 
@@ -23,9 +22,11 @@ impl Api {
     pub(in crate::api::services) async fn postpone_performance(
         &self,
         caller: &Caller,
-        request: &v1::PostponePerformanceRequest,
-        expires_at: Instant,
-    ) -> Result<v1::Performance, Status> {
+        request: Request<v1::PostponePerformanceRequest>,
+    ) -> Result<v1::Performance, Problem> {
+        caller.require_admin()?;
+        let expires_at = deadline::of_call(request.metadata(), self.config.request_timeout);
+        let request = request.get_ref();
         let stamp = RequestStamp {
             id: validate::request_id(&request.request_id)?,
             fingerprint: fingerprint_postponement(request),

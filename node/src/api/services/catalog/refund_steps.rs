@@ -11,7 +11,6 @@ use earlybird_proto::v1;
 use jiff::Span;
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
-use tonic::Status;
 
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::time::parse_time_zone;
@@ -31,12 +30,12 @@ pub(super) async fn count_days_at_venue(
     store: &dyn AdminChangeStore,
     performance: &mut v1::Performance,
     venue: &VenueId,
-) -> Result<(), Status> {
+) -> Result<(), Problem> {
     if !performance.refund_policy.as_ref().is_some_and(depends_on_day) {
         return Ok(());
     }
     // Not from the cache: the venue may have got its time zone at another node a moment ago.
-    let changes = store.venue_changes(venue, venue).await.map_err(Problem::from)?.pop();
+    let changes = store.venue_changes(venue, venue).await?.pop();
     let mut wrong = Violations::default();
     count_days_in_zone(
         performance,

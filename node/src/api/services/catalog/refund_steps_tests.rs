@@ -49,7 +49,7 @@ fn checked(wire: &v1::RefundPolicy, start_time: Option<Timestamp>) -> Result<Ref
     let mut wrong = Violations::default();
     let policy = check_refund_policy(Some(wire), start_time, &mut wrong);
     let result = wrong.into_result(Reason::InvalidPerformance);
-    result.map(|()| policy).map_err(|status| status.message().to_owned())
+    result.map(|()| policy).map_err(|status| status.message.into_owned())
 }
 
 fn at(time: &Zoned) -> Timestamp {

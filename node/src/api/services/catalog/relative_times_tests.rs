@@ -24,7 +24,7 @@ fn apply(
     wrong
         .into_result(earlybird_proto::Reason::InvalidPerformance)
         .map(|()| terms)
-        .map_err(|status| status.message().to_owned())
+        .map_err(|status| status.message.into_owned())
 }
 
 fn create(relative_times: Vec<v1::RelativeTime>) -> Result<v1::Performance, String> {

@@ -34,16 +34,16 @@ pub(super) fn wire_return_policy(policy: ReturnPolicy) -> Option<v1::ReturnPolic
 #[cfg(test)]
 mod tests {
     use earlybird_proto::Reason;
-    use tonic::Status;
 
     use super::*;
+    use crate::api::errors::Problem;
 
     fn policy(seconds: [i64; 2], draw: bool) -> v1::ReturnPolicy {
         let [rest_min, rest_max] = seconds.map(|seconds| Some(prost_types::Duration { seconds, nanos: 0 }));
         v1::ReturnPolicy { rest_min, rest_max, draw }
     }
 
-    fn read(wire: Option<v1::ReturnPolicy>) -> Result<ReturnPolicy, Status> {
+    fn read(wire: Option<v1::ReturnPolicy>) -> Result<ReturnPolicy, Problem> {
         let mut wrong = Violations::default();
         let policy = check_return_policy(wire.as_ref(), &mut wrong);
         wrong.into_result(Reason::InvalidPerformance).map(|()| policy)
@@ -69,7 +69,7 @@ mod tests {
         ] {
             let refusal = read(Some(policy(seconds, true))).expect_err(expected);
             let expected = format!("performance.return_policy.{expected}");
-            assert!(refusal.message().starts_with(&expected), "{}", refusal.message());
+            assert!(refusal.message.starts_with(&expected), "{}", refusal.message);
         }
     }
 }

@@ -156,7 +156,7 @@ mod tests {
             let mut wrong = Violations::default();
             check_seat_prices(&given, &layout(), &mut wrong);
             let status = wrong.into_result(Reason::InvalidPerformance).expect_err(expected);
-            assert!(status.message().starts_with(expected), "{}", status.message());
+            assert!(status.message.starts_with(expected), "{}", status.message);
         }
     }
 }

@@ -2,7 +2,6 @@
 
 use earlybird_proto::v1;
 use earlybird_text::colours::parse_colour;
-use tonic::Status;
 
 use super::CatalogService;
 use super::update_venue::check_time_zone;
@@ -29,7 +28,7 @@ const LINES_CHARS_MAX: usize = 500;
 const TERMS_CHARS_MAX: usize = 50_000;
 
 impl CatalogService {
-    pub(super) async fn read_seller(
+    pub(in crate::api::services) async fn get_seller(
         &self,
         caller: &Caller,
         request: v1::GetSellerRequest,
@@ -43,11 +42,11 @@ impl CatalogService {
         })
     }
 
-    pub(super) async fn change_seller(
+    pub(in crate::api::services) async fn update_seller(
         &self,
         caller: &Caller,
         mut request: v1::UpdateSellerRequest,
-    ) -> Result<v1::Seller, Status> {
+    ) -> Result<v1::Seller, Problem> {
         let (store, sellers) = (&*self.node.store, &self.node.catalog.sellers);
         let named = request.seller.get_or_insert_default();
         named.organiser = caller.choose_organiser("seller.organiser", named.organiser.clone())?;
@@ -57,32 +56,20 @@ impl CatalogService {
         let fields = validate::update_mask(request.update_mask, &FIELDS)?;
         self.require_format_11("a seller's profile")?;
         loop {
-            let present = sellers.read_profile(&wanted.organiser).await.map_err(Problem::from)?;
+            let present = sellers.read_profile(&wanted.organiser).await?;
             if changes::is_repeated(store, &change).await? {
                 return changes::answer_once(store, &change, async { Ok(present) }).await;
             }
             changes::check_etag("the seller", &wanted.etag, &present.etag)?;
-            let (mut seller, mut wrong) = (replace_fields(present, &wanted, &fields), Violations::default());
+            let (mut seller, mut wrong) = (present, Violations::default());
+            seller.copy_fields(&wanted, &fields);
             check_seller(&mut seller, &mut wrong);
             self.check_picture("seller.logo", &seller.logo, &mut wrong).await?;
             wrong.into_result(Reason::InvalidField)?;
             // The next round finds the answer, or starts from another caller's change.
-            sellers.change_profile(&change, seller).await.map_err(Problem::from)?;
+            sellers.change_profile(&change, seller).await?;
         }
     }
-}
-
-fn replace_fields(mut seller: v1::Seller, wanted: &v1::Seller, fields: &[String]) -> v1::Seller {
-    macro_rules! replace {
-        ($($field:ident),*) => {
-            $(if fields.iter().any(|field| field == stringify!($field)) {
-                seller.$field.clone_from(&wanted.$field);
-            })*
-        };
-    }
-    replace!(display_name, address, contact, tax_number, logo, colour);
-    replace!(time_zone, currency_code, tax_rate, terms, birthday_mail);
-    seller
 }
 
 fn check_seller(seller: &mut v1::Seller, wrong: &mut Violations) {

@@ -20,7 +20,7 @@ use earlybird_persistence::{self as store, StoreError};
 use earlybird_proto::v1;
 use jiff::tz::TimeZone;
 use tokio::time::Instant;
-use tonic::Status;
+use tonic::Request;
 
 use super::defaults::find_zone;
 use super::former_starts::record_former_starts;
@@ -34,7 +34,7 @@ use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::fingerprint::fingerprint_update;
 use crate::api::wire::violations::Violations;
-use crate::api::wire::{names, validate};
+use crate::api::wire::{deadline, names, validate};
 
 /// What the mask may name.
 pub(super) const FIELDS: [&str; 24] = [
@@ -76,10 +76,12 @@ impl Api {
     pub(in crate::api::services) async fn update_performance(
         &self,
         caller: &Caller,
-        request: v1::UpdatePerformanceRequest,
-        expires_at: Instant,
-    ) -> Result<v1::Performance, Status> {
+        request: Request<v1::UpdatePerformanceRequest>,
+    ) -> Result<v1::Performance, Problem> {
         // 1. Check the request, and find the shard.
+        caller.require_admin()?;
+        let expires_at = deadline::of_call(request.metadata(), self.config.request_timeout);
+        let request = request.into_inner();
         let id = validate::request_id(&request.request_id)?;
         let stamp = RequestStamp { id, fingerprint: fingerprint_update(&request) };
         let fields = validate::update_mask(request.update_mask, &FIELDS)?;
@@ -107,7 +109,7 @@ impl Api {
         (stamp, etag): (RequestStamp, &str),
         plan: impl Fn(&v1::Performance, &TimeZone) -> Result<TermsPlan, Problem>,
         expires_at: Instant,
-    ) -> Result<v1::Performance, Status> {
+    ) -> Result<v1::Performance, Problem> {
         let (info, mut moves_cutoff) = (shard.performance(), false);
         let zone = find_zone(&self.node, info.id.as_str(), &info.venue).await?;
         let answer = loop {
@@ -120,7 +122,7 @@ impl Api {
                 )
             });
             if !etag.is_empty() && etag != present.etag && !is_repeated {
-                return Err(Problem::from_rejection(Rejection::TermsChanged, &info.name).into());
+                return Err(Problem::from_rejection(Rejection::TermsChanged, &info.name));
             }
             // Its first answer comes again (I8), also if its fields would not go with what has changed since.
             let TermsPlan { wanted, fields, postponement } =
@@ -161,7 +163,7 @@ impl Api {
             let command = Command { request: Some(stamp), by, ..action.into() };
             match shard.submit_and_wait(command, Some(expires_at)).await {
                 Err(Failure::Rejected(Rejection::TermsChanged)) if etag.is_empty() => {}
-                Err(failure) => return Err(Problem::from_failure(failure, &info.name).into()),
+                Err(failure) => return Err(Problem::from_failure(failure, &info.name)),
                 Ok(answer) => break answer,
             }
         };
@@ -173,7 +175,7 @@ impl Api {
         if let Answer::TermsChanged { sequence, revision } = answer
             && changes.terms.as_ref().is_some_and(|terms| terms.revision != revision)
         {
-            changes.terms = Some(self.read_terms(info, sequence).await.map_err(Problem::from)?);
+            changes.terms = Some(self.read_terms(info, sequence).await?);
         }
         let mut shown = wire_performance(info.id.as_str(), info.venue.as_str(), &info.spec);
         show_changes(&mut shown, &changes);
@@ -218,37 +220,10 @@ pub(super) fn change_terms(
     fields: &[String],
     (layout, form): (&Layout, Form),
     start_move: &StartMove<'_>,
-) -> Result<Terms, Status> {
+) -> Result<Terms, Problem> {
     let revision = present.etag.parse::<u64>().unwrap_or(0) + 1;
     let mut changed = present.clone();
-    for field in fields {
-        match field.as_str() {
-            "display_name" => changed.display_name.clone_from(&wanted.display_name),
-            "start_time" => changed.start_time = wanted.start_time,
-            "prices" => changed.prices.clone_from(&wanted.prices),
-            "ticket_types" => changed.ticket_types.clone_from(&wanted.ticket_types),
-            "seat_prices" => changed.seat_prices.clone_from(&wanted.seat_prices),
-            "booking_fee_minor" => changed.booking_fee_minor = wanted.booking_fee_minor,
-            "phases" => changed.phases.clone_from(&wanted.phases),
-            "limits" => changed.limits = wanted.limits,
-            "refund_policy" => changed.refund_policy.clone_from(&wanted.refund_policy),
-            "return_policy" => changed.return_policy = wanted.return_policy,
-            "allotments" => changed.allotments.clone_from(&wanted.allotments),
-            "companion_release_time" => changed.companion_release_time = wanted.companion_release_time,
-            "exchanges_max" => changed.exchanges_max = wanted.exchanges_max,
-            "reveal_before_start" => changed.reveal_before_start = wanted.reveal_before_start,
-            "tax_rates" => changed.tax_rates.clone_from(&wanted.tax_rates),
-            "default_tax_rate" => changed.default_tax_rate.clone_from(&wanted.default_tax_rate),
-            "fee_tax_rate" => changed.fee_tax_rate.clone_from(&wanted.fee_tax_rate),
-            "offer_ttl_max" => changed.offer_ttl_max = wanted.offer_ttl_max,
-            "sign_in_required" => changed.sign_in_required = wanted.sign_in_required,
-            "draft" => changed.draft = wanted.draft,
-            "relative_times" => changed.relative_times.clone_from(&wanted.relative_times),
-            "transfer_policy" => changed.transfer_policy = wanted.transfer_policy,
-            "resale_policy" => changed.resale_policy = wanted.resale_policy,
-            _ => changed.deposit_ttl = wanted.deposit_ttl,
-        }
-    }
+    changed.copy_fields(wanted, fields);
     if !fields.iter().any(|field| field == "relative_times") {
         changed.relative_times = carry_over(present, &changed);
     }
@@ -326,12 +301,16 @@ mod tests {
         v1::Performance { etag: "2".into(), ..wire_performance("carmen", "hall", &spec) }
     }
 
-    fn change(wanted: &v1::Performance, fields: &[&str]) -> Result<Terms, Status> {
+    fn change(wanted: &v1::Performance, fields: &[&str]) -> Result<Terms, Problem> {
         let fields: Vec<String> = fields.iter().map(|field| (*field).to_owned()).collect();
         edit(&present(), wanted, &fields)
     }
 
-    fn edit(present: &v1::Performance, wanted: &v1::Performance, fields: &[String]) -> Result<Terms, Status> {
+    fn edit(
+        present: &v1::Performance,
+        wanted: &v1::Performance,
+        fields: &[String],
+    ) -> Result<Terms, Problem> {
         let start_move = StartMove {
             cause: MoveCause::Edit { has_buyers: true },
             zone: &TimeZone::UTC,
@@ -390,6 +369,6 @@ mod tests {
     #[test]
     fn wrong_values_are_refused() {
         let status = change(&v1::Performance::default(), &["phases"]).expect_err("there must be one");
-        assert!(status.message().starts_with("performance.phases"), "{}", status.message());
+        assert!(status.message.starts_with("performance.phases"), "{}", status.message);
     }
 }

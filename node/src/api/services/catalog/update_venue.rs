@@ -5,10 +5,10 @@ use earlybird_persistence::{VenueChangesRow, VenueId};
 use earlybird_plans::check_hints;
 use earlybird_proto::v1;
 use prost::Message as _;
-use tonic::Status;
 
 use super::hints::{changed_hints, read_front};
-use super::{CatalogService, venue_not_found};
+use super::{CatalogService, see_venue, venue_not_found};
+use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::services::changes::{self, ChangeMethod};
 use crate::api::wire::time::parse_time_zone;
@@ -22,10 +22,15 @@ const FIELDS: [&str; 4] = ["display_name", "time_zone", "front", "wheelchair_cat
 const PERFORMANCES_PAGE: usize = 100;
 
 impl CatalogService {
-    pub(super) async fn change_venue(
+    pub(in crate::api::services) async fn update_venue(
         &self,
+        caller: &Caller,
         mut request: v1::UpdateVenueRequest,
-    ) -> Result<v1::Venue, Status> {
+    ) -> Result<v1::Venue, Problem> {
+        caller.require_admin()?;
+        if let Some(venue) = &request.venue {
+            see_venue(caller, "venue.name", &venue.name)?;
+        }
         let request_id = std::mem::take(&mut request.request_id);
         let now = self.node.clock.now();
         let change = changes::read_request(ChangeMethod::UpdateVenue, &request_id, &request, now)?;
@@ -43,7 +48,7 @@ impl CatalogService {
             let mut changed = change_fields(present, &wanted, &fields)?;
             self.change_hints(&mut changed, &wanted, &fields).await?;
             let outcome = self.node.catalog.change_venue(&change, &changed).await;
-            if changes::is_made(outcome.map_err(Problem::from)?)? {
+            if changes::is_made(outcome?)? {
                 // Shows have the new name at once on this node, and within a second on the others.
                 drop(self.node.shows.read_changes().await);
                 return changes::answer_once(&*self.node.store, &change, self.read_venue(&id)).await;
@@ -57,14 +62,14 @@ impl CatalogService {
         changed: &mut VenueChangesRow,
         wanted: &v1::Venue,
         fields: &[String],
-    ) -> Result<(), Status> {
+    ) -> Result<(), Problem> {
         let [has_front, has_categories] =
             ["front", "wheelchair_categories"].map(|name| fields.iter().any(|field| field == name));
         if !has_front && !has_categories {
             return Ok(());
         }
         if self.node.cluster.journal_form().form_to_write() < Form::V9 {
-            return Err(Problem::from_rejection(Rejection::OlderNodes, &wanted.name).into());
+            return Err(Problem::from_rejection(Rejection::OlderNodes, &wanted.name));
         }
         let invalid = |field: &str, what: String| {
             Problem::new(Reason::InvalidVenue, "").with_field(format!("venue.{field}"), what)
@@ -83,10 +88,13 @@ impl CatalogService {
         Ok(())
     }
 
-    pub(super) async fn remove_venue(
+    pub(in crate::api::services) async fn delete_venue(
         &self,
+        caller: &Caller,
         mut request: v1::DeleteVenueRequest,
-    ) -> Result<v1::DeleteVenueResponse, Status> {
+    ) -> Result<v1::DeleteVenueResponse, Problem> {
+        caller.require_admin()?;
+        see_venue(caller, "name", &request.name)?;
         let request_id = std::mem::take(&mut request.request_id);
         let now = self.node.clock.now();
         let change = changes::read_request(ChangeMethod::DeleteVenue, &request_id, &request, now)?;
@@ -96,7 +104,7 @@ impl CatalogService {
         }
         if self.node.cluster.journal_form().form_to_write() < Form::V4 {
             // The release before would go on selling there.
-            return Err(Problem::from_rejection(Rejection::OlderNodes, &request.name).into());
+            return Err(Problem::from_rejection(Rejection::OlderNodes, &request.name));
         }
         loop {
             let present = self.present_changes(&id).await;
@@ -109,17 +117,17 @@ impl CatalogService {
             let performances = self.count_deleted_performances(&id).await?;
             let deleted = VenueChangesRow { revision: present.revision + 1, is_deleted: true, ..present };
             let outcome = self.node.catalog.delete_venue(&change, &deleted, performances).await;
-            if changes::is_made(outcome.map_err(Problem::from)?)? {
+            if changes::is_made(outcome?)? {
                 return Ok(v1::DeleteVenueResponse {});
             }
         }
     }
 
     /// What the last change of a venue has left, read anew. Before the first one, that is what was imported.
-    pub(super) async fn present_changes(&self, id: &VenueId) -> Result<VenueChangesRow, Status> {
-        let imported = self.node.catalog.summarize_venue(id).await.map_err(Problem::from)?;
+    pub(super) async fn present_changes(&self, id: &VenueId) -> Result<VenueChangesRow, Problem> {
+        let imported = self.node.catalog.summarize_venue(id).await?;
         let imported = imported.ok_or_else(|| venue_not_found(id))?;
-        let changed = self.node.store.venue_changes(id, id).await.map_err(Problem::from)?.pop();
+        let changed = self.node.store.venue_changes(id, id).await?.pop();
         let present = changed.unwrap_or_else(|| VenueChangesRow {
             venue: id.clone(),
             revision: 0,
@@ -161,7 +169,7 @@ pub(super) fn change_fields(
     present: VenueChangesRow,
     wanted: &v1::Venue,
     fields: &[String],
-) -> Result<VenueChangesRow, Status> {
+) -> Result<VenueChangesRow, Problem> {
     let mut wrong = Violations::default();
     let mut changed = VenueChangesRow { revision: present.revision + 1, ..present };
     for field in fields {
@@ -189,7 +197,7 @@ pub(super) fn check_time_zone(name: &str) -> Result<Box<str>, String> {
 mod tests {
     use super::*;
 
-    fn change(time_zone: &str, fields: &[&str]) -> Result<VenueChangesRow, Status> {
+    fn change(time_zone: &str, fields: &[&str]) -> Result<VenueChangesRow, Problem> {
         let present = VenueChangesRow {
             venue: "hall".into(),
             revision: 2,
@@ -216,7 +224,7 @@ mod tests {
     #[test]
     fn wrong_values_are_refused_together() {
         let status = change("Asia/Nowhere", &["display_name", "time_zone"]).expect_err("both are wrong");
-        assert!(status.message().starts_with("venue.display_name: must have 1 to 200 characters"));
-        assert!(status.message().ends_with("(and 1 more)"), "{}", status.message());
+        assert!(status.message.starts_with("venue.display_name: must have 1 to 200 characters"));
+        assert!(status.message.ends_with("(and 1 more)"), "{}", status.message);
     }
 }

@@ -13,14 +13,12 @@ mod show;
 use earlybird_cluster::bucket_of;
 use earlybird_core::cluster::HandoffError;
 use earlybird_persistence::{Bucket, NodeId, NodeState, PerformanceId, PinOutcome, PinRow};
-use earlybird_proto::v1::{self, cluster_server};
-use futures::stream::BoxStream;
-use tonic::{Request, Response, Status};
+use earlybird_proto::v1;
 
+use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
-use crate::api::{Api, Services};
 
 /// Moves at a time if the caller does not ask for a number, and the most that it can ask for.
 const CONCURRENCY_DEFAULT: u32 = 4;
@@ -93,8 +91,40 @@ impl Api {
         }
         Ok(())
     }
+}
 
-    async fn pin_performance(&self, request: v1::PinPerformanceRequest) -> Result<v1::Routing, Problem> {
+fn pinned_elsewhere(other: &PinRow) -> Problem {
+    Problem::new(Reason::PinConflict, "another performance of its bucket is pinned to another node")
+        .with_fact("performance", names::of_performance(&other.performance))
+        .with_fact("node", names::of_node(&other.node))
+}
+
+impl Api {
+    pub(super) async fn get_routing(
+        &self,
+        _: &Caller,
+        request: v1::GetRoutingRequest,
+    ) -> Result<v1::Routing, Problem> {
+        let name = request.performance;
+        let (_, bucket) = self.find_placement("performance", &name).await?;
+        Ok(self.wire_routing(name, bucket))
+    }
+
+    pub(super) async fn plan_rebalance(
+        &self,
+        caller: &Caller,
+        request: v1::PlanRebalanceRequest,
+    ) -> Result<v1::RebalancePlan, Problem> {
+        caller.require_admin()?;
+        Ok(self.plan_moves(request.max_moves).await?.wire)
+    }
+
+    pub(super) async fn pin_performance(
+        &self,
+        caller: &Caller,
+        request: v1::PinPerformanceRequest,
+    ) -> Result<v1::Routing, Problem> {
+        caller.require_admin()?;
         let (performance, bucket) = self.find_placement("performance", &request.performance).await?;
         self.node.cluster.refresh_view().await?;
         let node = if request.node.is_empty() {
@@ -123,105 +153,30 @@ impl Api {
             PinOutcome::Conflict(other) => Err(pinned_elsewhere(&other)),
         }
     }
-}
 
-fn pinned_elsewhere(other: &PinRow) -> Problem {
-    Problem::new(Reason::PinConflict, "another performance of its bucket is pinned to another node")
-        .with_fact("performance", names::of_performance(&other.performance))
-        .with_fact("node", names::of_node(&other.node))
-}
-
-impl cluster_server::Cluster for Services {
-    type ApplyRebalanceStream = BoxStream<'static, Result<v1::ApplyRebalanceResponse, Status>>;
-    type DrainNodeStream = BoxStream<'static, Result<v1::DrainNodeResponse, Status>>;
-
-    async fn get_cluster(
+    pub(super) async fn unpin_performance(
         &self,
-        request: Request<v1::GetClusterRequest>,
-    ) -> Result<Response<v1::ClusterView>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        Ok(Response::new(self.0.cluster_view().await?))
+        caller: &Caller,
+        request: v1::UnpinPerformanceRequest,
+    ) -> Result<v1::Routing, Problem> {
+        caller.require_admin()?;
+        let name = request.performance;
+        let (performance, bucket) = self.find_placement("performance", &name).await?;
+        self.node.store.unpin(&performance).await?;
+        self.node.cluster.refresh_view().await?;
+        Ok(self.wire_routing(name, bucket))
     }
 
-    async fn list_placements(
+    pub(super) async fn move_performance(
         &self,
-        request: Request<v1::ListPlacementsRequest>,
-    ) -> Result<Response<v1::ListPlacementsResponse>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        Ok(Response::new(self.0.list_placements(request.into_inner()).await?))
-    }
-
-    async fn get_routing(
-        &self,
-        request: Request<v1::GetRoutingRequest>,
-    ) -> Result<Response<v1::Routing>, Status> {
-        let name = request.into_inner().performance;
-        let (_, bucket) = self.0.find_placement("performance", &name).await?;
-        Ok(Response::new(self.0.wire_routing(name, bucket)))
-    }
-
-    async fn plan_rebalance(
-        &self,
-        request: Request<v1::PlanRebalanceRequest>,
-    ) -> Result<Response<v1::RebalancePlan>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        Ok(Response::new(self.0.plan_rebalance(request.into_inner().max_moves).await?.wire))
-    }
-
-    async fn apply_rebalance(
-        &self,
-        request: Request<v1::ApplyRebalanceRequest>,
-    ) -> Result<Response<Self::ApplyRebalanceStream>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        Ok(Response::new(Api::apply_rebalance(&self.0, request).await?))
-    }
-
-    async fn drain_node(
-        &self,
-        request: Request<v1::DrainNodeRequest>,
-    ) -> Result<Response<Self::DrainNodeStream>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        Ok(Response::new(Api::drain_node(&self.0, request.into_inner()).await?))
-    }
-
-    async fn undrain_node(
-        &self,
-        request: Request<v1::UndrainNodeRequest>,
-    ) -> Result<Response<v1::ClusterNode>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        Ok(Response::new(self.0.undrain_node(&request.into_inner().name).await?))
-    }
-
-    async fn pin_performance(
-        &self,
-        request: Request<v1::PinPerformanceRequest>,
-    ) -> Result<Response<v1::Routing>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        Ok(Response::new(self.0.pin_performance(request.into_inner()).await?))
-    }
-
-    async fn unpin_performance(
-        &self,
-        request: Request<v1::UnpinPerformanceRequest>,
-    ) -> Result<Response<v1::Routing>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        let name = request.into_inner().performance;
-        let (performance, bucket) = self.0.find_placement("performance", &name).await?;
-        self.0.node.store.unpin(&performance).await.map_err(Problem::from)?;
-        self.0.node.cluster.refresh_view().await.map_err(Problem::from)?;
-        Ok(Response::new(self.0.wire_routing(name, bucket)))
-    }
-
-    async fn move_performance(
-        &self,
-        request: Request<v1::MovePerformanceRequest>,
-    ) -> Result<Response<v1::Routing>, Status> {
-        Caller::of_request(&request).require_admin()?;
-        let request = request.into_inner();
-        let (_, bucket) = self.0.find_placement("performance", &request.performance).await?;
-        self.0.node.cluster.refresh_view().await.map_err(Problem::from)?;
-        let node = self.0.active_node("node", &request.node)?;
-        self.0.move_bucket_to(bucket, &node).await?;
-        Ok(Response::new(self.0.wire_routing(request.performance, bucket)))
+        caller: &Caller,
+        request: v1::MovePerformanceRequest,
+    ) -> Result<v1::Routing, Problem> {
+        caller.require_admin()?;
+        let (_, bucket) = self.find_placement("performance", &request.performance).await?;
+        self.node.cluster.refresh_view().await?;
+        let node = self.active_node("node", &request.node)?;
+        self.move_bucket_to(bucket, &node).await?;
+        Ok(self.wire_routing(request.performance, bucket))
     }
 }

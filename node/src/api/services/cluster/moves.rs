@@ -23,6 +23,7 @@ use tonic::metadata::MetadataValue;
 use tonic::{Request, Status};
 
 use super::{Api, bounded_concurrency};
+use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
 
@@ -40,7 +41,7 @@ enum TransferEvent {
 }
 
 impl Api {
-    pub(super) async fn plan_rebalance(&self, max_moves: u32) -> Result<Planned, Problem> {
+    pub(super) async fn plan_moves(&self, max_moves: u32) -> Result<Planned, Problem> {
         let cluster = &self.node.cluster;
         cluster.refresh_view().await?;
         let (view, loads) = (cluster.view(), cluster.collect_loads().await);
@@ -60,26 +61,28 @@ impl Api {
         Ok(Planned { wire, moves, buckets })
     }
 
-    pub(super) async fn apply_rebalance(
-        api: &Arc<Self>,
+    pub(in crate::api::services) async fn apply_rebalance(
+        self: &Arc<Self>,
+        caller: &Caller,
         request: Request<v1::ApplyRebalanceRequest>,
     ) -> Result<BoxStream<'static, Result<v1::ApplyRebalanceResponse, Status>>, Status> {
+        caller.require_admin()?;
         let in_progress = |why: RebalanceError| Problem::new(Reason::RebalanceInProgress, why.to_string());
-        let one_at_a_time = match api.node.cluster.begin_rebalance().await {
+        let one_at_a_time = match self.node.cluster.begin_rebalance().await {
             Ok(rebalancing) => rebalancing,
             Err(RebalanceError::NotCoordinator) if !request.metadata().contains_key(FORWARDED) => {
-                return api.apply_at_coordinator(request).await;
+                return self.apply_at_coordinator(request).await;
             }
             Err(RebalanceError::Store(error)) => return Err(Problem::from(error).into()),
             Err(why) => return Err(in_progress(why).into()),
         };
         let request = request.into_inner();
-        let Planned { wire, moves, buckets } = api.plan_rebalance(request.max_moves).await?;
+        let Planned { wire, moves, buckets } = self.plan_moves(request.max_moves).await?;
         let event = |event| Ok(v1::ApplyRebalanceResponse { event: Some(event) });
         let first = futures::stream::iter([event(apply_rebalance_response::Event::Plan(wire))]);
         let stop = one_at_a_time.coordinator_lost().clone();
         let rest =
-            stream_moves(api, moves, buckets, bounded_concurrency(request.concurrency), stop, one_at_a_time);
+            stream_moves(self, moves, buckets, bounded_concurrency(request.concurrency), stop, one_at_a_time);
         let rest = rest.map(move |news| {
             event(match news? {
                 TransferEvent::Progress(progress) => apply_rebalance_response::Event::Progress(progress),
@@ -109,13 +112,15 @@ impl Api {
         Ok(ClusterClient::new(channel).apply_rebalance(request).await?.into_inner().boxed())
     }
 
-    pub(super) async fn drain_node(
-        api: &Arc<Self>,
+    pub(in crate::api::services) async fn drain_node(
+        self: &Arc<Self>,
+        caller: &Caller,
         request: v1::DrainNodeRequest,
     ) -> Result<BoxStream<'static, Result<v1::DrainNodeResponse, Status>>, Problem> {
-        let cluster = &api.node.cluster;
+        caller.require_admin()?;
+        let cluster = &self.node.cluster;
         cluster.refresh_view().await?;
-        let row = api.node_row("name", &request.name)?;
+        let row = self.node_row("name", &request.name)?;
         if row.state == NodeState::Dead {
             return Err(Problem::new(Reason::NodeNotActive, "the node is dead"));
         }
@@ -125,7 +130,7 @@ impl Api {
                 "no other node is available to take over its buckets",
             ));
         }
-        if !api.node.store.set_draining(&row.id, true).await? {
+        if !self.node.store.set_draining(&row.id, true).await? {
             return Err(Problem::new(Reason::NodeNotActive, "the node is dead"));
         }
         cluster.refresh_view().await?;
@@ -134,7 +139,7 @@ impl Api {
         let mut moves = placement::place_orphans(&placement_candidates(&view), &buckets);
         moves.retain(|planned| planned.from.as_deref() == Some(row.id.as_str()));
         let never = CancellationToken::new();
-        let news = stream_moves(api, moves, buckets, bounded_concurrency(request.concurrency), never, ());
+        let news = stream_moves(self, moves, buckets, bounded_concurrency(request.concurrency), never, ());
         let event = |news| v1::DrainNodeResponse {
             event: Some(match news {
                 TransferEvent::Progress(progress) => drain_node_response::Event::Progress(progress),
@@ -144,7 +149,13 @@ impl Api {
         Ok(news.map(move |news| Ok(event(news?))).boxed())
     }
 
-    pub(super) async fn undrain_node(&self, name: &str) -> Result<v1::ClusterNode, Problem> {
+    pub(in crate::api::services) async fn undrain_node(
+        &self,
+        caller: &Caller,
+        request: v1::UndrainNodeRequest,
+    ) -> Result<v1::ClusterNode, Problem> {
+        caller.require_admin()?;
+        let name = &request.name;
         let cluster = &self.node.cluster;
         cluster.refresh_view().await?;
         let id = self.node_row("name", name)?.id.clone();

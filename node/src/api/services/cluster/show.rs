@@ -9,6 +9,7 @@ use earlybird_proto::v1;
 use hashbrown::HashMap;
 
 use super::{Api, bucket_of};
+use crate::api::auth::Caller;
 use crate::api::errors::Problem;
 use crate::api::wire::names;
 use crate::api::wire::page::Listing;
@@ -17,7 +18,12 @@ const PLACEMENTS: Listing = Listing { name: "placements", size_default: 50, size
 
 impl Api {
     /// The nodes of the cluster, after the view has been read again.
-    pub(super) async fn cluster_view(&self) -> Result<v1::ClusterView, Problem> {
+    pub(in crate::api::services) async fn get_cluster(
+        &self,
+        caller: &Caller,
+        _: v1::GetClusterRequest,
+    ) -> Result<v1::ClusterView, Problem> {
+        caller.require_admin()?;
         let cluster = &self.node.cluster;
         cluster.refresh_view().await?;
         let (view, loads) = (cluster.view(), cluster.collect_loads().await);
@@ -64,10 +70,12 @@ impl Api {
         }
     }
 
-    pub(super) async fn list_placements(
+    pub(in crate::api::services) async fn list_placements(
         &self,
+        caller: &Caller,
         request: v1::ListPlacementsRequest,
     ) -> Result<v1::ListPlacementsResponse, Problem> {
+        caller.require_admin()?;
         let (size, mut after) =
             PLACEMENTS.check_page(&request.node, request.page_size, &request.page_token)?;
         self.node.cluster.refresh_view().await?;

@@ -7,7 +7,6 @@ use earlybird_persistence::{
     CampaignId, CampaignRow, CreateOutcome, Fingerprint, NewCampaign, RequestId, UnixMillis,
 };
 use earlybird_proto::v1::{self, campaign::Discount as WireDiscount};
-use tonic::Status;
 
 use super::organiser::{check_own_performances, confine_campaign};
 use super::promo_code::check_promo_code;
@@ -28,11 +27,13 @@ const NAMES_MAX: usize = 100;
 const PERFORMANCES_MAX: usize = 1_000;
 
 impl Api {
-    pub(super) async fn create_campaign(
+    pub(in crate::api::services) async fn create_campaign(
         &self,
         caller: &Caller,
         mut request: v1::CreateCampaignRequest,
-    ) -> Result<v1::Campaign, Status> {
+    ) -> Result<v1::Campaign, Problem> {
+        caller.require_admin()?;
+        caller.may_see(&request.campaign_id)?;
         let now = to_store(self.node.clock.now());
         let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
         if let Some(campaign) = &mut request.campaign {
@@ -45,23 +46,23 @@ impl Api {
         let sent = request.clone();
         confine_campaign(&request.campaign_id, request.campaign.as_mut());
         let hash = |request: &v1::CreateCampaignRequest| hash_request(CouponMethod::CreateCampaign, request);
-        if let Some(row) = self.node.store.campaign_by_request(request_id).await.map_err(Problem::from)? {
+        if let Some(row) = self.node.store.campaign_by_request(request_id).await? {
             let first = [request, sent].into_iter().find(|first| hash(first) == row.campaign.fingerprint);
-            return Ok(wire_first_answer(first.ok_or_else(Problem::request_id_reused)?, row)?);
+            return wire_first_answer(first.ok_or_else(Problem::request_id_reused)?, row);
         }
         check_own_performances(caller, &sent.campaign_id, sent.campaign.as_ref())?;
         let new = new_campaign(request.clone(), (request_id, hash(&request)), now)?;
         let row = CampaignRow { campaign: new, issued: 0, updated_at: now };
         self.check_campaign_format(&row)?;
         self.check_code_is_free(&row.campaign).await?;
-        match self.node.coupons.create_campaign(&row.campaign).await.map_err(Problem::from)? {
+        match self.node.coupons.create_campaign(&row.campaign).await? {
             CreateOutcome::Created => Ok(wire_campaign(&row)?),
             CreateOutcome::Replayed(row) => Ok(wire_first_answer(request, row)?),
-            CreateOutcome::RequestIdReused => Err(Problem::request_id_reused().into()),
+            CreateOutcome::RequestIdReused => Err(Problem::request_id_reused()),
             CreateOutcome::AlreadyExists => {
                 self.check_code_is_free(&row.campaign).await?;
                 let message = format!("there is a campaign named campaigns/{} already", row.campaign.id);
-                Err(Problem::new(Reason::CampaignExists, message).into())
+                Err(Problem::new(Reason::CampaignExists, message))
             }
         }
     }
@@ -106,7 +107,7 @@ pub(super) fn new_campaign(
     request: v1::CreateCampaignRequest,
     (request_id, fingerprint): (RequestId, Fingerprint),
     now: UnixMillis,
-) -> Result<NewCampaign, Status> {
+) -> Result<NewCampaign, Problem> {
     let mut wrong = Violations::default();
     wrong.check_field(names::chosen_id("campaign_id", &request.campaign_id));
     let wire = request.campaign.unwrap_or_default();

@@ -34,7 +34,7 @@ fn campaign() -> v1::Campaign {
     }
 }
 
-fn read(id: &str, campaign: v1::Campaign) -> Result<NewCampaign, Status> {
+fn read(id: &str, campaign: v1::Campaign) -> Result<NewCampaign, Problem> {
     let request = v1::CreateCampaignRequest {
         campaign_id: id.into(),
         campaign: Some(campaign),
@@ -48,7 +48,7 @@ fn read(id: &str, campaign: v1::Campaign) -> Result<NewCampaign, Status> {
 fn check(change: impl FnOnce(&mut v1::Campaign), expected: &[&str]) {
     let mut campaign = campaign();
     change(&mut campaign);
-    let status = read("summer", campaign).unwrap_err();
+    let status = tonic::Status::from(read("summer", campaign).unwrap_err());
     assert_eq!(status.code(), Code::InvalidArgument);
     assert_eq!(status.get_details_error_info().unwrap().reason, Reason::InvalidCampaign);
     let told = status.get_details_bad_request().unwrap().field_violations;
@@ -173,7 +173,7 @@ fn times_follow_one_another() {
 fn names_are_checked() {
     let id = "campaign_id: must have 1 to 63 of a-z, 0-9 and -, start with a letter and not end in -";
     for bad in ["", "Summer", "1st", "a/b", "a-"] {
-        assert_eq!(read(bad, campaign()).unwrap_err().message(), id, "{bad:?}");
+        assert_eq!(read(bad, campaign()).unwrap_err().message, id, "{bad:?}");
     }
     check(
         |c| c.display_name = " ".into(),

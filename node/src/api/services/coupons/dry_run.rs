@@ -5,7 +5,6 @@ use earlybird_persistence::{CampaignRow, Fingerprint, RequestId};
 use earlybird_proto::names::organiser_of;
 use earlybird_proto::v1;
 use earlybird_text::codes::folded_key;
-use tonic::Status;
 
 use super::campaign::new_campaign;
 use super::no_campaign;
@@ -17,16 +16,16 @@ use crate::api::errors::{Problem, Reason};
 use crate::api::wire::{names, validate};
 
 impl Api {
-    pub(super) async fn dry_run_campaign(
+    pub(in crate::api::services) async fn validate_campaign(
         &self,
         caller: &Caller,
         request: v1::ValidateCampaignRequest,
-    ) -> Result<(), Status> {
+    ) -> Result<v1::ValidateCampaignResponse, Problem> {
         let (mut wanted, now) = (request.campaign.unwrap_or_default(), to_store(self.node.clock.now()));
         let (id, code) =
             (names::campaign("campaign.name", &wanted.name)?.to_owned(), folded_key(&wanted.promo_code));
         caller.may_see(&id)?;
-        let present = self.node.store.campaign(&id.as_str().into()).await.map_err(Problem::from)?;
+        let present = self.node.store.campaign(&id.as_str().into()).await?;
         if present.is_none() || caller.organiser().is_some() || !self.predates_organisers(&id).await? {
             check_own_performances(caller, &id, Some(&wanted))?;
             confine_campaign(&id, Some(&mut wanted));
@@ -48,8 +47,7 @@ impl Api {
                 return Err(Problem::new(
                     Reason::CampaignExists,
                     format!("there is a campaign named campaigns/{id} already"),
-                )
-                .into());
+                ));
             }
             (mask, present) => change_fields(
                 &present.ok_or_else(no_campaign)?,
@@ -59,11 +57,9 @@ impl Api {
             )?,
         };
         self.check_campaign_format(&row)?;
-        let Some(key) = &row.campaign.promo_key else { return Ok(()) };
-        let (planned, stored) = (
-            request.planned_campaigns,
-            self.node.store.campaign_by_promo_key(key).await.map_err(Problem::from)?,
-        );
+        let Some(key) = &row.campaign.promo_key else { return Ok(v1::ValidateCampaignResponse {}) };
+        let (planned, stored) =
+            (request.planned_campaigns, self.node.store.campaign_by_promo_key(key).await?);
         let has_code = |other: &&v1::Campaign| {
             folded_key(&other.promo_code) == code
                 && organiser_of(other.name.trim_start_matches("campaigns/")) == organiser_of(&id)
@@ -75,9 +71,8 @@ impl Api {
         let stored = stored.filter(|name| planned.iter().all(|other| other.name != *name));
         match planned.iter().find(has_code).map(|other| other.name.clone()).or(stored) {
             Some(other) => Err(Problem::new(Reason::CodeExists, "")
-                .with_field("campaign.promo_code", format!("{other} already has this promo code"))
-                .into()),
-            None => Ok(()),
+                .with_field("campaign.promo_code", format!("{other} already has this promo code"))),
+            None => Ok(v1::ValidateCampaignResponse {}),
         }
     }
 }

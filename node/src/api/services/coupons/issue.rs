@@ -7,14 +7,15 @@ use earlybird_core::coupons::{AUDIENCE_EVERYONE, AUDIENCE_GRADE, AUDIENCE_MEMBER
 use earlybird_core::jobs::Arguments;
 use earlybird_core::members::stored_buyer_id;
 use earlybird_core::runtime::time::from_store;
-use earlybird_persistence::{BuyerId, CampaignId, CouponRow, JobRow};
+use earlybird_persistence::{BuyerId, CampaignId, CouponRow};
 use earlybird_proto::names::organiser_prefix;
 use earlybird_proto::v1::{self, issue_coupons_request::Audience};
 
-use super::{CouponMethod, hash_request, no_campaign, wire_coupon};
+use super::{CouponMethod, hash_request, no_campaign, see_campaign, wire_coupon};
 use crate::api::Api;
-use crate::api::auth::Caller;
+use crate::api::auth::{Caller, Role};
 use crate::api::errors::{Problem, Reason};
+use crate::api::services::jobs::wire_job;
 use crate::api::wire::{names, validate};
 
 /// Most members in one request.
@@ -24,11 +25,13 @@ const OPEN_JOBS_PER_ORGANISER_MAX: u64 = 4;
 const KIND: &str = "issue-coupons";
 
 impl Api {
-    pub(super) async fn issue_coupon(
+    pub(in crate::api::services) async fn issue_coupon(
         &self,
         caller: &Caller,
         mut request: v1::IssueCouponRequest,
     ) -> Result<v1::Coupon, Problem> {
+        caller.require_admin()?;
+        see_campaign(caller, "campaign", &request.campaign)?;
         let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
         let stamp = (request_id, hash_request(CouponMethod::IssueCoupon, &request));
         let (campaign, member) = check_receiver(&request.campaign, request.member_id)?;
@@ -36,11 +39,19 @@ impl Api {
         self.await_coupon(self.node.coupons.issue_coupon(campaign, member, stamp, by)).await
     }
 
-    pub(super) async fn claim_coupon(
+    pub(in crate::api::services) async fn claim_coupon(
         &self,
         caller: &Caller,
         mut request: v1::ClaimCouponRequest,
     ) -> Result<v1::Coupon, Problem> {
+        let has_code = !request.promo_code.is_empty();
+        // A cashier types the promo code for the customer at the counter.
+        if !has_code || caller.require_role(Role::Cashier).is_err() {
+            caller.may_act_for(&request.member_id)?;
+        }
+        if !has_code {
+            see_campaign(caller, "campaign", &request.campaign)?;
+        }
         let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
         let stamp = (request_id, hash_request(CouponMethod::ClaimCoupon, &request));
         if !request.promo_code.is_empty() {
@@ -75,11 +86,13 @@ impl Api {
         Ok(wire_coupon(&coupon, from_store(coupon.issued_at)))
     }
 
-    pub(super) async fn issue_coupons(
+    pub(in crate::api::services) async fn issue_coupons(
         &self,
-        organiser: Option<&str>,
+        caller: &Caller,
         mut request: v1::IssueCouponsRequest,
-    ) -> Result<JobRow, Problem> {
+    ) -> Result<v1::Job, Problem> {
+        caller.require_admin()?;
+        see_campaign(caller, "campaign", &request.campaign)?;
         let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
         let fingerprint = hash_request(CouponMethod::IssueCoupons, &request);
         let campaign = CampaignId::from(names::campaign("campaign", &request.campaign)?);
@@ -97,7 +110,7 @@ impl Api {
             None => return Err(Problem::invalid_field("audience", "required: members, grade or everyone")),
         };
         self.node.coupons.terms(&campaign).await?.ok_or_else(no_campaign)?;
-        if let Some(organiser) = organiser {
+        if let Some(organiser) = caller.organiser() {
             let jobs = &self.node.jobs;
             let open = jobs.count_open_jobs(KIND, "campaign", &organiser_prefix(organiser)).await?;
             if open >= OPEN_JOBS_PER_ORGANISER_MAX && !jobs.has_started(KIND, request_id).await? {
@@ -109,7 +122,7 @@ impl Api {
         }
         let arguments: Arguments =
             [("campaign".to_owned(), campaign.to_string()), (audience.to_owned(), whom)].into();
-        Ok(self.node.jobs.start(KIND, &arguments, (request_id, fingerprint)).await?)
+        Ok(wire_job(&self.node.jobs.start(KIND, &arguments, (request_id, fingerprint)).await?))
     }
 }
 

@@ -17,11 +17,15 @@ use crate::api::response::wire_ticket_types;
 use crate::api::wire::{names, validate};
 
 impl Api {
-    pub(super) async fn quote_price(
+    pub(in crate::api::services) async fn quote_price(
         &self,
         caller: &Caller,
         request: v1::QuotePriceRequest,
     ) -> Result<v1::PriceQuote, Problem> {
+        caller.may_see(names::performance_in(&request.hold).unwrap_or_default())?;
+        if caller.require_role(Role::Cashier).is_err() {
+            caller.may_act_for(&request.buyer_id)?;
+        }
         let (id, hold) = names::hold("hold", &request.hold)?;
         let coupon = match request.coupon.as_str() {
             "" => None,

@@ -8,13 +8,12 @@ use earlybird_persistence::{
 };
 use earlybird_proto::v1;
 use prost::Message as _;
-use tonic::Status;
 use uuid::Uuid;
 
 use super::campaign::{new_campaign, wire_campaign};
 use super::coupon::wire_coupon;
 use super::organiser::{check_own_performances, confine_campaign};
-use super::{no_campaign, no_coupon};
+use super::{no_campaign, no_coupon, see_campaign};
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
@@ -40,11 +39,15 @@ pub(super) const FIELDS: [&str; 12] = [
 ];
 
 impl Api {
-    pub(super) async fn update_campaign(
+    pub(in crate::api::services) async fn update_campaign(
         &self,
         caller: &Caller,
         mut sent: v1::UpdateCampaignRequest,
-    ) -> Result<v1::Campaign, Status> {
+    ) -> Result<v1::Campaign, Problem> {
+        caller.require_admin()?;
+        if let Some(campaign) = &sent.campaign {
+            see_campaign(caller, "campaign.name", &campaign.name)?;
+        }
         let (request_id, now) = (std::mem::take(&mut sent.request_id), self.node.clock.now());
         let name = sent.campaign.as_ref().map(|campaign| campaign.name.clone()).unwrap_or_default();
         let id = names::campaign("campaign.name", &name)?;
@@ -80,7 +83,7 @@ impl Api {
         caller: &Caller,
         covered: &[PerformanceId],
         added: &PerformanceId,
-    ) -> Result<(), Status> {
+    ) -> Result<(), Problem> {
         let (added, mut after) =
             (names::of_performance(added), caller.list_after(None).map(CampaignId::from));
         let extend = |present: &CampaignRow| {
@@ -91,8 +94,7 @@ impl Api {
             change_fields(present, &wanted, &["performances".to_owned()], to_store(self.node.clock.now()))
         };
         loop {
-            let mut page =
-                self.node.store.list_campaigns(after.as_ref(), PAGE_ROWS_MAX).await.map_err(Problem::from)?;
+            let mut page = self.node.store.list_campaigns(after.as_ref(), PAGE_ROWS_MAX).await?;
             page.retain(|row| caller.sees(row.campaign.id.as_str()));
             let Some(last) = page.last().filter(|_| !covered.is_empty()) else { return Ok(()) };
             after = Some(last.campaign.id.clone());
@@ -113,10 +115,13 @@ impl Api {
         }
     }
 
-    pub(super) async fn end_campaign(
+    pub(in crate::api::services) async fn end_campaign(
         &self,
+        caller: &Caller,
         mut request: v1::EndCampaignRequest,
-    ) -> Result<v1::Campaign, Status> {
+    ) -> Result<v1::Campaign, Problem> {
+        caller.require_admin()?;
+        see_campaign(caller, "name", &request.name)?;
         let request_id = match std::mem::take(&mut request.request_id) {
             none if none.is_empty() => Uuid::new_v4().to_string(),
             given => given,
@@ -145,19 +150,19 @@ impl Api {
         &self,
         name: &str,
         forms: &[ChangeRequest],
-    ) -> Result<Option<v1::Campaign>, Status> {
+    ) -> Result<Option<v1::Campaign>, Problem> {
         for change in forms {
-            match self.node.store.earlier_change(change).await.map_err(Problem::from)? {
+            match self.node.store.earlier_change(change).await? {
                 None => return Ok(None),
                 Some(ChangeOutcome::Repeated) => return self.read_answer(name, change).await.map(Some),
                 Some(_) => {}
             }
         }
-        Err(Problem::request_id_reused().into())
+        Err(Problem::request_id_reused())
     }
 
-    async fn read_answer(&self, name: &str, change: &ChangeRequest) -> Result<v1::Campaign, Status> {
-        changes::answer_once(&*self.node.store, change, async { Ok(self.get_campaign(name).await?) }).await
+    async fn read_answer(&self, name: &str, change: &ChangeRequest) -> Result<v1::Campaign, Problem> {
+        changes::answer_once(&*self.node.store, change, async { self.read_campaign(name).await }).await
     }
 
     /// Stores what `apply` makes of a campaign, together with the answer. If another change comes first, it starts again.
@@ -165,11 +170,11 @@ impl Api {
         &self,
         name: &str,
         change: &ChangeRequest,
-        apply: impl Fn(&CampaignRow) -> Result<CampaignRow, Status>,
-    ) -> Result<v1::Campaign, Status> {
+        apply: impl Fn(&CampaignRow) -> Result<CampaignRow, Problem>,
+    ) -> Result<v1::Campaign, Problem> {
         let (id, store) = (CampaignId::from(names::campaign("name", name)?), &self.node.store);
         loop {
-            let present = store.campaign(&id).await.map_err(Problem::from)?.ok_or_else(no_campaign)?;
+            let present = store.campaign(&id).await?.ok_or_else(no_campaign)?;
             let changed = apply(&present);
             // The first attempt of a retry may have changed the etag just now.
             if changed.is_err() && changes::is_repeated(&**store, change).await? {
@@ -179,17 +184,21 @@ impl Api {
             self.check_code_is_free(&changed.campaign).await?;
             let answer = self.show_campaign(&changed).await?.encode_to_vec();
             let outcome = store.update_campaign(change, &changed, present.updated_at, &answer).await;
-            if changes::is_made(outcome.map_err(Problem::from)?)? {
+            if changes::is_made(outcome?)? {
                 return self.read_answer(name, change).await;
             }
         }
     }
 
-    pub(super) async fn revoke_coupon(
+    pub(in crate::api::services) async fn revoke_coupon(
         &self,
         caller: &Caller,
         mut request: v1::RevokeCouponRequest,
     ) -> Result<v1::Coupon, Problem> {
+        caller.require_admin()?;
+        if caller.organiser().is_some() {
+            self.read_coupon(caller, &request.name).await?;
+        }
         let request_id = std::mem::take(&mut request.request_id);
         let now = self.node.clock.now();
         let change = changes::read_request(ChangeMethod::RevokeCoupon, &request_id, &request, now)?;
@@ -217,25 +226,10 @@ pub(super) fn change_fields(
     wanted: &v1::Campaign,
     fields: &[String],
     now: UnixMillis,
-) -> Result<CampaignRow, Status> {
+) -> Result<CampaignRow, Problem> {
     let shown = wire_campaign(present)?;
     let mut changed = shown.clone();
-    for field in fields {
-        match field.as_str() {
-            "display_name" => changed.display_name.clone_from(&wanted.display_name),
-            "valid_until" => changed.valid_until = wanted.valid_until,
-            "valid_days" => changed.valid_days = wanted.valid_days,
-            "stock" => changed.stock = wanted.stock,
-            "per_member_max" => changed.per_member_max = wanted.per_member_max,
-            "performances" => changed.performances.clone_from(&wanted.performances),
-            "open_time" => changed.open_time = wanted.open_time,
-            "end_time" => changed.end_time = wanted.end_time,
-            "claimable" => changed.claimable = wanted.claimable,
-            "orders_max" => changed.orders_max = wanted.orders_max,
-            "promo_code" => changed.promo_code.clone_from(&wanted.promo_code),
-            _ => changed.claim_grades.clone_from(&wanted.claim_grades),
-        }
-    }
+    changed.copy_fields(wanted, fields);
     check_promises(&shown, &changed)?;
     // `EndCampaign` ends a campaign at any time, also before it has opened. That stays so if the times are not to change.
     let keeps_times = !fields.iter().any(|field| field == "open_time" || field == "end_time");
@@ -261,7 +255,7 @@ fn next_update_time(present: &CampaignRow, now: UnixMillis) -> UnixMillis {
 }
 
 /// Whoever has a coupon keeps what it is good for.
-fn check_promises(before: &v1::Campaign, after: &v1::Campaign) -> Result<(), Status> {
+fn check_promises(before: &v1::Campaign, after: &v1::Campaign) -> Result<(), Problem> {
     let mut wrong = Violations::default();
     if after.stock.is_some_and(|stock| stock < before.issued) {
         wrong.add(

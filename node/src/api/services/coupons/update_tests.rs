@@ -37,7 +37,7 @@ fn present() -> CampaignRow {
     CampaignRow { campaign, issued: 7, updated_at: UnixMillis(1_600_000) }
 }
 
-fn change(wanted: &v1::Campaign, fields: &[&str]) -> Result<CampaignRow, Status> {
+fn change(wanted: &v1::Campaign, fields: &[&str]) -> Result<CampaignRow, Problem> {
     let fields: Vec<String> = fields.iter().map(|field| (*field).to_owned()).collect();
     change_fields(&present(), wanted, &fields, NOW)
 }
@@ -45,7 +45,7 @@ fn change(wanted: &v1::Campaign, fields: &[&str]) -> Result<CampaignRow, Status>
 #[track_caller]
 fn check_refused(wanted: &v1::Campaign, fields: &[&str], message: &str) {
     let status = change(wanted, fields).expect_err("it is wrong");
-    assert_eq!(status.message(), message);
+    assert_eq!(status.message, message);
 }
 
 #[test]

@@ -15,7 +15,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::find::{OrderHolders, order_not_found};
 use super::set::changes_address;
 use crate::api::Api;
-use crate::api::auth::Caller;
+use crate::api::auth::{Caller, Role};
 use crate::api::errors::{Problem, Reason};
 use crate::api::services::contact_fields::{check_details, check_optional_buyer};
 use crate::api::services::order::read_durable_order;
@@ -24,11 +24,12 @@ use crate::api::wire::{names, validate};
 const REQUESTS_KEPT_MAX: usize = 20;
 
 impl Api {
-    pub(super) async fn correct_order_contact(
+    pub(in crate::api::services) async fn correct_order_contact(
         &self,
         caller: &Caller,
         mut request: v1::CorrectOrderContactRequest,
-    ) -> Result<(), Problem> {
+    ) -> Result<v1::CorrectOrderContactResponse, Problem> {
+        caller.require_role(if request.visitor.is_some() { Role::Bff } else { Role::Cashier })?;
         // The performance is loaded before the lock is taken.
         self.find_visible_shard(caller, names::order("name", &request.name)?.0).await?;
         let request_id =
@@ -52,7 +53,7 @@ impl Api {
         match row.corrections.lines().enumerate().find(|(_, line)| line.starts_with(&request_id)) {
             Some((_, line)) if line != record => return Err(Problem::request_id_reused()),
             // A later correction has done all steps again.
-            Some((1.., _)) => return Ok(()),
+            Some((1.., _)) => return Ok(v1::CorrectOrderContactResponse {}),
             Some(_) => {}
             None => {
                 if visitor.is_some() {
@@ -85,7 +86,8 @@ impl Api {
             _ if order.seats_left.len() > order.transferred_seats.len() => Kind::Confirmation,
             _ => Kind::OrderLink,
         };
-        Ok(self.node.mail.send_again(&request_id, &row.key, holders.order, kind).await?)
+        self.node.mail.send_again(&request_id, &row.key, holders.order, kind).await?;
+        Ok(v1::CorrectOrderContactResponse {})
     }
 
     fn apply_correction(&self, row: OrderContactRow, typed: ContactRow, record: &str) -> OrderContactRow {

@@ -11,7 +11,7 @@ use earlybird_text::phones::phone_key;
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::api::Api;
-use crate::api::auth::Caller;
+use crate::api::auth::{Caller, Role};
 use crate::api::errors::{Problem, Reason};
 use crate::api::services::ballots::see_ballot;
 use crate::api::services::contact_fields::{check_buyer, wire_details};
@@ -29,11 +29,13 @@ struct Purchase {
 
 impl Api {
     /// Reads the contacts twice, so that it keeps only hashes of those that it does not list.
-    pub(super) async fn list_duplicates(
+    pub(in crate::api::services) async fn list_duplicates(
         &self,
         caller: &Caller,
-        parent: &str,
+        request: v1::ListDuplicatesRequest,
     ) -> Result<v1::ListDuplicatesResponse, Problem> {
+        caller.require_admin()?;
+        let parent = &request.parent;
         let purchases = if parent.starts_with("ballots/") {
             self.read_applicants(see_ballot(caller, "parent", parent)?).await?
         } else {
@@ -125,7 +127,12 @@ impl Api {
         Ok(entries)
     }
 
-    pub(super) async fn separate_account(&self, request: v1::SeparateAccountRequest) -> Result<(), Problem> {
+    pub(in crate::api::services) async fn separate_account(
+        &self,
+        caller: &Caller,
+        request: v1::SeparateAccountRequest,
+    ) -> Result<v1::SeparateAccountResponse, Problem> {
+        caller.require_role(Role::Cashier)?;
         let (contacts, buyer) = (&self.node.contacts, check_buyer(request.buyer_id)?);
         self.require_format_11("a separate account")?;
         let account = contacts.find_account(&buyer).await?;
@@ -138,7 +145,8 @@ impl Api {
                 "is a member or the first account of its mailbox, and so no duplicate",
             ));
         }
-        Ok(self.node.store.set_separate(&address.email_key, !request.undo).await?)
+        self.node.store.set_separate(&address.email_key, !request.undo).await?;
+        Ok(v1::SeparateAccountResponse {})
     }
 }
 

@@ -109,11 +109,12 @@ impl Api {
         Ok(OrderHolders { contacts: self.node.contacts.of_holders(&holders).await?, shard, order })
     }
 
-    pub(super) async fn get_order_contact(
+    pub(in crate::api::services) async fn get_order_contact(
         &self,
         caller: &Caller,
         request: v1::GetOrderContactRequest,
     ) -> Result<v1::OrderContact, Problem> {
+        caller.may_read_orders("")?;
         let buyer = check_optional_buyer("buyer_id", request.buyer_id)?;
         let holder = if let Ok(id) = names::performance("name", &request.name) {
             let shard = self.find_visible_shard(caller, id).await?;

@@ -23,11 +23,12 @@ const ORDER_CONTACTS_MAX: usize = 1_000;
 const CONTACTS_MAX: usize = 100;
 
 impl Api {
-    pub(super) async fn list_visitor_orders(
+    pub(in crate::api::services) async fn list_visitor_orders(
         &self,
         caller: &Caller,
         request: v1::ListVisitorOrdersRequest,
     ) -> Result<v1::ListVisitorOrdersResponse, Problem> {
+        caller.require_bff()?;
         let (visitor, store) = (
             Visitor { link_secrets: Vec::new(), ..self.check_visitor(request.visitor).await? },
             &self.node.store,

@@ -44,11 +44,12 @@ impl Api {
         if may_pay { Ok((found, waiter)) } else { Err(reject(shard, Rejection::NotHolder)) }
     }
 
-    pub(super) async fn open_hold(
+    pub(in crate::api::services) async fn open_hold(
         &self,
         caller: &Caller,
         request: v1::OpenHoldRequest,
     ) -> Result<v1::OrderContact, Problem> {
+        caller.require_bff()?;
         let (id, hold) = names::hold("name", &request.name)?;
         let (shard, visitor) =
             (self.find_visible_shard(caller, id).await?, self.check_visitor(request.visitor).await?);
@@ -74,11 +75,12 @@ impl Api {
         Ok(v1::OrderContact { details: Some(details), ..self.show_contact(caller, &found) })
     }
 
-    pub(super) async fn open_order(
+    pub(in crate::api::services) async fn open_order(
         &self,
         caller: &Caller,
         request: v1::OpenOrderRequest,
     ) -> Result<v1::OrderAccess, Problem> {
+        caller.require_bff()?;
         let (holders, visitor) =
             (self.find_holders(caller, &request.name).await?, self.check_visitor(request.visitor).await?);
         let mut access = v1::OrderAccess::default();
@@ -141,18 +143,20 @@ impl Api {
             && self.node.clock.now() < paid_at.plus(CORRECT_WITHIN)
     }
 
-    pub(super) async fn send_order_link(
+    pub(in crate::api::services) async fn send_order_link(
         &self,
         caller: &Caller,
         request: v1::SendOrderLinkRequest,
-    ) -> Result<(), Problem> {
+    ) -> Result<v1::SendOrderLinkResponse, Problem> {
+        caller.require_bff()?;
         let (holders, visitor) =
             (self.find_holders(caller, &request.name).await?, self.check_visitor(request.visitor).await?);
         let found = find_by_key(&holders, &visitor)?;
         if found.account.is_some() {
             self.require_format_11("a mailed link to an account's order")?;
         }
-        Ok(self.node.mail.send_order_link(found, holders.order).await?)
+        self.node.mail.send_order_link(found, holders.order).await?;
+        Ok(v1::SendOrderLinkResponse {})
     }
 }
 

@@ -17,11 +17,12 @@ use crate::api::services::contact_fields::{check_buyer, check_details, wire_orde
 use crate::api::wire::{names, validate};
 
 impl Api {
-    pub(super) async fn set_order_contact(
+    pub(in crate::api::services) async fn set_order_contact(
         &self,
         caller: &Caller,
         request: v1::SetOrderContactRequest,
     ) -> Result<v1::OrderContact, Problem> {
+        caller.require_bff()?;
         let v1::SetOrderContactRequest { name, buyer_id, visitor, contact, terms_version } = request;
         let (id, hold) = match names::performance("name", &name) {
             Ok(id) => (id, None),
@@ -72,7 +73,7 @@ impl Api {
             names::performance("performance", &request.performance)?,
             validate::buyer(request.buyer_id.clone())?,
         );
-        caller.may_act_in(id, &buyer.0).map_err(|status| Problem::from_caller_check(&status))?;
+        caller.may_act_in(id, &buyer.0)?;
         let (contact, (order, secret)) =
             (check_details(request.contact.as_ref())?, validate::transfer_token(&request.token)?);
         let shard = self.find_shard(id).await?;

@@ -57,11 +57,12 @@ impl Tally<'_> {
 }
 
 impl Api {
-    pub(super) async fn claim_share(
+    pub(in crate::api::services) async fn claim_share(
         &self,
         caller: &Caller,
         request: v1::ClaimShareRequest,
-    ) -> Result<(), Problem> {
+    ) -> Result<v1::ClaimShareResponse, Problem> {
+        caller.require_bff()?;
         let (id, hold) = names::hold("name", &request.name)?;
         let coupon =
             (!request.coupon.is_empty()).then(|| names::coupon("coupon", &request.coupon)).transpose()?;
@@ -74,7 +75,9 @@ impl Api {
             .order_contacts(OrderContactFilter::Keys(&[find_holder_of_hold(&shard, hold)?.key]), 1)
             .await?
             .pop();
-        let Some(OrderContactRow { key, contact, payer: Some(payer), .. }) = own else { return Ok(()) };
+        let Some(OrderContactRow { key, contact, payer: Some(payer), .. }) = own else {
+            return Ok(v1::ClaimShareResponse {});
+        };
 
         let mut share = self.node.contacts.lock_share(&payer, &contact.email).await?;
         share.claims.retain(|claim| claim.key != key && self.node.clock.now() < claim.until);
@@ -103,7 +106,7 @@ impl Api {
             }
         }
         share.claims.push(ShareClaim { key, coupon, until: self.node.clock.now().plus(CLAIM_LASTS) });
-        Ok(())
+        Ok(v1::ClaimShareResponse {})
     }
 
     /// None for a coupon that only staff can issue.

@@ -6,10 +6,10 @@ use earlybird_core::catalog::{CategorySeats, ListedSale, ShowDate, ShowSpec};
 use earlybird_engine::{Allotment, Millis, Sequence, Settings};
 use earlybird_persistence::{ChangeRequest, PerformanceId, ShowChange, ShowId, VenueId};
 use earlybird_proto::v1;
-use tonic::Status;
 use url::Url;
 
-use super::{CatalogService, show_not_found, wire_show};
+use super::{CatalogService, see_show, show_not_found, wire_show};
+use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::services::changes::{self, ChangeMethod};
 use crate::api::wire::time::parse_span;
@@ -41,7 +41,14 @@ const FIELDS: [&str; 10] = [
 const TRIES_MAX: usize = 10;
 
 impl CatalogService {
-    pub(super) async fn new_show(&self, mut request: v1::CreateShowRequest) -> Result<v1::Show, Status> {
+    pub(in crate::api::services) async fn create_show(
+        &self,
+        caller: &Caller,
+        mut request: v1::CreateShowRequest,
+    ) -> Result<v1::Show, Problem> {
+        caller.require_admin()?;
+        let v1::CreateShowRequest { show_id, show, .. } = &request;
+        see_show(caller, show_id, show.as_ref())?;
         let wanted = request.show.get_or_insert_default();
         // Fields that the server sets are ignored, so they must not change the fingerprint.
         (wanted.name, wanted.etag) = (String::new(), String::new());
@@ -58,13 +65,13 @@ impl CatalogService {
             return changes::answer_once(&*self.node.store, &change, self.read_show(&id)).await;
         }
         let message = format!("there is a show named shows/{id} already, or there was one");
-        Err(Problem::new(Reason::ShowExists, message).into())
+        Err(Problem::new(Reason::ShowExists, message))
     }
 
     pub(in crate::api::services::catalog) async fn change_show(
         &self,
         mut request: v1::UpdateShowRequest,
-    ) -> Result<v1::Show, Status> {
+    ) -> Result<v1::Show, Problem> {
         drop_server_fields(request.show.get_or_insert_default());
         let now = self.node.clock.now();
         let change = changes::read_request(ChangeMethod::UpdateShow, &request.request_id, &request, now)?;
@@ -76,9 +83,10 @@ impl CatalogService {
         }
         for _ in 0..TRIES_MAX {
             // 1. Make the new show from the present one.
-            let present = self.node.shows.find_show(&id).await.map_err(Problem::from)?;
+            let present = self.node.shows.find_show(&id).await?;
             let present = present.ok_or_else(|| show_not_found(&id))?;
-            let changed = change_fields(wire_show(&present), &wanted, &fields);
+            let mut changed = wire_show(&present);
+            changed.copy_fields(&wanted, &fields);
             let spec = self.check_show(&changed, &present.spec.dates).await?;
             // 2. Write it, unless somebody else was faster.
             let follows = revision_of(&wanted.etag, present.revision);
@@ -89,7 +97,7 @@ impl CatalogService {
                 break;
             }
         }
-        Err(etag_mismatch().into())
+        Err(etag_mismatch())
     }
 
     /// Checks a show as its creation or update does, without changing anything.
@@ -97,7 +105,7 @@ impl CatalogService {
         &self,
         id: &ShowId,
         request: v1::ValidateShowRequest,
-    ) -> Result<(), Status> {
+    ) -> Result<(), Problem> {
         let mut wanted = request.show.unwrap_or_default();
         // Too many dates are refused before any date is looked up.
         if wanted.dates.len() <= DATES_MAX {
@@ -105,37 +113,43 @@ impl CatalogService {
             wanted.dates.retain(|date| !planned.contains(&date.performance));
         }
         if !request.is_new {
-            let present = self.node.shows.find_show(id).await.map_err(Problem::from)?;
+            let present = self.node.shows.find_show(id).await?;
             let present = present.ok_or_else(|| show_not_found(id))?;
             return self.check_show(&wanted, &present.spec.dates).await.map(drop);
         }
         self.check_show(&wanted, &[]).await?;
-        if self.node.store.is_show_id_taken(id).await.map_err(Problem::from)? {
+        if self.node.store.is_show_id_taken(id).await? {
             let message = format!("there is a show named shows/{id} already, or there was one");
-            return Err(Problem::new(Reason::ShowExists, message).into());
+            return Err(Problem::new(Reason::ShowExists, message));
         }
         Ok(())
     }
 
-    pub(super) async fn remove_show(&self, request: &v1::DeleteShowRequest) -> Result<(), Status> {
+    pub(in crate::api::services) async fn delete_show(
+        &self,
+        caller: &Caller,
+        request: v1::DeleteShowRequest,
+    ) -> Result<v1::DeleteShowResponse, Problem> {
+        caller.require_admin()?;
+        see_show(caller, names::show("name", &request.name)?, None)?;
         let now = self.node.clock.now();
-        let change = changes::read_request(ChangeMethod::DeleteShow, &request.request_id, request, now)?;
+        let change = changes::read_request(ChangeMethod::DeleteShow, &request.request_id, &request, now)?;
         let id = ShowId::from(names::show("name", &request.name)?);
         for _ in 0..TRIES_MAX {
-            let present = self.node.store.show(&id).await.map_err(Problem::from)?;
+            let present = self.node.store.show(&id).await?;
             // Who repeats the request finds no show, and gets the same answer all the same.
             let follows = revision_of(&request.etag, present.as_ref().map_or(0, |row| row.revision));
             if self.write_show(&id, change, Some(follows), None).await? {
-                return Ok(());
+                return Ok(v1::DeleteShowResponse {});
             }
             if present.is_none() {
-                return Err(show_not_found(&id).into());
+                return Err(show_not_found(&id));
             }
             if !request.etag.is_empty() {
                 break;
             }
         }
-        Err(etag_mismatch().into())
+        Err(etag_mismatch())
     }
 
     /// Writes a show, or deletes it if there is no `spec`, once for the request. Returns whether that was done, now or before: not if there is
@@ -157,7 +171,7 @@ impl CatalogService {
     }
 
     /// Checks every field of a show. Dates that it had before stay as they are, but for the names of their venues.
-    async fn check_show(&self, wire: &v1::Show, before: &[ShowDate]) -> Result<ShowSpec, Status> {
+    async fn check_show(&self, wire: &v1::Show, before: &[ShowDate]) -> Result<ShowSpec, Problem> {
         let mut wrong = Violations::default();
         wrong.check_field(validate::display_name("show.title", &wire.title));
         for (field, text) in
@@ -321,25 +335,6 @@ fn is_web_address(text: &str) -> bool {
         && Url::parse(text).is_ok_and(|address| ["https", "http"].contains(&address.scheme()))
 }
 
-/// The present show with these fields of `wanted`.
-fn change_fields(mut show: v1::Show, wanted: &v1::Show, fields: &[String]) -> v1::Show {
-    for field in fields {
-        match field.as_str() {
-            "title" => show.title.clone_from(&wanted.title),
-            "artist" => show.artist.clone_from(&wanted.artist),
-            "genre" => show.genre.clone_from(&wanted.genre),
-            "poster_url" => show.poster_url.clone_from(&wanted.poster_url),
-            "running_time" => show.running_time = wanted.running_time,
-            "description" => show.description.clone_from(&wanted.description),
-            "poster" => show.poster.clone_from(&wanted.poster),
-            "age_min" => show.age_min = wanted.age_min,
-            "organiser" => show.organiser.clone_from(&wanted.organiser),
-            _ => show.dates.clone_from(&wanted.dates),
-        }
-    }
-    show
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -361,7 +356,9 @@ mod tests {
             (&FIELDS[..], show("Aida", 12)),
         ] {
             let fields = named(paths).expect("there are such fields");
-            assert_eq!(change_fields(present.clone(), &wanted, &fields), expected, "{paths:?}");
+            let mut changed = present.clone();
+            changed.copy_fields(&wanted, &fields);
+            assert_eq!(changed, expected, "{paths:?}");
         }
         for paths in [&["name"][..], &["title", "etag"], &[]] {
             assert!(named(paths).is_err(), "{paths:?}");

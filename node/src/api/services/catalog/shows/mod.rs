@@ -7,9 +7,7 @@ use earlybird_core::catalog::ShowDate;
 use earlybird_core::shows::{ListedShow, ShowPlace};
 use earlybird_persistence::ShowId;
 use earlybird_proto::v1;
-use earlybird_proto::v1::shows_server::Shows;
 use tokio::time::Instant;
-use tonic::{Request, Response, Status};
 
 use super::CatalogService;
 use crate::api::auth::Caller;
@@ -25,8 +23,8 @@ const LISTED_BY_SEARCH: usize = 50;
 
 impl CatalogService {
     /// A show as it is now.
-    pub(in crate::api::services) async fn read_show(&self, id: &ShowId) -> Result<v1::Show, Status> {
-        let found = self.node.shows.find_show(id).await.map_err(Problem::from)?;
+    pub(in crate::api::services) async fn read_show(&self, id: &ShowId) -> Result<v1::Show, Problem> {
+        let found = self.node.shows.find_show(id).await?;
         Ok(wire_show(&found.ok_or_else(|| show_not_found(id))?))
     }
 
@@ -87,21 +85,13 @@ fn wire_date(date: &ShowDate) -> v1::ShowDate {
     }
 }
 
-impl Shows for CatalogService {
-    async fn create_show(
+impl CatalogService {
+    pub(in crate::api::services) async fn get_show(
         &self,
-        request: Request<v1::CreateShowRequest>,
-    ) -> Result<Response<v1::Show>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.require_admin()?;
-        let v1::CreateShowRequest { show_id, show, .. } = request.get_ref();
-        see_show(&caller, show_id, show.as_ref())?;
-        self.new_show(request.into_inner()).await.map(Response::new)
-    }
-
-    async fn get_show(&self, request: Request<v1::GetShowRequest>) -> Result<Response<v1::Show>, Status> {
-        let caller = Caller::of_request(&request);
-        let id = ShowId::from(names::show("name", &request.get_ref().name)?);
+        caller: &Caller,
+        request: v1::GetShowRequest,
+    ) -> Result<v1::Show, Problem> {
+        let id = ShowId::from(names::show("name", &request.name)?);
         caller.may_see(id.as_str())?;
         if let Some(buyer) = caller.buyer() {
             self.listings.add_performances(buyer, 1, Instant::now())?;
@@ -110,58 +100,47 @@ impl Shows for CatalogService {
         if !caller.sees_drafts() && show.dates.iter().any(|date| date.draft) {
             show.dates.retain(|date| !date.draft);
             if show.dates.is_empty() {
-                return Err(show_not_found(&id).into());
+                return Err(show_not_found(&id));
             }
         }
-        self.count_dates(&caller, std::slice::from_ref(&show));
-        Ok(Response::new(show))
+        self.count_dates(caller, std::slice::from_ref(&show));
+        Ok(show)
     }
 
-    async fn update_show(
+    pub(in crate::api::services) async fn update_show(
         &self,
-        request: Request<v1::UpdateShowRequest>,
-    ) -> Result<Response<v1::Show>, Status> {
-        let caller = Caller::of_request(&request);
+        caller: &Caller,
+        request: v1::UpdateShowRequest,
+    ) -> Result<v1::Show, Problem> {
         caller.require_admin()?;
-        if let Some(show) = &request.get_ref().show {
-            see_show(&caller, names::show("show.name", &show.name)?, Some(show))?;
+        if let Some(show) = &request.show {
+            see_show(caller, names::show("show.name", &show.name)?, Some(show))?;
         }
-        self.change_show(request.into_inner()).await.map(Response::new)
+        self.change_show(request).await
     }
 
-    async fn delete_show(
+    pub(in crate::api::services) async fn validate_show(
         &self,
-        request: Request<v1::DeleteShowRequest>,
-    ) -> Result<Response<v1::DeleteShowResponse>, Status> {
-        let caller = Caller::of_request(&request);
+        caller: &Caller,
+        request: v1::ValidateShowRequest,
+    ) -> Result<v1::ValidateShowResponse, Problem> {
         caller.require_admin()?;
-        see_show(&caller, names::show("name", &request.get_ref().name)?, None)?;
-        self.remove_show(&request.into_inner()).await?;
-        Ok(Response::new(v1::DeleteShowResponse {}))
-    }
-
-    async fn validate_show(
-        &self,
-        request: Request<v1::ValidateShowRequest>,
-    ) -> Result<Response<v1::ValidateShowResponse>, Status> {
-        let caller = Caller::of_request(&request);
-        caller.require_admin()?;
-        let show = request.get_ref().show.as_ref();
+        let show = request.show.as_ref();
         let id = ShowId::from(names::show("show.name", show.map_or("", |show| &show.name))?);
-        see_show(&caller, id.as_str(), show)?;
-        self.dry_run_show(&id, request.into_inner()).await?;
-        Ok(Response::new(v1::ValidateShowResponse {}))
+        see_show(caller, id.as_str(), show)?;
+        self.dry_run_show(&id, request).await?;
+        Ok(v1::ValidateShowResponse {})
     }
 
-    async fn search_shows(
+    pub(in crate::api::services) async fn search_shows(
         &self,
-        request: Request<v1::SearchShowsRequest>,
-    ) -> Result<Response<v1::SearchShowsResponse>, Status> {
-        let caller = Caller::of_request(&request);
+        caller: &Caller,
+        request: v1::SearchShowsRequest,
+    ) -> Result<v1::SearchShowsResponse, Problem> {
         if let Some(buyer) = caller.buyer() {
             self.listings.add_performances(buyer, LISTED_BY_SEARCH, Instant::now())?;
         }
-        let mut request = request.into_inner();
+        let mut request = request;
         let page_size = std::mem::take(&mut request.page_size);
         let page_token = std::mem::take(&mut request.page_token);
         let mut query = query::check_query(&request, self.node.clock.now())?;
@@ -171,11 +150,10 @@ impl Shows for CatalogService {
         let list = format!("{request:?}");
         let (size, after) = SHOWS.check_page(&list, page_size, &page_token)?;
         let after = after.as_deref().and_then(ShowPlace::parse);
-        let found = self.node.shows.search(&query, after.as_ref(), size + 1).await;
-        let mut found = found.map_err(Problem::from)?;
+        let mut found = self.node.shows.search(&query, after.as_ref(), size + 1).await?;
         let next_page_token = SHOWS.cut_page(&list, &mut found, size, |found| found.place.to_string());
         let shows: Vec<v1::Show> = found.iter().map(|found| wire_show(&found.show)).collect();
-        self.count_dates(&caller, &shows);
-        Ok(Response::new(v1::SearchShowsResponse { shows, next_page_token }))
+        self.count_dates(caller, &shows);
+        Ok(v1::SearchShowsResponse { shows, next_page_token })
     }
 }
