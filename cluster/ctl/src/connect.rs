@@ -3,32 +3,15 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use earlybird_proto::v1::access_codes_client::AccessCodesClient;
-use earlybird_proto::v1::admin_client::AdminClient;
-use earlybird_proto::v1::allotments_client::AllotmentsClient;
-use earlybird_proto::v1::api_keys_client::ApiKeysClient;
-use earlybird_proto::v1::ballots_client::BallotsClient;
-use earlybird_proto::v1::box_office_client::BoxOfficeClient;
+use earlybird_proto::call_unary;
+use earlybird_proto::methods::Rpc;
 use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::changes_client::ChangesClient;
-use earlybird_proto::v1::check_ins_client::CheckInsClient;
 use earlybird_proto::v1::cluster_client::ClusterClient;
-use earlybird_proto::v1::contacts_client::ContactsClient;
-use earlybird_proto::v1::coupons_client::CouponsClient;
-use earlybird_proto::v1::jobs_client::JobsClient;
-use earlybird_proto::v1::mail_client::MailClient;
 use earlybird_proto::v1::members_client::MembersClient;
-use earlybird_proto::v1::order_contacts_client::OrderContactsClient;
-use earlybird_proto::v1::orders_client::OrdersClient;
-use earlybird_proto::v1::payments_client::PaymentsClient;
-use earlybird_proto::v1::seating_client::SeatingClient;
-use earlybird_proto::v1::shows_client::ShowsClient;
-use earlybird_proto::v1::staff_client::StaffClient;
-use earlybird_proto::v1::tickets_client::TicketsClient;
-use earlybird_proto::v1::waiting_rooms_client::WaitingRoomsClient;
-use tonic::Request;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity};
+use tonic::{Request, Status};
 
 use crate::cli::Connection;
 use crate::credential_file::read_file;
@@ -68,6 +51,18 @@ impl Node {
         }
     }
 
+    /// Calls a unary method that is answered soon or never.
+    pub(crate) async fn call<R: Rpc>(&self, message: R) -> Result<R::Response, Status> {
+        let mut request = self.patient(message);
+        request.set_timeout(self.timeout);
+        call_unary(self.channel.clone(), request).await
+    }
+
+    /// Calls a unary method whose answer takes as long as it takes.
+    pub(crate) async fn call_patiently<R: Rpc>(&self, message: R) -> Result<R::Response, Status> {
+        call_unary(self.channel.clone(), self.patient(message)).await
+    }
+
     /// The service of the cluster.
     pub(crate) fn cluster(&self) -> ClusterClient<Channel> {
         ClusterClient::new(self.channel.clone())
@@ -78,111 +73,14 @@ impl Node {
         CatalogClient::new(self.channel.clone())
     }
 
-    /// The service of shows.
-    pub(crate) fn shows(&self) -> ShowsClient<Channel> {
-        ShowsClient::new(self.channel.clone())
-    }
-
     /// The service of what has happened.
     pub(crate) fn changes(&self) -> ChangesClient<Channel> {
         ChangesClient::new(self.channel.clone())
     }
 
-    /// The service of orders.
-    pub(crate) fn orders(&self) -> OrdersClient<Channel> {
-        OrdersClient::new(self.channel.clone())
-    }
-
     /// The service of members.
     pub(crate) fn members(&self) -> MembersClient<Channel> {
         MembersClient::new(self.channel.clone())
-    }
-
-    /// The service of seat maps.
-    pub(crate) fn seating(&self) -> SeatingClient<Channel> {
-        SeatingClient::new(self.channel.clone())
-    }
-
-    /// The service of campaigns and coupons.
-    pub(crate) fn coupons(&self) -> CouponsClient<Channel> {
-        CouponsClient::new(self.channel.clone())
-    }
-
-    /// The service of background jobs.
-    pub(crate) fn jobs(&self) -> JobsClient<Channel> {
-        JobsClient::new(self.channel.clone())
-    }
-
-    /// The service of operators.
-    pub(crate) fn admin(&self) -> AdminClient<Channel> {
-        AdminClient::new(self.channel.clone())
-    }
-
-    /// The service of money.
-    pub(crate) fn payments(&self) -> PaymentsClient<Channel> {
-        PaymentsClient::new(self.channel.clone())
-    }
-
-    /// The service of sales at the counter.
-    pub(crate) fn box_office(&self) -> BoxOfficeClient<Channel> {
-        BoxOfficeClient::new(self.channel.clone())
-    }
-
-    /// The service of allotments.
-    pub(crate) fn allotments(&self) -> AllotmentsClient<Channel> {
-        AllotmentsClient::new(self.channel.clone())
-    }
-
-    /// The service of access codes. Each code lists its performances, so a page can exceed the default limit of a response.
-    pub(crate) fn access_codes(&self) -> AccessCodesClient<Channel> {
-        AccessCodesClient::new(self.channel.clone()).max_decoding_message_size(usize::MAX)
-    }
-
-    /// The service of tickets.
-    pub(crate) fn tickets(&self) -> TicketsClient<Channel> {
-        TicketsClient::new(self.channel.clone())
-    }
-
-    /// The service of the door.
-    pub(crate) fn check_ins(&self) -> CheckInsClient<Channel> {
-        CheckInsClient::new(self.channel.clone())
-    }
-
-    /// The service of waiting rooms.
-    pub(crate) fn waiting_rooms(&self) -> WaitingRoomsClient<Channel> {
-        WaitingRoomsClient::new(self.channel.clone())
-    }
-
-    pub(crate) fn ballots(&self) -> BallotsClient<Channel> {
-        BallotsClient::new(self.channel.clone())
-    }
-
-    pub(crate) fn staff(&self) -> StaffClient<Channel> {
-        StaffClient::new(self.channel.clone())
-    }
-
-    pub(crate) fn api_keys(&self) -> ApiKeysClient<Channel> {
-        ApiKeysClient::new(self.channel.clone())
-    }
-
-    /// The export of a buyer can exceed the default limit of a response.
-    pub(crate) fn contacts(&self) -> ContactsClient<Channel> {
-        ContactsClient::new(self.channel.clone()).max_decoding_message_size(usize::MAX)
-    }
-
-    pub(crate) fn order_contacts(&self) -> OrderContactsClient<Channel> {
-        OrderContactsClient::new(self.channel.clone())
-    }
-
-    pub(crate) fn mail(&self) -> MailClient<Channel> {
-        MailClient::new(self.channel.clone())
-    }
-
-    /// A request that is answered soon or never.
-    pub(crate) fn quick<T>(&self, message: T) -> Request<T> {
-        let mut request = self.patient(message);
-        request.set_timeout(self.timeout);
-        request
     }
 
     /// A request whose answer takes as long as it takes.

@@ -91,6 +91,11 @@ impl<R> Listing<R> {
     pub(crate) fn new(rows: Vec<R>, none: &'static str) -> Self {
         Self { rows, none }
     }
+
+    /// A row for each message of the API.
+    pub(crate) fn of(messages: Vec<impl Into<R>>, none: &'static str) -> Self {
+        Self::new(messages.into_iter().map(Into::into).collect(), none)
+    }
 }
 
 impl<R: Row + Serialize> Shown for Listing<R> {

@@ -70,7 +70,7 @@ async fn release(on: &Node, manner: Manner, target: &Target, id: &str) -> Result
             allotment: id.to_owned(),
             request_id: Uuid::new_v4().to_string(),
         };
-        call_until_known(async || on.allotments().release_allotment(on.quick(request.clone())).await).await?;
+        call_until_known(on, &request).await?;
         Ok(ReleasedAllotment::new(performance, id))
     };
     target.change_each(manner.output, &[Reason::PerformanceCancelled], release).await.map(drop)
@@ -78,5 +78,5 @@ async fn release(on: &Node, manner: Manner, target: &Target, id: &str) -> Result
 
 async fn read_allotments(on: &Node, performance: &str) -> Result<Vec<AllotmentStatus>, Failure> {
     let request = ListAllotmentsRequest { parent: performance.to_owned(), ..Default::default() };
-    Ok(on.allotments().list_allotments(on.quick(request)).await?.into_inner().allotments)
+    Ok(on.call(request).await?.allotments)
 }

@@ -20,8 +20,8 @@ pub(crate) async fn audit(on: &Node, output: Output, named: Vec<String>) -> Resu
     let mut audit = Audit::default();
     for name in names {
         bar.set_message(short(&name));
-        let report = on.admin().audit_performance(on.patient(AuditPerformanceRequest { name })).await;
-        audit.push(report.inspect_err(|_| bar.finish_and_clear())?.into_inner());
+        let report = on.call_patiently(AuditPerformanceRequest { name }).await;
+        audit.push(report.inspect_err(|_| bar.finish_and_clear())?);
         bar.inc(1);
     }
     bar.finish_and_clear();

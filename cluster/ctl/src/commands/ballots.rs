@@ -8,6 +8,7 @@ use earlybird_proto::v1::{
 };
 
 use super::duplicates::list_duplicates;
+use super::pages::read_all;
 use crate::cli::{BallotsCommand, Manner};
 use crate::confirm::confirm;
 use crate::connect::Node;
@@ -20,33 +21,20 @@ pub(super) async fn ballots(on: &Node, manner: Manner, command: BallotsCommand) 
     let mut ballots = Vec::new();
     match command {
         BallotsCommand::List => {
-            let mut token = Some(String::new());
-            while let Some(page_token) = token {
-                let page = on
-                    .ballots()
-                    .list_ballots(on.quick(ListBallotsRequest { page_token, ..Default::default() }))
-                    .await?
-                    .into_inner();
-                ballots.extend(page.ballots);
-                token = Some(page.next_page_token).filter(|next| !next.is_empty());
-            }
+            ballots = read_all(on, ListBallotsRequest { page_size: 100, ..Default::default() }).await?;
         }
         BallotsCommand::Show { ballot: name } => {
-            let ballot =
-                on.ballots().get_ballot(on.patient(GetBallotRequest { name, with_payments: true })).await?;
-            return manner.output.print(&BallotFigures::from(ballot.into_inner()));
+            let ballot = on.call_patiently(GetBallotRequest { name, with_payments: true }).await?;
+            return manner.output.print(&BallotFigures::from(ballot));
         }
         BallotsCommand::Cancel { ballot: name } => {
             confirm(manner, &format!("Cancel the ballot {} for good?", id_of(&name)))?;
-            ballots
-                .push(on.ballots().cancel_ballot(on.quick(CancelBallotRequest { name })).await?.into_inner());
+            ballots.push(on.call(CancelBallotRequest { name }).await?);
         }
         BallotsCommand::Duplicates { ballot } => return list_duplicates(on, manner.output, ballot).await,
         BallotsCommand::Withdraw { ballot, buyer } => {
             confirm(manner, &format!("Withdraw the application of {buyer} from {}?", id_of(&ballot)))?;
-            on.ballots()
-                .withdraw_application(on.quick(WithdrawApplicationRequest { ballot, buyer_id: buyer }))
-                .await?;
+            on.call(WithdrawApplicationRequest { ballot, buyer_id: buyer }).await?;
             eprintln!(
                 "The application is withdrawn. Its buyer gets no mail, and can apply again until the close."
             );
@@ -54,17 +42,13 @@ pub(super) async fn ballots(on: &Node, manner: Manner, command: BallotsCommand) 
         }
         BallotsCommand::Record { ballot, file } => return save_record(on, &ballot, &file).await,
     }
-    manner.output.print(&Listing::new(ballots.into_iter().map(BallotRow::from).collect(), "no ballots"))
+    manner.output.print(&Listing::<BallotRow>::of(ballots, "no ballots"))
 }
 
 async fn save_record(on: &Node, name: &str, file: &Path) -> Result<(), Failure> {
     let (mut record, mut token) = (String::new(), Some(String::new()));
     while let Some(page_token) = token {
-        let page = on
-            .ballots()
-            .get_ballot_record(on.quick(GetBallotRecordRequest { name: name.to_owned(), page_token }))
-            .await?
-            .into_inner();
+        let page = on.call(GetBallotRecordRequest { name: name.to_owned(), page_token }).await?;
         record += &page.text;
         token = Some(page.next_page_token).filter(|next| !next.is_empty());
     }

@@ -17,7 +17,7 @@ pub(super) const FALLBACK_ZONE: &str = "Asia/Seoul";
 
 pub(super) async fn read_performance(on: &Node, name: &str) -> Result<Performance, Failure> {
     let request = GetPerformanceRequest { name: name.to_owned() };
-    Ok(on.catalog().get_performance(on.quick(request)).await?.into_inner())
+    Ok(on.call(request).await?)
 }
 
 pub(super) async fn read_performances(on: &Node) -> Result<Vec<Performance>, Failure> {
@@ -29,13 +29,7 @@ pub(super) async fn read_performances_from(
     on: &Node,
     from_time: Option<prost_types::Timestamp>,
 ) -> Result<Vec<Performance>, Failure> {
-    read_all(async |page_size, page_token| {
-        let request = on.quick(ListPerformancesRequest { page_size, page_token, from_time });
-        let page =
-            on.catalog().max_decoding_message_size(usize::MAX).list_performances(request).await?.into_inner();
-        Ok((page.performances, page.next_page_token))
-    })
-    .await
+    read_all(on, ListPerformancesRequest { from_time, ..Default::default() }).await
 }
 
 /// The time zones of venues. Each venue is read once.
@@ -47,10 +41,7 @@ impl VenueZones {
         if let Some(zone) = self.0.get(venue) {
             return Ok(zone.clone());
         }
-        // Venues come with their drawings, which can exceed the default limit of a response.
-        let mut catalog = on.catalog().max_decoding_message_size(usize::MAX);
-        let found =
-            catalog.get_venue(on.quick(GetVenueRequest { name: venue.to_owned() })).await?.into_inner();
+        let found = on.call(GetVenueRequest { name: venue.to_owned() }).await?;
         let named = if found.time_zone.is_empty() {
             read_seller_zone(on, organiser_of(venue.trim_start_matches("venues/")).unwrap_or_default())
                 .await?
@@ -66,17 +57,13 @@ impl VenueZones {
 
 /// None from a node of an earlier release.
 pub(super) async fn read_seller(on: &Node, organiser: &str) -> Result<Option<Seller>, Failure> {
-    match on
-        .catalog()
-        .get_seller(on.quick(GetSellerRequest { organiser: organiser.to_owned(), as_shown: true }))
-        .await
-    {
+    match on.call(GetSellerRequest { organiser: organiser.to_owned(), as_shown: true }).await {
         Err(status)
             if matches!(status.code(), tonic::Code::Unimplemented | tonic::Code::PermissionDenied) =>
         {
             Ok(None)
         }
-        answer => Ok(Some(answer?.into_inner())),
+        answer => Ok(Some(answer?)),
     }
 }
 

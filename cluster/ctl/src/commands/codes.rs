@@ -12,7 +12,7 @@ use earlybird_tables::escape_controls;
 use uuid::Uuid;
 
 use super::pages::{read_all, read_first};
-use super::retry::call_until_known;
+use super::retry::{call_patiently_until_known, call_until_known};
 use super::target::find_performances;
 use crate::cli::{CodeTerms, CodesCommand, Manner};
 use crate::code_list::{CodeList, ListedCodes, folded_key};
@@ -39,10 +39,10 @@ pub(super) async fn codes(on: &Node, manner: Manner, command: CodesCommand) -> R
             print_table(manner.output, add_codes(on, &write_request(on, terms).await?, &codes).await?)
         }
         CodesCommand::Import { terms, list } => import(on, manner, terms, &list).await,
-        CodesCommand::List { set, rows } => print_table(
-            manner.output,
-            read_first(rows, async |size, token| read_page(on, &set, size, token).await).await?,
-        ),
+        CodesCommand::List { set, rows } => {
+            let request = ListAccessCodesRequest { parent: set, ..Default::default() };
+            print_table(manner.output, read_first(on, rows, request).await?)
+        }
         CodesCommand::Export { set } => print_csv(manner.output, read_codes(on, &set).await?),
         CodesCommand::Free { set, codes } => free(on, manner, &set, codes).await,
         CodesCommand::Revoke { set, codes } => revoke(on, manner, &set, codes).await,
@@ -121,11 +121,7 @@ async fn create_codes(
     let (bar, mut created) = (progress(total as u64, "{wide_bar} {human_pos}/{human_len} codes"), Vec::new());
     for request in requests {
         let request = CreateAccessCodesRequest { request_id: Uuid::new_v4().to_string(), ..request };
-        match call_until_known(async || {
-            on.access_codes().create_access_codes(on.patient(request.clone())).await
-        })
-        .await
-        {
+        match call_patiently_until_known(on, &request).await {
             Ok(response) => created.extend(response.access_codes),
             Err(status) => {
                 bar.finish_and_clear();
@@ -153,8 +149,7 @@ async fn free(on: &Node, manner: Manner, set: &str, codes: Vec<String>) -> Resul
     for code in codes {
         let request =
             FreeAccessCodeRequest { parent: set.to_owned(), code, request_id: Uuid::new_v4().to_string() };
-        let call =
-            call_until_known(async || on.access_codes().free_access_code(on.quick(request.clone())).await);
+        let call = call_until_known(on, &request);
         freed.push(call.await.inspect_err(|_| {
             eprintln!("Stopped at {}, after freeing {} codes.", escape_controls(&request.code), freed.len());
         })?);
@@ -171,9 +166,7 @@ async fn revoke_codes(on: &Node, set: &str, codes: Vec<String>) -> Result<Vec<Ac
     let mut revoked = Vec::new();
     for code in codes {
         let request = RevokeAccessCodeRequest { parent: set.to_owned(), code };
-        match call_until_known(async || on.access_codes().revoke_access_code(on.quick(request.clone())).await)
-            .await
-        {
+        match call_until_known(on, &request).await {
             Ok(code) => revoked.push(code),
             Err(status) => {
                 eprintln!(
@@ -189,22 +182,11 @@ async fn revoke_codes(on: &Node, set: &str, codes: Vec<String>) -> Result<Vec<Ac
 }
 
 pub(super) async fn read_codes(on: &Node, set: &str) -> Result<Vec<AccessCode>, Failure> {
-    read_all(async |size, token| read_page(on, set, size, token).await).await
-}
-
-async fn read_page(
-    on: &Node,
-    set: &str,
-    page_size: i32,
-    page_token: String,
-) -> Result<(Vec<AccessCode>, String), Failure> {
-    let request = ListAccessCodesRequest { parent: set.to_owned(), page_size, page_token };
-    let page = on.access_codes().list_access_codes(on.quick(request)).await?.into_inner();
-    Ok((page.access_codes, page.next_page_token))
+    read_all(on, ListAccessCodesRequest { parent: set.to_owned(), ..Default::default() }).await
 }
 
 fn print_table(output: Output, codes: Vec<AccessCode>) -> Result<(), Failure> {
-    output.print(&Listing::new(codes.into_iter().map(CodeRow::from).collect(), "no codes"))
+    output.print(&Listing::<CodeRow>::of(codes, "no codes"))
 }
 
 fn print_csv(output: Output, codes: Vec<AccessCode>) -> Result<(), Failure> {

@@ -34,8 +34,7 @@ pub(super) async fn comp(on: &Node, manner: Manner, terms: GiftTerms) -> Result<
     };
     confirm(manner, &format!("Give away seats of {} ({seats})?", short(&choice.performance)))?;
     request.contact = prepare_counter_contact(on, &request.buyer_id, &choice.contact).await?;
-    let issued =
-        call_until_known(async || on.box_office().issue_complimentary(on.quick(request.clone())).await).await;
+    let issued = call_until_known(on, &request).await;
     let order = issued.map_err(|status| {
         counter.warn_if_unknown(&status, &request.buyer_id);
         counter.explain(status, &choice)

@@ -26,17 +26,8 @@ pub(super) async fn contacts(on: &Node, manner: Manner, command: ContactsCommand
     let output = manner.output;
     match command {
         ContactsCommand::Search { text, rows } => {
-            let rows = read_first(rows, async |page_size, page_token| {
-                let request = SearchContactsRequest {
-                    text: text.clone().unwrap_or_default(),
-                    page_size,
-                    page_token,
-                    ..Default::default()
-                };
-                let page = on.contacts().search_contacts(on.quick(request)).await?.into_inner();
-                Ok((page.contacts.into_iter().map(ContactRow::from).collect(), page.next_page_token))
-            });
-            output.print(&Listing::new(rows.await?, "no contacts"))
+            let request = SearchContactsRequest { text: text.unwrap_or_default(), ..Default::default() };
+            output.print(&Listing::<ContactRow>::of(read_first(on, rows, request).await?, "no contacts"))
         }
         ContactsCommand::Update { buyer, fields, organiser } => {
             let stored = store_contact(on, &buyer, &organiser.unwrap_or_default(), &fields).await?;
@@ -58,21 +49,13 @@ pub(super) async fn contacts(on: &Node, manner: Manner, command: ContactsCommand
         ContactsCommand::Duplicates { performance } => list_duplicates(on, output, performance).await,
         ContactsCommand::Separate { buyer, undo } => separate_account(on, buyer, undo).await,
         ContactsCommand::Export { buyer } => {
-            let export =
-                on.contacts().export_buyer(on.patient(ExportBuyerRequest { buyer_id: buyer })).await?;
-            warn_of_shared_browser(export.get_ref());
-            Output::print_json(&write_export_json(export.get_ref()).map_err(Failure::failed)?)
+            let export = on.call_patiently(ExportBuyerRequest { buyer_id: buyer }).await?;
+            warn_of_shared_browser(&export);
+            Output::print_json(&write_export_json(&export).map_err(Failure::failed)?)
         }
         ContactsCommand::Requests(rows) => {
-            let rows = read_first(rows, async |page_size, page_token| {
-                let page = on
-                    .contacts()
-                    .list_erasure_requests(on.quick(ListErasureRequestsRequest { page_size, page_token }))
-                    .await?
-                    .into_inner();
-                Ok((page.erasure_requests.into_iter().map(ErasureRow::from).collect(), page.next_page_token))
-            });
-            output.print(&Listing::new(rows.await?, "no requests for erasure"))
+            let requests = read_first(on, rows, ListErasureRequestsRequest::default()).await?;
+            output.print(&Listing::<ErasureRow>::of(requests, "no requests for erasure"))
         }
         ContactsCommand::Erase { buyer, waiting } => {
             let arguments = vec![("buyer".to_owned(), buyer)];
@@ -80,9 +63,7 @@ pub(super) async fn contacts(on: &Node, manner: Manner, command: ContactsCommand
                 .await
         }
         ContactsCommand::Dismiss { buyer } => {
-            on.contacts()
-                .dismiss_erasure_request(on.quick(DismissErasureRequestRequest { buyer_id: buyer }))
-                .await?;
+            on.call(DismissErasureRequestRequest { buyer_id: buyer }).await?;
             eprintln!("The buyer has no open request now.");
             Ok(())
         }
@@ -114,7 +95,7 @@ pub(super) async fn prepare_counter_contact(
         return Ok(None);
     };
     let request = GetContactRequest { buyer_id: buyer.to_owned(), organiser: String::new() };
-    match on.contacts().get_contact(on.quick(request)).await {
+    match on.call(request).await {
         Err(status) if status.code() == tonic::Code::NotFound => {
             drop(store_contact(on, buyer, "", fields).await?)
         }
@@ -148,5 +129,5 @@ async fn store_contact(
         return Ok(None);
     }
     let request = UpdateContactRequest { contact: Some(contact), update_mask: Some(FieldMask { paths }) };
-    Ok(Some(call_until_known(async || on.contacts().update_contact(on.quick(request.clone())).await).await?))
+    Ok(Some(call_until_known(on, &request).await?))
 }

@@ -23,21 +23,12 @@ use crate::rows::{CampaignRow, CouponRow};
 pub(super) async fn coupons(on: &Node, manner: Manner, command: CouponsCommand) -> Result<(), Failure> {
     match command {
         CouponsCommand::Campaigns(rows) => {
-            let rows = read_first(rows, async |page_size, page_token| {
-                let request = on.quick(ListCampaignsRequest { page_size, page_token });
-                let page = on.coupons().list_campaigns(request).await?.into_inner();
-                Ok((page.campaigns.into_iter().map(CampaignRow::from).collect(), page.next_page_token))
-            });
-            manner.output.print(&Listing::new(rows.await?, "no campaigns"))
+            let campaigns = read_first(on, rows, ListCampaignsRequest::default()).await?;
+            manner.output.print(&Listing::<CampaignRow>::of(campaigns, "no campaigns"))
         }
         CouponsCommand::List { member, rows } => {
-            let rows = read_first(rows, async |page_size, page_token| {
-                let request =
-                    on.quick(ListCouponsRequest { member_id: member.clone(), page_size, page_token });
-                let page = on.coupons().list_coupons(request).await?.into_inner();
-                Ok((page.coupons.into_iter().map(CouponRow::from).collect(), page.next_page_token))
-            });
-            manner.output.print(&Listing::new(rows.await?, "no coupons"))
+            let request = ListCouponsRequest { member_id: member, ..Default::default() };
+            manner.output.print(&Listing::<CouponRow>::of(read_first(on, rows, request).await?, "no coupons"))
         }
         CouponsCommand::Create(terms) => create(on, manner.output, terms).await,
         CouponsCommand::Issue(recipients) => issue(on, manner, recipients).await,
@@ -69,7 +60,7 @@ async fn create(on: &Node, output: Output, terms: CampaignTerms) -> Result<(), F
         campaign: Some(campaign),
         request_id: Uuid::new_v4().to_string(),
     };
-    output.print(&CampaignRow::from(on.coupons().create_campaign(on.quick(request)).await?.into_inner()))
+    output.print(&CampaignRow::from(on.call(request).await?))
 }
 
 async fn issue(on: &Node, manner: Manner, recipients: Recipients) -> Result<(), Failure> {
@@ -77,7 +68,7 @@ async fn issue(on: &Node, manner: Manner, recipients: Recipients) -> Result<(), 
     let request_id = Uuid::new_v4().to_string();
     if let [member] = members.as_slice() {
         let request = IssueCouponRequest { campaign, member_id: member.clone(), request_id };
-        let coupon = on.coupons().issue_coupon(on.quick(request)).await?.into_inner();
+        let coupon = on.call(request).await?;
         return manner.output.print(&CouponRow::from(coupon));
     }
     if let Some(grade) = &grade {
@@ -90,19 +81,19 @@ async fn issue(on: &Node, manner: Manner, recipients: Recipients) -> Result<(), 
         None if members.is_empty() => ("every member".to_owned(), Audience::Everyone(true)),
         None => (format!("{} members", members.len()), Audience::Members(MemberList { member_ids: members })),
     };
-    let found = on.coupons().get_campaign(on.quick(GetCampaignRequest { name: campaign.clone() })).await?;
-    let discount = CampaignRow::from(found.into_inner()).describe_discount();
+    let found = on.call(GetCampaignRequest { name: campaign.clone() }).await?;
+    let discount = CampaignRow::from(found).describe_discount();
     confirm(manner, &format!("Issue a coupon of {} ({discount} off) to {described}?", id_of(&campaign)))?;
     let request = IssueCouponsRequest { campaign, audience: Some(audience), request_id };
-    let job = on.coupons().issue_coupons(on.quick(request)).await?.into_inner();
+    let job = on.call(request).await?;
     print_started(on, manner, waiting, job).await
 }
 
 /// Refuses a mistyped grade, whose job would succeed without issuing a coupon. A caller who may not list members is not stopped.
 async fn require_members(on: &Node, grade: &str) -> Result<(), Failure> {
     let request = ListMembersRequest { grade: grade.to_owned(), page_size: 1, ..Default::default() };
-    match on.members().list_members(on.quick(request)).await {
-        Ok(page) if page.get_ref().members.is_empty() => {
+    match on.call(request).await {
+        Ok(page) if page.members.is_empty() => {
             Err(Failure::failed(format!("no member has the grade {grade}, so no coupon was issued")))
         }
         _ => Ok(()),

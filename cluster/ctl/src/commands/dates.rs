@@ -6,7 +6,7 @@ use prost_types::{FieldMask, Timestamp};
 use uuid::Uuid;
 
 use super::catalog::{VenueZones, read_performance, read_performances};
-use super::retry::call_until_known;
+use super::retry::{call_patiently_until_known, call_until_known};
 use super::target::Target;
 use crate::cli::{CopyTerms, Manner};
 use crate::confirm::confirm;
@@ -39,8 +39,7 @@ pub(super) async fn copy(on: &Node, manner: Manner, terms: CopyTerms) -> Result<
         manner,
         &format!("Copy {} to {}?", short(&request.name), write_local(request.start_time, &zone)),
     )?;
-    let copy =
-        call_until_known(async || on.admin().copy_performance(on.patient(request.clone())).await).await?;
+    let copy = call_patiently_until_known(on, &request).await?;
     manner.output.print(&Publication { name: copy.name, draft: copy.draft })
 }
 
@@ -54,7 +53,7 @@ pub(super) async fn publish(on: &Node, manner: Manner, typed: &str) -> Result<()
                 update_mask: Some(FieldMask { paths: vec!["draft".to_owned()] }),
                 request_id: Uuid::new_v4().to_string(),
             };
-            call_until_known(async || on.admin().update_performance(on.quick(request.clone())).await).await?;
+            call_until_known(on, &request).await?;
         }
         Ok(Publication { name: name.to_owned(), draft: false })
     };

@@ -6,25 +6,15 @@ use earlybird_proto::v1::{
     CloseDifferenceRequest, GetPerformanceRequest, ListDifferencesRequest, PaymentDifference,
 };
 
+use super::pages::read_all;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::output::Output;
 use crate::rows::Differences;
 
-/// The most that a page may have.
-const PAGE_SIZE: i32 = 1_000;
-
 pub(crate) async fn list(on: &Node, output: Output, show_closed: bool) -> Result<(), Failure> {
-    let mut request = ListDifferencesRequest { show_closed, page_size: PAGE_SIZE, page_token: String::new() };
-    let mut differences = Vec::new();
-    loop {
-        let page = on.payments().list_differences(on.quick(request.clone())).await?.into_inner();
-        differences.extend(page.differences);
-        if page.next_page_token.is_empty() {
-            return print_differences(on, output, differences).await;
-        }
-        request.page_token = page.next_page_token;
-    }
+    let differences = read_all(on, ListDifferencesRequest { show_closed, ..Default::default() }).await?;
+    print_differences(on, output, differences).await
 }
 
 /// `differences close`.
@@ -35,7 +25,7 @@ pub(crate) async fn close(
     reason: String,
 ) -> Result<(), Failure> {
     let request = CloseDifferenceRequest { payment_key, reason };
-    let closed = on.payments().close_difference(on.quick(request)).await?.into_inner();
+    let closed = on.call(request).await?;
     print_differences(on, output, vec![closed]).await
 }
 
@@ -49,9 +39,8 @@ async fn print_differences(
     for difference in differences {
         let name = difference.order.split("/orders/").next().unwrap_or_default().to_owned();
         if output == Output::Table && !name.is_empty() && !currencies.contains_key(&name) {
-            let found =
-                on.catalog().get_performance(on.quick(GetPerformanceRequest { name: name.clone() })).await;
-            currencies.insert(name.clone(), found.ok().map(|found| found.into_inner().currency_code));
+            let found = on.call(GetPerformanceRequest { name: name.clone() }).await;
+            currencies.insert(name.clone(), found.ok().map(|found| found.currency_code));
         }
         rows.push((difference, currencies.get(&name).cloned().flatten()));
     }

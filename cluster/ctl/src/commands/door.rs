@@ -9,10 +9,10 @@ use earlybird_proto::v1::{ListTicketsRequest, RevokeScannerRequest, Scanner};
 use earlybird_tables::escape_controls;
 
 use self::pairing::pair_scanner;
+use super::pages::read_all;
 use super::retry::call_until_known;
 use super::scans::{list_scans, pass_tickets, read_door, undo_scan};
 use super::target::Target;
-use super::tickets::read_tickets;
 use crate::cli::{DoorCommand, Manner};
 use crate::confirm::confirm;
 use crate::connect::Node;
@@ -84,12 +84,12 @@ async fn revoke_by_name(on: &Node, manner: Manner, target: &Target, name: &str) 
 
 async fn send_revocation(on: &Node, performance: String, scanner: u32) -> Result<Scanner, Failure> {
     let request = RevokeScannerRequest { performance, scanner };
-    Ok(call_until_known(async || on.check_ins().revoke_scanner(on.quick(request.clone())).await).await?)
+    Ok(call_until_known(on, &request).await?)
 }
 
 async fn print_door_list(on: &Node, output: Output, parent: String) -> Result<(), Failure> {
     let request = ListTicketsRequest { parent, without_codes: true, with_names: true, ..Default::default() };
-    let tickets: Vec<TicketRow> = read_tickets(on, request).await?.into_iter().map(TicketRow::from).collect();
+    let tickets: Vec<TicketRow> = read_all(on, request).await?.into_iter().map(TicketRow::from).collect();
     if output == Output::Json {
         return output.print(&Listing::new(tickets, ""));
     }

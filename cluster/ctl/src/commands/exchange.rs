@@ -18,11 +18,7 @@ use crate::seat_names::write_label;
 
 pub(super) async fn exchange(on: &Node, manner: Manner, terms: ExchangeTerms) -> Result<(), Failure> {
     let counter = Counter::open(on, performance_of_order(&terms.order)).await?;
-    let order = on
-        .orders()
-        .get_order(on.quick(GetOrderRequest { name: terms.order, with_actions: false }))
-        .await?
-        .into_inner();
+    let order = on.call(GetOrderRequest { name: terms.order, with_actions: false }).await?;
     let (seats, name) = (counter.seats.all(), short_order(&order.name));
     let left = pick_seats(seats, &order.seats_left);
     if left.is_empty() {
@@ -61,7 +57,6 @@ pub(super) async fn exchange(on: &Node, manner: Manner, terms: ExchangeTerms) ->
         request_id: Uuid::new_v4().to_string(),
         ..Default::default()
     };
-    let exchanged =
-        call_until_known(async || on.orders().exchange_seats(on.quick(request.clone())).await).await;
+    let exchanged = call_until_known(on, &request).await;
     manner.output.print(&Receipt::new(exchanged.map_err(|status| name_seats(status, seats))?, seats))
 }

@@ -6,8 +6,8 @@ use super::pages::read_up_to;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names;
-use crate::output::Output;
-use crate::rows::Orders;
+use crate::output::{Listing, Output};
+use crate::rows::OrderRow;
 
 /// The limit of `ListOrdersRequest.text`. A buyer id may be longer.
 const TEXT_CHARS_MAX: usize = 200;
@@ -27,15 +27,15 @@ pub(crate) async fn find(
     let of_buyer = ListOrdersRequest { buyer_id: what.to_owned(), ..all.clone() };
     let mut orders = match names::order(what) {
         Some(name) => find_order_or_buyer(on, name, of_buyer, limit).await?,
-        None => list_orders(on, of_buyer, limit).await?,
+        None => read_up_to(on, limit as usize, of_buyer).await?,
     };
     if orders.is_empty() && (search || output == Output::Table) && what.chars().count() <= TEXT_CHARS_MAX {
-        orders = list_orders(on, ListOrdersRequest { text: what.to_owned(), ..all }, limit).await?;
+        orders = read_up_to(on, limit as usize, ListOrdersRequest { text: what.to_owned(), ..all }).await?;
         if !orders.is_empty() {
             eprintln!("No order has the buyer id {what:?}. These orders contain the text.");
         }
     }
-    output.print(&orders.into_iter().collect::<Orders>())
+    output.print(&Listing::<OrderRow>::of(orders, "no orders"))
 }
 
 /// A buyer id such as `shop/7` looks like the name of an order.
@@ -45,28 +45,11 @@ async fn find_order_or_buyer(
     of_buyer: ListOrdersRequest,
     limit: u32,
 ) -> Result<Vec<Order>, Failure> {
-    match on
-        .orders()
-        .get_order(on.quick(GetOrderRequest { name, with_actions: false }))
-        .await
-        .map_err(Failure::from)
-    {
+    match on.call(GetOrderRequest { name, with_actions: false }).await.map_err(Failure::from) {
         Err(missing @ Failure::NotFound(..)) => {
-            let orders = list_orders(on, of_buyer, limit).await?;
+            let orders = read_up_to(on, limit as usize, of_buyer).await?;
             if orders.is_empty() { Err(missing) } else { Ok(orders) }
         }
-        reply => Ok(vec![reply?.into_inner()]),
+        reply => Ok(vec![reply?]),
     }
-}
-
-async fn list_orders(on: &Node, request: ListOrdersRequest, limit: u32) -> Result<Vec<Order>, Failure> {
-    let orders = read_up_to(limit as usize, async |page_size, page_token| {
-        let page = on
-            .orders()
-            .list_orders(on.quick(ListOrdersRequest { page_size, page_token, ..request.clone() }))
-            .await?
-            .into_inner();
-        Ok((page.orders, page.next_page_token))
-    });
-    orders.await
 }

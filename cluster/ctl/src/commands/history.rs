@@ -39,7 +39,7 @@ pub(crate) async fn history(
     let (parent, buyer_id) = (read_parent(what, subject)?, subject.buyer.clone().unwrap_or_default());
     let name = parent.split("/orders/").next().unwrap_or_default().to_owned();
     let get = GetPerformanceRequest { name };
-    let performance = on.catalog().get_performance(on.quick(get)).await?.into_inner();
+    let performance = on.call(get).await?;
     let seats = read_seats(on, performance.venue).await?;
     let mut request = ListHistoryRequest { parent, buyer_id, page_size: PAGE_SIZE, ..Default::default() };
     if subject.seat.is_some() {
@@ -47,7 +47,7 @@ pub(crate) async fn history(
     }
     let mut changes = Vec::new();
     loop {
-        let page = on.changes().list_history(on.patient(request.clone())).await?.into_inner();
+        let page = on.call_patiently(request.clone()).await?;
         changes.extend(page.changes);
         if page.next_page_token.is_empty() {
             return output.print(&History::new(changes, &seats, performance.cancellation.as_ref()));

@@ -20,15 +20,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 pub(super) async fn jobs(on: &Node, manner: Manner, command: JobsCommand) -> Result<(), Failure> {
     match command {
         JobsCommand::List(rows) => {
-            let jobs = read_first(rows, async |page_size, page_token| {
-                let page = on
-                    .jobs()
-                    .list_jobs(on.quick(ListJobsRequest { page_size, page_token }))
-                    .await?
-                    .into_inner();
-                Ok((page.jobs, page.next_page_token))
-            });
-            manner.output.print(&Listing::new(jobs.await?.into_iter().map(JobRow::from).collect(), "no jobs"))
+            let jobs = read_first(on, rows, ListJobsRequest::default()).await?;
+            manner.output.print(&Listing::<JobRow>::of(jobs, "no jobs"))
         }
         JobsCommand::Show { job } => manner.output.print(&JobRow::from(read_job(on, &job).await?)),
         JobsCommand::Wait { job } => print_when_ended(on, manner.output, &job).await,
@@ -36,14 +29,14 @@ pub(super) async fn jobs(on: &Node, manner: Manner, command: JobsCommand) -> Res
             let given: String = arguments.iter().map(|(name, value)| format!(" {name}={value}")).collect();
             confirm(manner, &format!("Start the job {kind}{given}? It cannot be undone."))?;
             let (arguments, request_id) = (arguments.into_iter().collect(), Uuid::new_v4().to_string());
-            let job = on.jobs().start_job(on.quick(StartJobRequest { kind, arguments, request_id })).await?;
-            print_started(on, manner, waiting, job.into_inner()).await
+            let job = on.call(StartJobRequest { kind, arguments, request_id }).await?;
+            print_started(on, manner, waiting, job).await
         }
         JobsCommand::Cancel { job } => {
             let found = read_job(on, &job).await?;
             confirm(manner, &format!("Stop {job} ({})?", describe_progress(&found)))?;
-            let stopped = on.jobs().cancel_job(on.quick(CancelJobRequest { name: job })).await?;
-            manner.output.print(&JobRow::from(stopped.into_inner()))
+            let stopped = on.call(CancelJobRequest { name: job }).await?;
+            manner.output.print(&JobRow::from(stopped))
         }
     }
 }
@@ -105,5 +98,5 @@ pub(super) fn require_success(job: &Job) -> Result<(), Failure> {
 }
 
 async fn read_job(on: &Node, name: &str) -> Result<Job, Failure> {
-    Ok(on.jobs().get_job(on.quick(GetJobRequest { name: name.to_owned() })).await?.into_inner())
+    Ok(on.call(GetJobRequest { name: name.to_owned() }).await?)
 }

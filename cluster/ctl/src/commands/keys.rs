@@ -27,22 +27,19 @@ pub(super) async fn keys(on: &Node, manner: Manner, command: KeysCommand) -> Res
                 organiser: organiser.unwrap_or_default(),
                 expire_time,
             };
-            let key = on.api_keys().create_api_key(on.quick(request)).await?.into_inner();
+            let key = on.call(request).await?;
             eprintln!("Created the key {}. Its secret is shown only now:", id_of(&key.name));
             return manner.output.print(&KeyRow::from(key));
         }
-        KeysCommand::List => {
-            on.api_keys().list_api_keys(on.quick(ListApiKeysRequest {})).await?.into_inner().api_keys
-        }
+        KeysCommand::List => on.call(ListApiKeysRequest {}).await?.api_keys,
         KeysCommand::Revoke { name } => {
             confirm(manner, &format!("Revoke the key {} for good?", id_of(&name)))?;
-            let mut key =
-                on.api_keys().revoke_api_key(on.patient(RevokeApiKeyRequest { name })).await?.into_inner();
+            let mut key = on.call_patiently(RevokeApiKeyRequest { name }).await?;
             warn_of_remaining(key.remaining_access.take());
             vec![key]
         }
     };
-    manner.output.print(&Listing::new(keys.into_iter().map(KeyRow::from).collect(), "no keys"))
+    manner.output.print(&Listing::<KeyRow>::of(keys, "no keys"))
 }
 
 pub(super) fn warn_of_remaining(access: Option<RemainingAccess>) {

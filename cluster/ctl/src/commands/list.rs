@@ -35,7 +35,7 @@ pub(super) async fn list(on: &Node, output: Output, targets: &[String], all: boo
     let (mut zones, mut rows) = (VenueZones::default(), Vec::new());
     for performance in performances {
         let request = GetSeatMapRequest { performance: performance.name.clone() };
-        let map = on.seating().get_seat_map(on.quick(request)).await?.into_inner();
+        let map = on.call(request).await?;
         let zone = zones.read(on, &performance.venue).await?;
         rows.push(PerformanceRow::new(performance, &map, &zone, now));
         bar.inc(1);

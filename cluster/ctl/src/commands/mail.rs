@@ -30,27 +30,19 @@ pub(super) async fn mail(on: &Node, manner: Manner, command: MailCommand) -> Res
                 performance: performance.unwrap_or_default(),
                 ..Default::default()
             };
-            let messages = read_first(rows, async |page_size, page_token| {
-                let page = on
-                    .mail()
-                    .list_mail(on.quick(ListMailRequest { page_size, page_token, ..request.clone() }))
-                    .await?
-                    .into_inner();
-                Ok((page.messages, page.next_page_token))
-            });
-            messages.await?
+            read_first(on, rows, request).await?
         }
         MailCommand::Preview { message, html } => {
-            let preview = on.mail().preview_mail(on.quick(PreviewMailRequest { name: message })).await?;
-            return manner.output.print(&ShownMail::new(preview.into_inner(), html));
+            let preview = on.call(PreviewMailRequest { name: message }).await?;
+            return manner.output.print(&ShownMail::new(preview, html));
         }
         MailCommand::Resend { message } => {
             let request = ResendMailRequest { name: message, request_id };
-            vec![call_until_known(async || on.mail().resend_mail(on.quick(request.clone())).await).await?]
+            vec![call_until_known(on, &request).await?]
         }
         MailCommand::ResendFailed { performance } => {
             let request = ResendFailedMailRequest { performance: performance.unwrap_or_default() };
-            let messages = on.mail().resend_failed_mail(on.patient(request)).await?.into_inner().messages;
+            let messages = on.call_patiently(request).await?.messages;
             return manner.output.print(&ResentMail { messages });
         }
         MailCommand::Announce { performance, subject, text } => {
@@ -62,10 +54,7 @@ pub(super) async fn mail(on: &Node, manner: Manner, command: MailCommand) -> Res
                 ),
             )?;
             let request = SendAnnouncementRequest { performance, subject, text, request_id };
-            vec![
-                call_until_known(async || on.mail().send_announcement(on.quick(request.clone())).await)
-                    .await?,
-            ]
+            vec![call_until_known(on, &request).await?]
         }
         MailCommand::Test { email, language, organiser } => {
             let request = SendTestMailRequest {
@@ -73,7 +62,7 @@ pub(super) async fn mail(on: &Node, manner: Manner, command: MailCommand) -> Res
                 language: language.unwrap_or_default(),
                 organiser: organiser.unwrap_or_default(),
             };
-            let sent = on.mail().send_test_mail(on.patient(request)).await?.into_inner();
+            let sent = on.call_patiently(request).await?;
             manner.output.print(&MailAnswer { accepted: sent.accepted, answer: sent.answer })?;
             return if sent.accepted {
                 Ok(())
@@ -82,5 +71,5 @@ pub(super) async fn mail(on: &Node, manner: Manner, command: MailCommand) -> Res
             };
         }
     };
-    manner.output.print(&Listing::new(messages.into_iter().map(MailRow::from).collect(), "no messages"))
+    manner.output.print(&Listing::<MailRow>::of(messages, "no messages"))
 }

@@ -76,8 +76,7 @@ pub(crate) async fn import(
 async fn find_stored_members(connection: &Connection, ids: &[String]) -> Result<BTreeSet<String>, Failure> {
     let (on, mut stored) = (Node::connect(connection).await?, BTreeSet::new());
     for id in BTreeSet::from_iter(ids) {
-        let request = on.quick(GetMemberRequest { member_id: id.clone() });
-        match on.members().get_member(request).await.map_err(Failure::from) {
+        match on.call(GetMemberRequest { member_id: id.clone() }).await.map_err(Failure::from) {
             Ok(_) => stored.extend([id.clone()]),
             Err(Failure::NotFound(..) | Failure::Refused(Reason::InvalidField, _)) => {}
             Err(failure) => return Err(failure),

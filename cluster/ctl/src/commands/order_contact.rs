@@ -22,7 +22,7 @@ pub(super) async fn show_contact(on: &Node, output: Output, holder: &OrderHolder
     let (order, contact) = read_contact(on, holder).await?;
     if holder.recipient.is_none() {
         let request = ListTicketsRequest { parent: order.clone(), with_names: true, ..Default::default() };
-        let tickets = on.tickets().list_tickets(on.quick(request)).await?.into_inner().tickets.into_iter();
+        let tickets = on.call(request).await?.tickets.into_iter();
         let holders: BTreeMap<_, _> = tickets.map(|ticket| (ticket.buyer_id, ticket.buyer_name)).collect();
         for (id, name) in holders.iter().filter(|(id, _)| **id != contact.buyer_id) {
             eprintln!(
@@ -46,7 +46,7 @@ pub(super) async fn take_back(
     )?;
     let request =
         ReturnTicketRequest { order, buyer_id, seats: Vec::new(), request_id: Uuid::new_v4().to_string() };
-    call_until_known(async || on.tickets().return_ticket(on.quick(request.clone())).await).await?;
+    call_until_known(on, &request).await?;
     eprintln!("The order's buyer has the tickets again, with new codes.");
     Ok(())
 }
@@ -84,8 +84,7 @@ pub(super) async fn correct_contact(
         visitor: None,
         request_id: Uuid::new_v4().to_string(),
     };
-    call_until_known(async || on.order_contacts().correct_order_contact(on.quick(request.clone())).await)
-        .await?;
+    call_until_known(on, &request).await?;
     if is_stray && !reissue_tickets {
         eprintln!("The codes that went to the former address stay valid. --reissue voids them.");
     }
@@ -103,7 +102,7 @@ async fn read_contact(on: &Node, holder: &OrderHolder) -> Result<(String, OrderC
     let name = find_order(on, &holder.order).await?;
     let request =
         GetOrderContactRequest { name: name.clone(), buyer_id: holder.recipient.clone().unwrap_or_default() };
-    Ok((name, on.order_contacts().get_order_contact(on.quick(request)).await?.into_inner()))
+    Ok((name, on.call(request).await?))
 }
 
 async fn find_order(on: &Node, typed: &str) -> Result<String, Failure> {
@@ -117,7 +116,7 @@ async fn find_order(on: &Node, typed: &str) -> Result<String, Failure> {
         text: typed.to_owned(),
         ..Default::default()
     };
-    let orders = on.orders().list_orders(on.quick(request)).await?.into_inner().orders;
+    let orders = on.call(request).await?.orders;
     let order = orders
         .into_iter()
         .find(|order| parse_booking_reference(&order.booking_reference).as_ref() == Some(&wanted));

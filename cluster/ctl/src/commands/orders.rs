@@ -41,12 +41,7 @@ pub(super) async fn orders(on: &Node, output: Output, filter: OrderFilter) -> Re
         Some(Target::Show { name, .. }) => request.show = name,
         None => {}
     }
-    let mut orders = read_first(filter.rows, async |page_size, page_token| {
-        let request = on.quick(ListOrdersRequest { page_size, page_token, ..request.clone() });
-        let page = on.orders().max_decoding_message_size(usize::MAX).list_orders(request).await?.into_inner();
-        Ok((page.orders, page.next_page_token))
-    })
-    .await?;
+    let mut orders = read_first(on, filter.rows, request.clone()).await?;
     // A node of an older release ignores these filters.
     orders.retain(|order| request.channels.is_empty() || request.channels.contains(&order.channel));
     orders.retain(|order| request.reference.is_empty() || order.reference == request.reference);

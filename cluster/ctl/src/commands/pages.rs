@@ -1,27 +1,25 @@
 //! Reads a list of the API page by page.
 
+use earlybird_proto::methods::PagedRpc;
+
 use crate::cli::RowLimit;
+use crate::connect::Node;
 use crate::failure::Failure;
 
-const PAGE_SIZE_MAX: usize = 1_000;
+const PAGE_SIZE_MAX: i32 = 1_000;
 
-/// The items of a page, and the token of the next page.
-type Page<T> = Result<(Vec<T>, String), Failure>;
-
-/// Reads a whole list. `read_page` takes a page size and a page token.
-pub(super) async fn read_all<T>(
-    read_page: impl AsyncFnMut(i32, String) -> Page<T>,
-) -> Result<Vec<T>, Failure> {
-    read_up_to(usize::MAX, read_page).await
+pub(super) async fn read_all<R: PagedRpc>(on: &Node, request: R) -> Result<Vec<R::Item>, Failure> {
+    read_up_to(on, usize::MAX, request).await
 }
 
 /// Reads the start of a list, and says on the error stream if the list is longer.
-pub(super) async fn read_first<T>(
+pub(super) async fn read_first<R: PagedRpc>(
+    on: &Node,
     rows: RowLimit,
-    read_page: impl AsyncFnMut(i32, String) -> Page<T>,
-) -> Result<Vec<T>, Failure> {
+    request: R,
+) -> Result<Vec<R::Item>, Failure> {
     let limit = rows.limit as usize;
-    let mut items = read_up_to(limit.saturating_add(1), read_page).await?;
+    let mut items = read_up_to(on, limit.saturating_add(1), request).await?;
     if items.len() > limit {
         items.truncate(limit);
         eprintln!("Only the first {limit} are listed; --limit lists more.");
@@ -29,18 +27,21 @@ pub(super) async fn read_first<T>(
     Ok(items)
 }
 
-pub(super) async fn read_up_to<T>(
+/// A `page_size` in the request replaces `PAGE_SIZE_MAX`.
+pub(super) async fn read_up_to<R: PagedRpc>(
+    on: &Node,
     count: usize,
-    mut read_page: impl AsyncFnMut(i32, String) -> Page<T>,
-) -> Result<Vec<T>, Failure> {
-    let (mut items, mut token) = (Vec::new(), String::new());
+    mut request: R,
+) -> Result<Vec<R::Item>, Failure> {
+    let size_max = Some(*request.page_size_mut()).filter(|size| *size > 0).unwrap_or(PAGE_SIZE_MAX);
+    let mut items = Vec::new();
     loop {
-        let size = i32::try_from(PAGE_SIZE_MAX.min(count - items.len())).unwrap_or_default();
-        let (page, next) = read_page(size, token).await?;
+        *request.page_size_mut() = i32::try_from(count - items.len()).unwrap_or(i32::MAX).min(size_max);
+        let (page, next) = R::split_page(on.call(request.clone()).await?);
         items.extend(page);
         if next.is_empty() || items.len() >= count {
             return Ok(items);
         }
-        token = next;
+        *request.page_token_mut() = next;
     }
 }

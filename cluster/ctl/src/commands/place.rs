@@ -3,7 +3,7 @@
 use earlybird_proto::v1::{
     MovePerformanceRequest, PinPerformanceRequest, Routing, UndrainNodeRequest, UnpinPerformanceRequest,
 };
-use tonic::{Response, Status};
+use tonic::Status;
 
 use crate::cli::Manner;
 use crate::confirm::confirm;
@@ -14,8 +14,8 @@ use crate::output::Output;
 use crate::rows::{NodeRow, Route};
 
 pub(crate) async fn undrain(on: &Node, output: Output, name: String) -> Result<(), Failure> {
-    let node = on.cluster().undrain_node(on.quick(UndrainNodeRequest { name })).await?;
-    output.print(&NodeRow::from(node.into_inner()))
+    let node = on.call(UndrainNodeRequest { name }).await?;
+    output.print(&NodeRow::from(node))
 }
 
 pub(crate) async fn pin(
@@ -28,12 +28,12 @@ pub(crate) async fn pin(
         confirm_move(manner, &performance, node)?;
     }
     let request = PinPerformanceRequest { performance, node: node.unwrap_or_default() };
-    print_route(manner.output, on.cluster().pin_performance(on.patient(request)).await)
+    print_route(manner.output, on.call_patiently(request).await)
 }
 
 pub(crate) async fn unpin(on: &Node, output: Output, performance: String) -> Result<(), Failure> {
     let request = UnpinPerformanceRequest { performance };
-    print_route(output, on.cluster().unpin_performance(on.quick(request)).await)
+    print_route(output, on.call(request).await)
 }
 
 pub(crate) async fn relocate(
@@ -44,7 +44,7 @@ pub(crate) async fn relocate(
 ) -> Result<(), Failure> {
     confirm_move(manner, &performance, &node)?;
     let request = MovePerformanceRequest { performance, node };
-    print_route(manner.output, on.cluster().move_performance(on.patient(request)).await)
+    print_route(manner.output, on.call_patiently(request).await)
 }
 
 fn confirm_move(manner: Manner, performance: &str, node: &str) -> Result<(), Failure> {
@@ -52,6 +52,6 @@ fn confirm_move(manner: Manner, performance: &str, node: &str) -> Result<(), Fai
     confirm(manner, &format!("Move {performance} and the other performances in its bucket to {node}?"))
 }
 
-fn print_route(output: Output, routing: Result<Response<Routing>, Status>) -> Result<(), Failure> {
-    output.print(&Route::from(routing?.into_inner()))
+fn print_route(output: Output, routing: Result<Routing, Status>) -> Result<(), Failure> {
+    output.print(&Route::from(routing?))
 }

@@ -34,7 +34,6 @@ pub(super) async fn postpone(on: &Node, manner: Manner, terms: PostponeTerms) ->
         manner,
         &format!("Move {} from {from} to {to}, and offer its buyers a full refund?", short(&request.name)),
     )?;
-    let moved =
-        call_until_known(async || on.admin().postpone_performance(on.quick(request.clone())).await).await?;
+    let moved = call_until_known(on, &request).await?;
     manner.output.print(&Postponed::new(&moved, &zone))
 }

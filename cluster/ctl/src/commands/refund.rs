@@ -23,11 +23,7 @@ use crate::seat_names::{list_labels, write_label};
 
 pub(super) async fn refund(on: &Node, manner: Manner, terms: RefundTerms) -> Result<(), Failure> {
     let venue = read_performance(on, performance_of_order(&terms.order)).await?.venue;
-    let order = on
-        .orders()
-        .get_order(on.quick(GetOrderRequest { name: terms.order.clone(), with_actions: false }))
-        .await?
-        .into_inner();
+    let order = on.call(GetOrderRequest { name: terms.order.clone(), with_actions: false }).await?;
     let seats = read_seats(on, venue).await?;
     let request = write_request(&terms, &order, &seats)?;
     let quote = read_quote(on, &order, &request).await?;
@@ -51,7 +47,7 @@ pub(super) async fn refund(on: &Node, manner: Manner, terms: RefundTerms) -> Res
     let (number, order) = match find_owed(&order, &request) {
         Some(owed) => (owed.number, order),
         None => {
-            let order = on.orders().refund_order(on.patient(request)).await?.into_inner();
+            let order = on.call_patiently(request).await?;
             (
                 order
                     .refunds
@@ -94,7 +90,7 @@ async fn settle_at_counter(on: &Node, order: Order, number: u64) -> Result<Order
         outcome: MoneyOutcome::Moved.into(),
         reason: String::new(),
     };
-    let settled = call_until_known(async || on.orders().settle_refund(on.quick(request.clone())).await).await;
+    let settled = call_until_known(on, &request).await;
     Ok(settled.inspect_err(|_| {
         eprintln!("The refund has begun. While the order is REFUNDING, the same command completes it.")
     })?)
@@ -147,7 +143,7 @@ async fn read_quote(
     }
     let RefundOrderRequest { name, buyer_id, seats, fee_minor, .. } = request.clone();
     let request = QuoteRefundRequest { name, buyer_id, seats, fee_minor };
-    Ok(on.orders().quote_refund(on.quick(request)).await?.into_inner())
+    Ok(on.call(request).await?)
 }
 
 /// The one seat among `left` that has this label. `verb` is what the command does with it.

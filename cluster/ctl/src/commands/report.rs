@@ -72,7 +72,7 @@ async fn read_report(
     let mut sum = v1::Report::default();
     for performance in if performances.is_empty() { vec![String::new()] } else { performances } {
         let request = GetReportRequest { performance, ..request.clone() };
-        add_report(&mut sum, on.payments().get_report(on.patient(request)).await?.into_inner());
+        add_report(&mut sum, on.call_patiently(request).await?);
     }
     Ok(sum)
 }
@@ -140,18 +140,10 @@ async fn read_zones(on: &Node, performances: &[String]) -> Result<BTreeSet<Strin
         zones.extend(zone.iana_name().map(str::to_owned));
     }
     if performances.is_empty() {
-        let all = read_all(async |_, page_token| {
-            // Venues come with their drawings, which can exceed the default limit of a response.
-            let mut catalog = on.catalog().max_decoding_message_size(usize::MAX);
-            let page = catalog
-                .list_venues(on.quick(ListVenuesRequest { page_size: 0, page_token }))
-                .await?
-                .into_inner();
-            Ok((page.venues.into_iter().map(|venue| venue.time_zone).collect(), page.next_page_token))
-        });
-        zones.extend(
-            all.await?.into_iter().map(|zone| if zone.is_empty() { FALLBACK_ZONE.to_owned() } else { zone }),
-        );
+        // Venues come with their drawings, so a page has few of them.
+        let all = read_all(on, ListVenuesRequest { page_size: 50, ..Default::default() }).await?;
+        let named = all.into_iter().map(|venue| venue.time_zone);
+        zones.extend(named.map(|zone| if zone.is_empty() { FALLBACK_ZONE.to_owned() } else { zone }));
     }
     Ok(zones)
 }

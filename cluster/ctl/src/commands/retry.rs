@@ -3,7 +3,10 @@
 use std::error::Error as _;
 use std::time::Duration;
 
-use tonic::{Code, Response, Status};
+use earlybird_proto::methods::Rpc;
+use tonic::{Code, Status};
+
+use crate::connect::Node;
 
 const ATTEMPTS_MAX: u32 = 4;
 const PAUSE: Duration = Duration::from_secs(1);
@@ -14,15 +17,23 @@ pub(super) fn is_outcome_unknown(status: &Status) -> bool {
         || matches!(status.code(), Code::Unavailable | Code::DeadlineExceeded | Code::Cancelled)
 }
 
-/// `call` must send the same request each time.
-pub(super) async fn call_until_known<T>(
-    mut call: impl AsyncFnMut() -> Result<Response<T>, Status>,
-) -> Result<T, Status> {
+pub(super) async fn call_until_known<R: Rpc>(on: &Node, request: &R) -> Result<R::Response, Status> {
+    repeat_until_known(async || on.call(request.clone()).await).await
+}
+
+pub(super) async fn call_patiently_until_known<R: Rpc>(
+    on: &Node,
+    request: &R,
+) -> Result<R::Response, Status> {
+    repeat_until_known(async || on.call_patiently(request.clone()).await).await
+}
+
+async fn repeat_until_known<T>(call: impl AsyncFn() -> Result<T, Status>) -> Result<T, Status> {
     for _ in 1..ATTEMPTS_MAX {
         match call().await {
             Err(status) if is_outcome_unknown(&status) => tokio::time::sleep(PAUSE).await,
-            known => return known.map(Response::into_inner),
+            known => return known,
         }
     }
-    call().await.map(Response::into_inner)
+    call().await
 }

@@ -28,7 +28,7 @@ pub(crate) async fn pause(
     let pause = async |name: &str| {
         let (performance, request_id) = (name.to_owned(), Uuid::new_v4().to_string());
         let request = PauseSaleRequest { performance, reason: reason.clone(), request_id, holds_wait };
-        on.admin().pause_sale(on.quick(request)).await?;
+        on.call(request).await?;
         Ok(Sale::paused(name, reason.clone()))
     };
     target
@@ -41,7 +41,7 @@ pub(crate) async fn resume(on: &Node, output: Output, typed: &str) -> Result<(),
     let resume = async |name: &str| {
         let request =
             ResumeSaleRequest { performance: name.to_owned(), request_id: Uuid::new_v4().to_string() };
-        on.admin().resume_sale(on.quick(request)).await?;
+        on.call(request).await?;
         Ok(Sale::resumed(name))
     };
     let harmless = [Reason::SaleNotPaused, Reason::PerformanceCancelled];
@@ -59,7 +59,7 @@ pub(crate) async fn cancel(
     confirm(manner, &format!("End the sale of {} permanently and refund the buyers?", target.describe()))?;
     let cancel = async |name: &str| {
         let request = CancelPerformanceRequest { name: name.to_owned(), reason: reason.clone() };
-        Ok(Cancellation::new(name, on.admin().cancel_performance(on.quick(request)).await?.into_inner()))
+        Ok(Cancellation::new(name, on.call(request).await?))
     };
     let mut outcome = Ok(());
     for cancelled in target.change_each(manner.output, &[], cancel).await? {

@@ -33,7 +33,7 @@ pub(super) async fn read_door(on: &Node, performance: &str) -> Result<(DoorStatu
     let venue = read_performance(on, performance).await?.venue;
     let zone = VenueZones::default().read(on, &venue).await?;
     let request = GetDoorStatusRequest { performance: performance.to_owned() };
-    Ok((on.check_ins().get_door_status(on.quick(request)).await?.into_inner(), zone))
+    Ok((on.call(request).await?, zone))
 }
 
 pub(super) async fn pass_tickets(
@@ -64,7 +64,7 @@ pub(super) async fn pass_tickets(
         ..Default::default()
     });
     let request = CheckInRequest { performance, scans: scans.collect() };
-    let answer = call_until_known(async || on.check_ins().check_in(on.quick(request.clone())).await).await;
+    let answer = call_until_known(on, &request).await;
     if answer.as_ref().is_err_and(is_outcome_unknown) {
         let command = format!("earlybirdctl door scans {}", short(&request.performance));
         eprintln!("The scans may have been recorded. Check with `{command}` before you repeat the command.");
@@ -92,7 +92,7 @@ pub(super) async fn list_scans(
         None => None,
     };
     let request = ListCheckInsRequest { parent, conflicts_only, seat, ..Default::default() };
-    let scans = read_first(rows, async |size, token| read_page(on, &request, size, token).await).await?;
+    let scans = read_first(on, rows, request.clone()).await?;
     let (status, zone) = read_door(on, &request.parent).await?;
     let none = if conflicts_only { "no conflicts" } else { "no scans" };
     output.print(&ScanRow::list(scans, &status.scanners, &zone, none))
@@ -113,8 +113,7 @@ pub(super) async fn undo_scan(on: &Node, manner: Manner, door: AtDoor<ScanChoice
     };
     confirm(manner, &format!("Undo {}?", escape_controls(&subject)))?;
     let request = UndoCheckInRequest { performance, scan_id };
-    let scan =
-        call_until_known(async || on.check_ins().undo_check_in(on.quick(request.clone())).await).await?;
+    let scan = call_until_known(on, &request).await?;
     manner.output.print(&ScanRow::list(vec![scan], &status.scanners, &zone, ""))
 }
 
@@ -122,7 +121,7 @@ pub(super) async fn undo_scan(on: &Node, manner: Manner, door: AtDoor<ScanChoice
 async fn find_last_passage(on: &Node, performance: &str, seat: u32) -> Result<RecordedScan, Failure> {
     let request =
         ListCheckInsRequest { parent: performance.to_owned(), seat: Some(seat), ..Default::default() };
-    let scans = read_all(async |size, token| read_page(on, &request, size, token).await).await?;
+    let scans = read_all(on, request).await?;
     let has_passed = |scan: &RecordedScan| {
         scan.verdict() == Verdict::Valid && scan.conflict() == Conflict::Unspecified && !scan.undone
     };
@@ -130,15 +129,4 @@ async fn find_last_passage(on: &Node, performance: &str, seat: u32) -> Result<Re
         .into_iter()
         .find(has_passed)
         .ok_or_else(|| Failure::failed("the ticket has no entry or exit to undo"))
-}
-
-async fn read_page(
-    on: &Node,
-    request: &ListCheckInsRequest,
-    page_size: i32,
-    page_token: String,
-) -> Result<(Vec<RecordedScan>, String), Failure> {
-    let request = ListCheckInsRequest { page_size, page_token, ..request.clone() };
-    let page = on.check_ins().list_check_ins(on.quick(request)).await?.into_inner();
-    Ok((page.scans, page.next_page_token))
 }

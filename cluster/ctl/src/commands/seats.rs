@@ -9,6 +9,7 @@ use tonic_types::StatusExt as _;
 use uuid::Uuid;
 
 use super::catalog::read_performance;
+use super::pages::read_all;
 use super::target::Target;
 use crate::cli::{Manner, SeatChoice};
 use crate::confirm::confirm;
@@ -39,7 +40,7 @@ pub(crate) async fn block(
             seats: seats.iter().map(|seat| seat.seat).collect(),
             request_id: Uuid::new_v4().to_string(),
         };
-        let blocked = on.admin().block_seats(on.quick(request)).await;
+        let blocked = on.call(request).await;
         blocked.map_err(|status| name_seats(status, seats))?;
         Ok(ChosenSeats::blocked(performance, seats))
     };
@@ -61,7 +62,7 @@ pub(crate) async fn unblock(
             seats: seats.iter().map(|seat| seat.seat).collect(),
             request_id: Uuid::new_v4().to_string(),
         };
-        let unblocked = on.admin().unblock_seats(on.quick(request)).await;
+        let unblocked = on.call(request).await;
         unblocked.map_err(|status| name_seats(status, seats))?;
         Ok(ChosenSeats::unblocked(performance, seats))
     };
@@ -103,16 +104,7 @@ pub(super) fn explain_no_seat(performance: &str, all: &[Seat], choice: &SeatChoi
 
 /// All seats of a venue.
 pub(super) async fn read_seats(on: &Node, venue: String) -> Result<Vec<Seat>, Failure> {
-    let mut request = ListSeatsRequest { parent: venue, page_size: PAGE_SIZE, ..Default::default() };
-    let mut seats = Vec::new();
-    loop {
-        let page = on.catalog().list_seats(on.quick(request.clone())).await?.into_inner();
-        seats.extend(page.seats);
-        if page.next_page_token.is_empty() {
-            return Ok(seats);
-        }
-        request.page_token = page.next_page_token;
-    }
+    read_all(on, ListSeatsRequest { parent: venue, page_size: PAGE_SIZE, ..Default::default() }).await
 }
 
 /// A refusal with the seats that it is about, as people know them.

@@ -35,7 +35,7 @@ pub(super) async fn sell(on: &Node, manner: Manner, terms: SaleTerms) -> Result<
                 buyer_id: hold.buyer_id,
                 request_id: Uuid::new_v4().to_string(),
             };
-            match on.seating().release_hold(on.quick(request)).await {
+            match on.call(request).await {
                 Ok(_) => eprintln!("Nothing was sold, and the hold was released."),
                 Err(status) => eprintln!("The hold was not released: {}", Failure::from(status)),
             }
@@ -88,7 +88,7 @@ async fn hold_seats(
             box_office: true,
             ..Default::default()
         };
-        call_until_known(async || on.seating().hold_best_available(on.quick(request.clone())).await).await
+        call_until_known(on, &request).await
     } else {
         let request = HoldSeatsRequest {
             performance,
@@ -99,7 +99,7 @@ async fn hold_seats(
             box_office: true,
             ..Default::default()
         };
-        call_until_known(async || on.seating().hold_seats(on.quick(request.clone())).await).await
+        call_until_known(on, &request).await
     };
     held.map_err(|status| counter.explain(status, choice))
 }
@@ -120,8 +120,8 @@ async fn sell_hold(
         tickets,
         ..Default::default()
     };
-    let quote = on.coupons().quote_price(on.quick(request.clone())).await;
-    let quote = quote.map_err(|status| name_seats(status, counter.seats.all()))?.into_inner();
+    let quote = on.call(request.clone()).await;
+    let quote = quote.map_err(|status| name_seats(status, counter.seats.all()))?;
     let (channel, way) = if terms.cash {
         (SalesChannel::BoxOfficeCash, "in cash")
     } else {
@@ -148,7 +148,7 @@ async fn sell_hold(
         reference: terms.reference.clone(),
         request_id: Uuid::new_v4().to_string(),
     };
-    let sold = call_until_known(async || on.box_office().sell_hold(on.quick(request.clone())).await).await;
+    let sold = call_until_known(on, &request).await;
     Ok(sold.inspect_err(|status| counter.warn_if_unknown(status, &hold.buyer_id))?)
 }
 
@@ -162,5 +162,5 @@ async fn claim_coupon(on: &Node, terms: &SaleTerms, buyer: &str) -> Result<Strin
         performance: terms.seats.performance.clone(),
         ..Default::default()
     };
-    Ok(call_until_known(async || on.coupons().claim_coupon(on.quick(request.clone())).await).await?.name)
+    Ok(call_until_known(on, &request).await?.name)
 }

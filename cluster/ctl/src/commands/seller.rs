@@ -27,11 +27,9 @@ pub(super) async fn seller(on: &Node, output: Output, mut given: SellerFields) -
     }
     if let Some(file) = given.logo.as_mut().filter(|file| !file.is_empty()) {
         let content = read_bytes(Path::new(file), PICTURE_BYTES_MAX).map_err(Failure::usage)?;
-        let uploaded = on.catalog().upload_picture(on.patient(UploadPictureRequest { content })).await;
-        *file = uploaded
-            .map_err(|status| Failure::failed(format!("{file}: {}", Failure::from(status))))?
-            .into_inner()
-            .name;
+        let uploaded = on.call_patiently(UploadPictureRequest { content }).await;
+        *file =
+            uploaded.map_err(|status| Failure::failed(format!("{file}: {}", Failure::from(status))))?.name;
     }
     let mut paths = Vec::from_iter(given.birthday_mail.map(|_| "birthday_mail".to_owned()));
     let mut take = |path: &str, value: Option<String>| {
@@ -53,17 +51,14 @@ pub(super) async fn seller(on: &Node, output: Output, mut given: SellerFields) -
         etag: String::new(),
     };
     let stored = if paths.is_empty() {
-        on.catalog()
-            .get_seller(on.quick(GetSellerRequest { organiser: seller.organiser, as_shown: false }))
-            .await?
-            .into_inner()
+        on.call(GetSellerRequest { organiser: seller.organiser, as_shown: false }).await?
     } else {
         let request = UpdateSellerRequest {
             seller: Some(seller),
             update_mask: Some(FieldMask { paths }),
             request_id: Uuid::new_v4().to_string(),
         };
-        call_until_known(async || on.catalog().update_seller(on.quick(request.clone())).await).await?
+        call_until_known(on, &request).await?
     };
     output.print(&SellerProfile::from(stored))
 }

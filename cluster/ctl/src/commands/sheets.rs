@@ -14,8 +14,8 @@ pub(super) async fn cash_up(on: &Node, output: Output, period: Period, is_csv: b
     let period = period.or_today();
     let time_zone = choose_zone(on, &period, &[]).await?;
     let (from_time, to_time) = period.bounds(&time_zone)?.unzip();
-    let request = on.patient(GetCashUpRequest { from_time, to_time, time_zone, ..Default::default() });
-    let answer = on.box_office().get_cash_up(request).await?.into_inner();
+    let answer =
+        on.call_patiently(GetCashUpRequest { from_time, to_time, time_zone, ..Default::default() }).await?;
     let sheet = CashUpSheet::new(&answer);
     if is_csv { print_csv(&sheet.lines) } else { output.print(&sheet) }?;
     require_whole(&answer.damaged_orders)
@@ -23,13 +23,10 @@ pub(super) async fn cash_up(on: &Node, output: Output, period: Period, is_csv: b
 
 pub(super) async fn settlement(on: &Node, output: Output, typed: &str, is_csv: bool) -> Result<(), Failure> {
     let (Target::Performance(name) | Target::Show { name, .. }) = Target::find(on, typed).await?;
-    let mut payments = on.payments().max_decoding_message_size(usize::MAX);
-    let mut answer =
-        payments.get_settlement_sheet(on.patient(GetSettlementSheetRequest { name })).await?.into_inner();
+    let mut answer = on.call_patiently(GetSettlementSheetRequest { name }).await?;
     answer.dates.sort_by(|one, other| one.performance.cmp(&other.performance));
     for date in &mut answer.dates {
-        let request = on.patient(GetDoorStatusRequest { performance: date.performance.clone() });
-        let door = on.check_ins().get_door_status(request).await?.into_inner();
+        let door = on.call_patiently(GetDoorStatusRequest { performance: date.performance.clone() }).await?;
         date.attendance = door.inside + door.exited;
     }
     let damaged: Vec<String> = answer.dates.iter().flat_map(|date| date.damaged_orders.clone()).collect();

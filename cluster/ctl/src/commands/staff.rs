@@ -23,7 +23,7 @@ pub(super) async fn staff(on: &Node, manner: Manner, command: StaffCommand) -> R
                 console_url,
                 language: String::new(),
             };
-            vec![on.staff().invite_staff(on.quick(request)).await?.into_inner()]
+            vec![on.call(request).await?]
         }
         StaffCommand::List => list_accounts(on).await?,
         StaffCommand::Remove { account: name } => {
@@ -37,17 +37,14 @@ pub(super) async fn staff(on: &Node, manner: Manner, command: StaffCommand) -> R
                 format!(", and revoke its keys {}", keys.join(", "))
             };
             confirm(manner, &format!("Remove {}{loss}?", id_of(&name)))?;
-            let mut account =
-                on.staff().remove_staff(on.patient(RemoveStaffRequest { name })).await?.into_inner();
+            let mut account = on.call_patiently(RemoveStaffRequest { name }).await?;
             warn_of_remaining(account.remaining_access.take());
             vec![account]
         }
     };
-    manner
-        .output
-        .print(&Listing::new(accounts.into_iter().map(StaffRow::from).collect(), "no staff accounts"))
+    manner.output.print(&Listing::<StaffRow>::of(accounts, "no staff accounts"))
 }
 
 async fn list_accounts(on: &Node) -> Result<Vec<StaffAccount>, Failure> {
-    Ok(on.staff().list_staff(on.quick(ListStaffRequest {})).await?.into_inner().accounts)
+    Ok(on.call(ListStaffRequest {}).await?.accounts)
 }

@@ -1,12 +1,13 @@
 //! Adds a suggestion to the error about a performance, show, campaign or node that does not exist.
 
 use earlybird_proto::Reason;
-use earlybird_proto::v1::{GetClusterRequest, ListCampaignsRequest, SearchShowsRequest};
+use earlybird_proto::v1::{
+    GetClusterRequest, ListCampaignsRequest, ListWaitingRoomsRequest, SearchShowsRequest,
+};
 use prost_types::Timestamp;
 
 use super::catalog::read_performances;
 use super::pages::read_all;
-use super::waiting_rooms;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names::WAITING_ROOMS;
@@ -67,19 +68,15 @@ async fn read_ids(on: &Node, collection: &str) -> Result<Vec<String>, Failure> {
             [search_shows(on, None).await?, search_shows(on, Some(Timestamp::default())).await?].concat()
         }
         "campaigns" => {
-            read_all(async |page_size, page_token| {
-                let request = on.quick(ListCampaignsRequest { page_size, page_token });
-                let page = on.coupons().list_campaigns(request).await?.into_inner();
-                Ok((page.campaigns.into_iter().map(|found| found.name).collect(), page.next_page_token))
-            })
-            .await?
+            let campaigns = read_all(on, ListCampaignsRequest::default()).await?;
+            campaigns.into_iter().map(|found| found.name).collect()
         }
         "waitingRooms" => {
-            let rooms = read_all(async |size, token| waiting_rooms::read_page(on, size, token).await).await?;
+            let rooms = read_all(on, ListWaitingRoomsRequest::default()).await?;
             rooms.into_iter().map(|found| found.name).collect()
         }
         _ => {
-            let cluster = on.cluster().get_cluster(on.quick(GetClusterRequest {})).await?.into_inner();
+            let cluster = on.call(GetClusterRequest {}).await?;
             cluster.nodes.into_iter().map(|node| node.name).collect()
         }
     };
@@ -87,10 +84,6 @@ async fn read_ids(on: &Node, collection: &str) -> Result<Vec<String>, Failure> {
 }
 
 async fn search_shows(on: &Node, from_time: Option<Timestamp>) -> Result<Vec<String>, Failure> {
-    read_all(async |_, page_token| {
-        let request = SearchShowsRequest { from_time, page_size: 100, page_token, ..Default::default() };
-        let page = on.shows().search_shows(on.quick(request)).await?.into_inner();
-        Ok((page.shows.into_iter().map(|show| show.name).collect(), page.next_page_token))
-    })
-    .await
+    let shows = read_all(on, SearchShowsRequest { from_time, page_size: 100, ..Default::default() }).await?;
+    Ok(shows.into_iter().map(|show| show.name).collect())
 }

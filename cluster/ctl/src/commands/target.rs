@@ -126,7 +126,7 @@ impl<T: Shown> Shown for Outcomes<T> {
 }
 
 async fn read_show(on: &Node, name: String) -> Result<Show, Failure> {
-    Ok(on.shows().get_show(on.quick(GetShowRequest { name })).await?.into_inner())
+    Ok(on.call(GetShowRequest { name }).await?)
 }
 
 /// The performances of several targets that must exist, each once and sorted.

@@ -6,7 +6,7 @@ use std::io::Write as _;
 use data_encoding::BASE32_NOPAD;
 use earlybird_proto::Reason;
 use earlybird_proto::v1::{
-    GetTicketsPdfRequest, IssuedTicket, ListTicketKeysRequest, ListTicketsRequest, ReissueTicketRequest,
+    GetTicketsPdfRequest, ListTicketKeysRequest, ListTicketsRequest, ReissueTicketRequest,
     RotateTicketKeyRequest, TicketKey,
 };
 use uuid::Uuid;
@@ -33,8 +33,7 @@ pub(super) async fn tickets(on: &Node, manner: Manner, command: TicketsCommand) 
                 with_names: true,
                 ..Default::default()
             };
-            let tickets = read_first(rows, async |size, token| read_page(on, &request, size, token).await);
-            manner.output.print(&TicketTable::new(tickets.await?))
+            manner.output.print(&TicketTable::new(read_first(on, rows, request).await?))
         }
         TicketsCommand::Reissue { performance, label } => {
             let seat = find_single_seat(on, &performance, &label).await?;
@@ -42,8 +41,7 @@ pub(super) async fn tickets(on: &Node, manner: Manner, command: TicketsCommand) 
                 format!("Void the code of {label} in {}, and issue a new one?", short(&performance));
             confirm(manner, &question)?;
             let request = ReissueTicketRequest { performance, seat, request_id: Uuid::new_v4().to_string() };
-            let ticket =
-                call_until_known(async || on.tickets().reissue_ticket(on.quick(request.clone())).await);
+            let ticket = call_until_known(on, &request);
             let ticket = ticket.await.map_err(|status| match Failure::from(status) {
                 // The node's message has the seat's index, which people do not know.
                 Failure::NotFound(reason @ Reason::TicketNotFound, _) => {
@@ -59,7 +57,7 @@ pub(super) async fn tickets(on: &Node, manner: Manner, command: TicketsCommand) 
                 order,
                 language: language.unwrap_or_default(),
             };
-            let pdf = on.tickets().get_tickets_pdf(on.quick(request)).await?.into_inner();
+            let pdf = on.call(request).await?;
             let file = file.unwrap_or_else(|| pdf.file_name.replace('/', "-").into());
             let saved = File::create_new(&file).and_then(|mut created| created.write_all(&pdf.content));
             saved.map_err(|error| Failure::failed(format!("cannot write {}: {error}", file.display())))?;
@@ -69,8 +67,8 @@ pub(super) async fn tickets(on: &Node, manner: Manner, command: TicketsCommand) 
             })
         }
         TicketsCommand::Keys => {
-            let listed = on.tickets().list_ticket_keys(on.quick(ListTicketKeysRequest {})).await?;
-            print_keys(manner.output, listed.into_inner().keys)
+            let listed = on.call(ListTicketKeysRequest {}).await?;
+            print_keys(manner.output, listed.keys)
         }
         TicketsCommand::RotateKey { start_after } => {
             let request = RotateTicketKeyRequest {
@@ -83,15 +81,14 @@ pub(super) async fn tickets(on: &Node, manner: Manner, command: TicketsCommand) 
             };
             let delay = humantime::format_duration(start_after);
             confirm(manner, &format!("Add a signing key for all performances, which starts in {delay}?"))?;
-            let key =
-                call_until_known(async || on.tickets().rotate_ticket_key(on.quick(request.clone())).await);
+            let key = call_until_known(on, &request);
             print_keys(manner.output, vec![key.await?])
         }
     }
 }
 
 fn print_keys(output: Output, keys: Vec<TicketKey>) -> Result<(), Failure> {
-    output.print(&Listing::new(keys.into_iter().map(TicketKeyRow::from).collect(), "no keys"))
+    output.print(&Listing::<TicketKeyRow>::of(keys, "no keys"))
 }
 
 pub(super) async fn find_single_seat(on: &Node, performance: &str, label: &str) -> Result<u32, Failure> {
@@ -111,26 +108,8 @@ pub(super) async fn find_code(on: &Node, performance: &str, typed: &str) -> Resu
     // The node signs each code that it lists, so only the codes of one order are read.
     let all =
         ListTicketsRequest { parent: performance.to_owned(), without_codes: true, ..Default::default() };
-    let ticket = read_tickets(on, all).await?.into_iter().find(|ticket| ticket.seat == seat);
+    let ticket = read_all(on, all).await?.into_iter().find(|ticket| ticket.seat == seat);
     let of_order = ListTicketsRequest { parent: ticket.ok_or_else(unknown)?.order, ..Default::default() };
-    let is_valid = read_tickets(on, of_order).await?.iter().any(|ticket| ticket.code == code);
+    let is_valid = read_all(on, of_order).await?.iter().any(|ticket| ticket.code == code);
     is_valid.then_some(seat).ok_or_else(unknown)
-}
-
-pub(super) async fn read_tickets(
-    on: &Node,
-    request: ListTicketsRequest,
-) -> Result<Vec<IssuedTicket>, Failure> {
-    read_all(async |size, token| read_page(on, &request, size, token).await).await
-}
-
-async fn read_page(
-    on: &Node,
-    request: &ListTicketsRequest,
-    page_size: i32,
-    page_token: String,
-) -> Result<(Vec<IssuedTicket>, String), Failure> {
-    let request = ListTicketsRequest { page_size, page_token, ..request.clone() };
-    let page = on.tickets().list_tickets(on.quick(request)).await?.into_inner();
-    Ok((page.tickets, page.next_page_token))
 }

@@ -56,7 +56,7 @@ pub(crate) async fn drain(on: &Node, manner: Manner, name: String, pace: Pace) -
 
 async fn read_plan(on: &Node, limit: MoveLimit) -> Result<Plan, Failure> {
     let request = PlanRebalanceRequest { max_moves: max_moves(limit) };
-    Ok(on.cluster().plan_rebalance(on.quick(request)).await?.into_inner().into())
+    Ok(on.call(request).await?.into())
 }
 
 /// As many as it takes is 0 for the API.

@@ -25,7 +25,7 @@ pub(super) async fn waiting_rooms(
     let output = manner.output;
     match command {
         WaitingRoomsCommand::List(rows) => {
-            let rooms = read_first(rows, async |size, token| read_page(on, size, token).await).await?;
+            let rooms = read_first(on, rows, ListWaitingRoomsRequest::default()).await?;
             let rows = rooms.into_iter().map(RoomRow::from).collect();
             output.print(&Listing::new(rows, "no waiting rooms; a sale file creates them"))
         }
@@ -50,26 +50,15 @@ pub(super) async fn waiting_rooms(
         WaitingRoomsCommand::Delete(RoomChoice { room }) => {
             confirm(manner, &format!("Delete {} with its queue and its draw for good?", id_of(&room)))?;
             let request = DeleteWaitingRoomRequest { name: room.clone() };
-            on.waiting_rooms().delete_waiting_room(on.quick(request)).await?;
+            on.call(request).await?;
             output.print(&DeletedRoom { name: room })
         }
     }
 }
 
-pub(super) async fn read_page(
-    on: &Node,
-    page_size: i32,
-    page_token: String,
-) -> Result<(Vec<WaitingRoom>, String), Failure> {
-    let request = ListWaitingRoomsRequest { page_size, page_token };
-    let page = on.waiting_rooms().list_waiting_rooms(on.quick(request)).await?.into_inner();
-    Ok((page.waiting_rooms, page.next_page_token))
-}
-
 pub(super) async fn read_status(on: &Node, room: &str) -> Result<WaitingRoomStatus, Failure> {
     let request = GetWaitingRoomStatusRequest { name: room.to_owned() };
-    let call = async || on.waiting_rooms().get_waiting_room_status(on.quick(request.clone())).await;
-    Ok(call_until_known(call).await?)
+    Ok(call_until_known(on, &request).await?)
 }
 
 async fn update(
@@ -81,8 +70,7 @@ async fn update(
 ) -> Result<(), Failure> {
     let update_mask = Some(FieldMask { paths: vec![field.to_owned()] });
     let request = UpdateWaitingRoomRequest { name, waiting_room: Some(values), update_mask };
-    let call = async || on.waiting_rooms().update_waiting_room(on.quick(request.clone())).await;
-    output.print(&RoomRow::from(call_until_known(call).await?))
+    output.print(&RoomRow::from(call_until_known(on, &request).await?))
 }
 
 async fn admit(
@@ -98,13 +86,12 @@ async fn admit(
     };
     confirm(manner, &format!("Admit {buyer_id} to {}, ahead of the queue?", short(&performance)))?;
     let request = AdmitBuyerRequest { name, buyer_id, performance };
-    let call = async || on.waiting_rooms().admit_buyer(on.quick(request.clone())).await;
-    manner.output.print(&AdmittedBuyer::from(call_until_known(call).await?))
+    manner.output.print(&AdmittedBuyer::from(call_until_known(on, &request).await?))
 }
 
 async fn find_only_performance(on: &Node, name: &str) -> Result<String, Failure> {
     let request = GetWaitingRoomRequest { name: name.to_owned() };
-    let room = on.waiting_rooms().get_waiting_room(on.quick(request)).await?.into_inner();
+    let room = on.call(request).await?;
     match room.performances.as_slice() {
         [only] => Ok(only.clone()),
         [] => Err(Failure::failed(format!("no performance names the waiting room {}", id_of(name)))),
@@ -121,8 +108,7 @@ async fn draw_locally(on: &Node, manner: Manner, name: String) -> Result<(), Fai
         &format!("Draw the numbers of {} locally? Buyers cannot verify this draw.", id_of(&name)),
     )?;
     let request = DrawLocallyRequest { name };
-    let draw =
-        call_until_known(async || on.waiting_rooms().draw_locally(on.quick(request.clone())).await).await?;
+    let draw = call_until_known(on, &request).await?;
     if draw.beacon.is_some() {
         eprintln!("The beacon's draw was complete already, so nothing was changed.");
     }

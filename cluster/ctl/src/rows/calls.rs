@@ -3,15 +3,10 @@
 use earlybird_proto::v1::AdminCall;
 use serde::Serialize;
 
-use crate::output::{Row, Shown, table};
-
-/// Calls, the latest first.
-#[derive(Debug, Serialize)]
-#[serde(transparent)]
-pub(crate) struct Calls(Vec<CallRow>);
+use crate::output::Row;
 
 #[derive(Debug, Serialize)]
-struct CallRow {
+pub(crate) struct CallRow {
     /// RFC 3339, in UTC.
     call_time: String,
     /// Empty if the node checks no tokens.
@@ -22,17 +17,16 @@ struct CallRow {
     outcome: String,
 }
 
-impl FromIterator<AdminCall> for Calls {
-    fn from_iter<I: IntoIterator<Item = AdminCall>>(calls: I) -> Self {
-        let row = |call: AdminCall| CallRow {
+impl From<AdminCall> for CallRow {
+    fn from(call: AdminCall) -> Self {
+        Self {
             call_time: call.call_time.map(|time| time.to_string()).unwrap_or_default(),
             caller: call.caller,
             address: call.address,
             method: call.method,
             request: call.request,
             outcome: call.outcome,
-        };
-        Self(calls.into_iter().map(row).collect())
+        }
     }
 }
 
@@ -46,15 +40,10 @@ impl Row for CallRow {
     }
 }
 
-impl Shown for Calls {
-    fn text(&self) -> String {
-        table(&self.0, "nothing was changed yet")
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::output::{Listing, Shown};
 
     #[test]
     fn people_see_who_did_what() {
@@ -68,7 +57,7 @@ mod tests {
         };
         let unknown =
             AdminCall { caller: String::new(), outcome: "SEAT_NOT_FREE".to_owned(), ..call.clone() };
-        let calls: Calls = [call, unknown].into_iter().collect();
+        let calls = Listing::<CallRow>::of(vec![call, unknown], "");
         assert_eq!(
             calls.text(),
             "\

@@ -45,7 +45,7 @@ mod waiting_rooms;
 pub(crate) use allotments::{AllotmentRow, ReleasedAllotment};
 pub(crate) use audit::Audit;
 pub(crate) use ballots::{BallotFigures, BallotRow};
-pub(crate) use calls::Calls;
+pub(crate) use calls::CallRow;
 pub(crate) use changes::Changes;
 pub(crate) use codes::{CodeImport, CodeRow, write_codes_csv};
 pub(crate) use contacts::{ContactRow, DuplicateRow, ErasureRow, OrderContactRow};
@@ -62,7 +62,7 @@ pub(crate) use members::MemberImport;
 #[cfg(test)]
 pub(crate) use nodes::tests::view as sample_view;
 pub(crate) use nodes::{NodeRow, Status};
-pub(crate) use orders::Orders;
+pub(crate) use orders::OrderRow;
 pub(crate) use performances::{PerformanceRow, Publication};
 pub(crate) use placements::{Placements, Route};
 pub(crate) use postponed::Postponed;

@@ -5,15 +5,10 @@ use earlybird_text::money::format_amount;
 use serde::Serialize;
 
 use crate::names::short_order;
-use crate::output::{Row, Shown, table};
-
-/// Orders, the latest first.
-#[derive(Debug, Serialize)]
-#[serde(transparent)]
-pub(crate) struct Orders(Vec<OrderRow>);
+use crate::output::Row;
 
 #[derive(Debug, Serialize)]
-pub(super) struct OrderRow {
+pub(crate) struct OrderRow {
     /// `performances/{performance}/orders/{order}`.
     name: String,
     buyer_id: String,
@@ -58,12 +53,6 @@ impl From<Order> for OrderRow {
     }
 }
 
-impl FromIterator<Order> for Orders {
-    fn from_iter<I: IntoIterator<Item = Order>>(orders: I) -> Self {
-        Self(orders.into_iter().map(OrderRow::from).collect())
-    }
-}
-
 impl Row for OrderRow {
     const HEADER: &'static [&'static str] =
         &["order", "buyer", "state", " seats", " paid", " back", "currency", "time", "name", "booking"];
@@ -84,17 +73,12 @@ impl Row for OrderRow {
     }
 }
 
-impl Shown for Orders {
-    fn text(&self) -> String {
-        table(&self.0, "no orders")
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use earlybird_proto::v1::order::State;
 
     use super::*;
+    use crate::output::{Listing, Shown};
 
     #[test]
     fn table_has_major_units_and_no_terminal_controls() {
@@ -104,7 +88,7 @@ mod tests {
             currency_code: "USD".into(),
             ..Default::default()
         };
-        let orders: Orders = [order].into_iter().collect();
+        let orders = Listing::<OrderRow>::of(vec![order], "");
         assert!(orders.text().contains("┆ 25.50 ┆ 0.00 ┆ USD"), "{}", orders.text());
         assert!(orders.text().contains(r"┆ a\u{1b}[2J\nb ┆"), "{}", orders.text());
         assert_eq!(serde_json::to_value(&orders).unwrap()[0]["amount_minor"], 2_550);
@@ -125,7 +109,7 @@ mod tests {
             create_time: Some(prost_types::Timestamp { seconds: 1_800_000_000, nanos: 0 }),
             ..Default::default()
         };
-        let orders: Orders = [order].into_iter().collect();
+        let orders = Listing::<OrderRow>::of(vec![order], "");
         assert_eq!(
             orders.text(),
             "\

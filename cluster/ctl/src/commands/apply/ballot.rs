@@ -20,7 +20,7 @@ pub(super) async fn compare_ballot<'f>(
 ) -> Result<WantedBallot<'f>, Failure> {
     let name = of_ballot(&section.id);
     let request = GetBallotRequest { name: name.clone(), with_payments: false };
-    let present = review.take_found(section, on.ballots().get_ballot(on.quick(request)).await)?;
+    let present = review.take_found(section, on.call(request).await)?;
     let (exists, before) = (present.is_some(), present.unwrap_or_default());
     let mut base = before.clone();
     if !exists {
@@ -72,12 +72,10 @@ pub(super) async fn put_ballot(on: &Node, ballot: WantedBallot<'_>) -> Result<()
 async fn send_ballot(on: &Node, wanted: &WantedBallot<'_>, validate_only: bool) -> Result<(), Status> {
     let (name, ballot) = (wanted.name.clone(), Some(wanted.wanted.clone()));
     if !wanted.exists {
-        on.ballots().create_ballot(on.quick(CreateBallotRequest { name, ballot, validate_only })).await?;
+        on.call(CreateBallotRequest { name, ballot, validate_only }).await?;
     } else if !wanted.changes.is_empty() {
         let update_mask = Some(mask(&wanted.changes));
-        on.ballots()
-            .update_ballot(on.quick(UpdateBallotRequest { name, ballot, update_mask, validate_only }))
-            .await?;
+        on.call(UpdateBallotRequest { name, ballot, update_mask, validate_only }).await?;
     }
     Ok(())
 }

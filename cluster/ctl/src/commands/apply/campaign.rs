@@ -38,7 +38,7 @@ pub(super) async fn compare_campaign<'f>(
 ) -> Result<WantedCampaign<'f>, Failure> {
     let name = of_campaign(&section.id);
     let request = GetCampaignRequest { name: name.clone() };
-    let present = review.take_found(section, on.coupons().get_campaign(on.quick(request)).await)?;
+    let present = review.take_found(section, on.call(request).await)?;
     let (exists, before) = (present.is_some(), present.unwrap_or_default());
     let mut base = before.clone();
     if !exists {
@@ -99,7 +99,7 @@ pub(super) async fn validate_campaign(
             .map(|one| Campaign { performances: Vec::new(), ..name(one) })
             .collect(),
     };
-    review.take_verdict(campaign.section, on.coupons().validate_campaign(on.quick(request)).await.map(drop))
+    review.take_verdict(campaign.section, on.call(request).await.map(drop))
 }
 
 pub(super) async fn put_campaign(on: &Node, campaign: WantedCampaign<'_>) -> Result<(), Failure> {
@@ -110,10 +110,10 @@ pub(super) async fn put_campaign(on: &Node, campaign: WantedCampaign<'_>) -> Res
     let (campaign, request_id) = (Some(wanted), request_id());
     let put = if exists {
         let request = UpdateCampaignRequest { campaign, update_mask: Some(mask(&changes)), request_id };
-        on.coupons().update_campaign(on.quick(request)).await
+        on.call(request).await
     } else {
         let request = CreateCampaignRequest { campaign_id: section.id.clone(), campaign, request_id };
-        on.coupons().create_campaign(on.quick(request)).await
+        on.call(request).await
     };
     put.map(drop).map_err(|status| late_refusal(section, status))
 }

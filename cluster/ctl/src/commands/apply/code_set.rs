@@ -94,10 +94,7 @@ async fn validate_codes(
             creation: Some(CreateAccessCodesRequest { codes: codes.to_vec(), ..wanted.clone() }),
             planned_codes: codes.iter().filter(|code| planned.contains(&folded_key(code))).cloned().collect(),
         };
-        review.take_verdict(
-            section,
-            on.access_codes().validate_access_codes(on.patient(request)).await.map(drop),
-        )?;
+        review.take_verdict(section, on.call_patiently(request).await.map(drop))?;
     }
     Ok(())
 }

@@ -69,7 +69,7 @@ fn find_run(name: &str) -> Option<&str> {
 
 pub(super) async fn read_counts(on: &Node, name: &str) -> Result<SeatCounts, Failure> {
     let request = GetSeatMapRequest { performance: name.to_owned() };
-    Ok(on.seating().get_seat_map(on.quick(request)).await?.into_inner().counts.unwrap_or_default())
+    Ok(on.call(request).await?.counts.unwrap_or_default())
 }
 
 /// Warns if buyers have orders for a date that gets another start.

@@ -89,8 +89,8 @@ impl HostVenues {
     ) -> Result<Venue, Failure> {
         if !self.by_name.contains_key(&wanted.venue) {
             let request = GetVenueRequest { name: wanted.venue.clone() };
-            match on.catalog().get_venue(on.quick(request)).await {
-                Ok(found) => drop(self.by_name.insert(wanted.venue.clone(), found.into_inner())),
+            match on.call(request).await {
+                Ok(found) => drop(self.by_name.insert(wanted.venue.clone(), found)),
                 Err(status)
                     if matches!(
                         status.code(),
@@ -128,7 +128,7 @@ pub(super) async fn compare_performance<'f>(
 ) -> Result<(WantedPerformance<'f>, Vec<FieldChange>), Failure> {
     let name = of_performance(&section.id);
     let request = GetPerformanceRequest { name: name.clone() };
-    let present = review.take_found(section, on.catalog().get_performance(on.quick(request)).await)?;
+    let present = review.take_found(section, on.call(request).await)?;
     let exists = present.is_some();
     let (before, mut wanted) = change_performance(section, &hosts.own_name, present.unwrap_or_default())?;
     let venue = hosts.find(on, section, &wanted, review).await?;
@@ -168,7 +168,7 @@ pub(super) async fn compare_performance<'f>(
             update_mask: exists.then_some(update_mask),
             venue: Some(venue),
         };
-        review.take_verdict(section, on.catalog().validate_performance(on.quick(request)).await.map(drop))?;
+        review.take_verdict(section, on.call(request).await.map(drop))?;
     }
     let is_by_chance = wanted
         .return_policy
@@ -208,7 +208,7 @@ pub(super) async fn put_performance(
             performance: Some(wanted),
             request_id: request_id(),
         };
-        let created = on.catalog().create_performance(on.quick(request)).await;
+        let created = on.call(request).await;
         return created.map(drop).map_err(|status| late_refusal(section, status));
     }
     let update = async |performance: Performance, mut update_mask: FieldMask| {
@@ -220,8 +220,8 @@ pub(super) async fn put_performance(
             update_mask: Some(update_mask),
             request_id: request_id(),
         };
-        let updated = on.admin().update_performance(on.quick(request)).await;
-        updated.map(tonic::Response::into_inner).map_err(|status| late_refusal(section, status))
+        let updated = on.call(request).await;
+        updated.map_err(|status| late_refusal(section, status))
     };
     // It has the etag that was read: what somebody else has changed since then was not shown, and is not overwritten.
     let updated = update(wanted.clone(), mask(&changes)).await?;

@@ -70,9 +70,8 @@ pub(super) async fn check_named_rooms(
 }
 
 pub(super) async fn find_room(on: &Node, name: &str) -> Result<Option<WaitingRoom>, Failure> {
-    match on.waiting_rooms().get_waiting_room(on.quick(GetWaitingRoomRequest { name: name.to_owned() })).await
-    {
-        Ok(found) => Ok(Some(found.into_inner())),
+    match on.call(GetWaitingRoomRequest { name: name.to_owned() }).await {
+        Ok(found) => Ok(Some(found)),
         Err(status) => match status.code() {
             Code::NotFound | Code::InvalidArgument | Code::PermissionDenied | Code::Unimplemented => Ok(None),
             _ => Err(status.into()),

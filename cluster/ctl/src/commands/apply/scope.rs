@@ -49,7 +49,7 @@ pub(super) async fn find_scope(
 }
 
 async fn exists(on: &Node, name: &str) -> Result<bool, Failure> {
-    match on.catalog().get_performance(on.quick(GetPerformanceRequest { name: name.to_owned() })).await {
+    match on.call(GetPerformanceRequest { name: name.to_owned() }).await {
         Ok(_) => Ok(true),
         Err(status)
             if matches!(status.code(), Code::NotFound | Code::InvalidArgument | Code::PermissionDenied) =>

@@ -202,12 +202,7 @@ async fn find_difference(
             page_token,
             ..Default::default()
         };
-        let page = on
-            .catalog()
-            .max_decoding_message_size(usize::MAX)
-            .list_seats(on.quick(request))
-            .await?
-            .into_inner();
+        let page = on.call(request).await?;
         let difference =
             page.seats.iter().find_map(|seat| compare_seat(planned.seat(SeatIndex(seat.seat))?, seat));
         if difference.is_some() || page.next_page_token.is_empty() {

@@ -27,7 +27,7 @@ pub(super) async fn compare_show<'f>(
 ) -> Result<WantedShow<'f>, Failure> {
     let name = of_show(&section.id);
     let request = GetShowRequest { name: name.clone() };
-    let present = review.take_found(section, on.shows().get_show(on.quick(request)).await)?;
+    let present = review.take_found(section, on.call(request).await)?;
     let (exists, before) = (present.is_some(), present.unwrap_or_default());
     let mut wanted = section.change(&before)?;
     if let Some(file) = section.read_picture(POSTER) {
@@ -47,7 +47,7 @@ pub(super) async fn compare_show<'f>(
             is_new: !exists,
             planned_performances: planned.map(|performance| performance.name.clone()).collect(),
         };
-        review.take_verdict(section, on.shows().validate_show(on.quick(request)).await.map(drop))?;
+        review.take_verdict(section, on.call(request).await.map(drop))?;
     }
     Ok(Wanted { section, name, exists, wanted, changes })
 }
@@ -90,9 +90,7 @@ pub(super) async fn put_show(on: &Node, show: WantedShow<'_>) -> Result<(), Fail
     if changes.iter().any(|change| change.field == POSTER)
         && let Some(file) = section.read_picture(POSTER)
     {
-        on.catalog()
-            .upload_picture(on.patient(UploadPictureRequest { content: file.map_err(Failure::usage)? }))
-            .await?;
+        on.call_patiently(UploadPictureRequest { content: file.map_err(Failure::usage)? }).await?;
     }
     let put = if exists {
         // It has the etag that was read, as a performance has.
@@ -101,11 +99,11 @@ pub(super) async fn put_show(on: &Node, show: WantedShow<'_>) -> Result<(), Fail
             update_mask: Some(mask(&changes)),
             request_id: request_id(),
         };
-        on.shows().update_show(on.quick(request)).await
+        on.call(request).await
     } else {
         let request =
             CreateShowRequest { show_id: section.id.clone(), show: Some(wanted), request_id: request_id() };
-        on.shows().create_show(on.quick(request)).await
+        on.call(request).await
     };
     put.map(drop).map_err(|status| late_refusal(section, status))
 }

@@ -88,9 +88,9 @@ async fn read_other_dates(
 ) -> Result<Vec<Performance>, Failure> {
     let (names, mut dates) = (find_room(on, room).await?.unwrap_or_default().performances, Vec::new());
     for name in names.into_iter().filter(|name| performances.iter().all(|date| date.name != *name)) {
-        match on.catalog().get_performance(on.quick(GetPerformanceRequest { name })).await {
+        match on.call(GetPerformanceRequest { name }).await {
             Err(status) if status.code() == Code::NotFound => {}
-            found => dates.push(found?.into_inner()),
+            found => dates.push(found?),
         }
     }
     dates.retain(|date| list_coming_rooms(date).contains(room));
@@ -99,6 +99,6 @@ async fn read_other_dates(
 
 /// The node does not know the settings of shops. With mail, a sign-in is at least possible.
 async fn sends_mail(on: &Node) -> bool {
-    let page = on.mail().list_mail(on.quick(ListMailRequest { page_size: 1, ..Default::default() })).await;
-    page.is_ok_and(|page| !page.get_ref().mail_off)
+    let page = on.call(ListMailRequest { page_size: 1, ..Default::default() }).await;
+    page.is_ok_and(|page| !page.mail_off)
 }

@@ -3,7 +3,7 @@
 use std::error::Error as _;
 
 use prost_types::FieldMask;
-use tonic::{Code, Response, Status};
+use tonic::{Code, Status};
 use uuid::Uuid;
 
 use crate::failure::Failure;
@@ -35,11 +35,11 @@ impl Review {
     pub(super) fn take_found<T>(
         &mut self,
         section: &Section,
-        answer: Result<Response<T>, Status>,
+        answer: Result<T, Status>,
     ) -> Result<Option<T>, Failure> {
         match answer {
             // A stand-in for a wrong id may be the id of another resource.
-            Ok(found) => Ok(Some(found.into_inner()).filter(|_| !section.is_wrong("id"))),
+            Ok(found) => Ok(Some(found).filter(|_| !section.is_wrong("id"))),
             Err(status) if status.code() == Code::NotFound => Ok(None),
             Err(status) if status.code() == Code::PermissionDenied => {
                 section.add_refusal(&mut self.faults, status);

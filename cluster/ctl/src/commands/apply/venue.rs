@@ -33,7 +33,7 @@ pub(super) async fn compare_venue<'f>(
 ) -> Result<WantedVenue<'f>, Failure> {
     let (section, name) = (&file.venue, of_venue(&file.venue.id));
     let request = GetVenueRequest { name: name.clone() };
-    let present = review.take_found(section, on.catalog().get_venue(on.quick(request)).await)?;
+    let present = review.take_found(section, on.call(request).await)?;
     let exists = present.is_some();
     let mut before = present.unwrap_or_else(|| Venue { name: name.clone(), ..Venue::default() });
     let (mut seating_plan, mut new_seats) = (Vec::new(), (!exists).then(Vec::new));
@@ -79,7 +79,7 @@ pub(super) async fn compare_venue<'f>(
             update_mask: Some(update_mask),
             is_new: !exists,
         };
-        review.take_verdict(section, on.catalog().validate_venue(on.quick(request)).await.map(drop))?;
+        review.take_verdict(section, on.call(request).await.map(drop))?;
     }
     if !exists {
         changes.extend(list_new_areas(&standing_areas));
@@ -120,8 +120,8 @@ pub(super) async fn put_venue(on: &Node, venue: WantedVenue<'_>) -> Result<(), F
             header_line: u32::try_from(venue.list_options.header_line.unwrap_or(0))
                 .map_err(Failure::failed)?,
         };
-        let imported = on.catalog().import_venue(on.patient(request)).await;
-        let imported = imported.map_err(|status| late_refusal(section, status))?.into_inner();
+        let imported = on.call_patiently(request).await;
+        let imported = imported.map_err(|status| late_refusal(section, status))?;
         (wanted, changes) = change_venue(section, &imported)?;
     }
     if changes.is_empty() {
@@ -132,6 +132,6 @@ pub(super) async fn put_venue(on: &Node, venue: WantedVenue<'_>) -> Result<(), F
         update_mask: Some(mask(&changes)),
         request_id: request_id(),
     };
-    let updated = on.catalog().update_venue(on.quick(request)).await;
+    let updated = on.call(request).await;
     updated.map(drop).map_err(|status| late_refusal(section, status))
 }

@@ -28,8 +28,7 @@ pub(super) async fn compare_room<'f>(
     review: &mut Review,
 ) -> Result<WantedRoom<'f>, Failure> {
     let name = format!("{WAITING_ROOMS}{}", section.id);
-    let found =
-        on.waiting_rooms().get_waiting_room(on.quick(GetWaitingRoomRequest { name: name.clone() })).await;
+    let found = on.call(GetWaitingRoomRequest { name: name.clone() }).await;
     let present = if found.as_ref().is_err_and(|status| status.code() == Code::Unimplemented) {
         section.add_fault(
             &mut review.faults,
@@ -145,11 +144,9 @@ pub(super) async fn put_room(on: &Node, room: WantedRoom<'_>) -> Result<(), Fail
     let waiting_room = Some(wanted);
     let put = if exists {
         let request = UpdateWaitingRoomRequest { name, waiting_room, update_mask: Some(mask(&changes)) };
-        on.waiting_rooms().update_waiting_room(on.quick(request)).await
+        on.call(request).await
     } else {
-        on.waiting_rooms()
-            .create_waiting_room(on.quick(CreateWaitingRoomRequest { name, waiting_room }))
-            .await
+        on.call(CreateWaitingRoomRequest { name, waiting_room }).await
     };
     put.map(drop).map_err(|status| late_refusal(section, status))
 }

@@ -57,8 +57,7 @@ pub(super) async fn pair_scanner(
     let (mut scanners, mut time_zones) = (Vec::new(), VenueZones::default());
     for (date, request) in dates.iter().zip(requests) {
         let zone = time_zones.read(on, &date.venue).await?;
-        let scanner =
-            call_until_known(async || on.check_ins().create_scanner(on.quick(request.clone())).await).await?;
+        let scanner = call_until_known(on, &request).await?;
         let id = short(&date.name);
         eprintln!("Added scanner {} ({}) to {id}.", scanner.number, escape_controls(&scanner.display_name));
         if date
