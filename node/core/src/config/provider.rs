@@ -26,12 +26,6 @@ pub struct ProviderSettings<'c> {
 }
 
 impl ProviderSettings<'_> {
-    /// Whether there is a key for the house's account.
-    #[must_use]
-    pub fn has_house_key(&self) -> bool {
-        self.secret_key_file.is_some() || self.secret_key.is_some()
-    }
-
     /// The secret key of each account by its organiser. The house's comes first, with an empty name.
     ///
     /// # Errors
