@@ -49,7 +49,7 @@ test("every refusal that the API names for what the seat map calls has words in 
 
 test("every refusal that the API names for what the console calls has words in each language", async () => {
   const sources = await readAll(new URL("../src/console/", import.meta.url), /\.tsx?$/);
-  const names = [...sources.matchAll(/\bapi\.(\w+)\s*\.(\w+)\(/g)].flatMap(([, ...called]) => called.map(name => name[0].toUpperCase() + name.slice(1)));
+  const names = [...sources.matchAll(/\bapi\.(\w+)\s*\.(\w+)/g)].flatMap(([, ...called]) => called.map(name => name[0].toUpperCase() + name.slice(1)));
   const reasons = findRefusals(names, ["SEAT_NOT_FREE", "REFUND_FAILED", "LAST_NODE"]);
   assert.deepEqual(reasons.filter(reason => !REASONS[reason]), []);
 });

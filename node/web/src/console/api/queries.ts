@@ -5,12 +5,16 @@ import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import { ConnectError } from "@connectrpc/connect";
 import { QueryClient, type UseQueryResult, useQuery } from "@tanstack/preact-query";
 import { type Performance, type Venue, VenueSchema } from "../../../api/earlybird/v1/catalog_pb.js";
+import type { Contact } from "../../../api/earlybird/v1/contacts_pb.js";
+import type { SeatCounts } from "../../../api/earlybird/v1/seating_pb.js";
 import type { Seller } from "../../../api/earlybird/v1/sellers_pb.js";
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
-import { explain, readPages } from "../../element/api";
+import { explain } from "../../element/api";
+import { toMs } from "../../time";
 import { BROWSER_ZONE } from "../text/format";
 import { api } from "./client";
 import { unless } from "./problem";
+import { readList, useRead } from "./reads";
 
 /** The largest page of a list. */
 export const PAGE = 1000;
@@ -43,20 +47,15 @@ export async function refreshReads(): Promise<void> {
   if (first.length) await queryClient.invalidateQueries({ predicate: query => first.includes(query) });
 }
 
-export const useVenues = (): UseQueryResult<Venue[]> =>
-  useQuery({
-    queryKey: ["venues"],
-    queryFn: () =>
-      readPages(
-        pageToken => api.catalog.listVenues({ pageSize: PAGE, pageToken }),
-        page => page.venues,
-      ),
-    staleTime: 10_000,
-  });
+const listVenues = (): Promise<Venue[]> => readList(api.catalog.listVenues, { pageSize: PAGE }, "venues");
+
+export const useVenues = (): UseQueryResult<Venue[]> => useRead(listVenues, undefined, { staleTime: 10_000 });
+
+const readSeller = (): Promise<Seller> => api.catalog.getSeller({ asShown: true });
+const SELLER = { queryKey: ["seller"], queryFn: readSeller, staleTime: 10_000 };
 
 /** The profile as buyers see it: an organiser's, completed by that of the house. */
-export const useSeller = (): UseQueryResult<Seller> =>
-  useQuery({ queryKey: ["seller"], queryFn: () => api.catalog.getSeller({ asShown: true }), staleTime: 10_000 });
+export const useSeller = (): UseQueryResult<Seller> => useQuery(SELLER);
 
 /** The seller's time zone, and then those of the halls, with the browser's first and UTC last. Empty until they are read. */
 export function useTimeZones(): string[] {
@@ -92,11 +91,7 @@ export async function readDate(name: string): Promise<ShowingDate> {
       queryFn: () => unless(api.catalog.getVenue({ name: performance.venue }), "PERMISSION_DENIED"),
       staleTime: 60_000,
     }),
-    queryClient.fetchQuery({
-      queryKey: ["seller"],
-      queryFn: () => api.catalog.getSeller({ asShown: true }),
-      staleTime: 10_000,
-    }),
+    queryClient.fetchQuery(SELLER),
   ]);
   return toDate(performance, venue, seller);
 }
@@ -105,35 +100,24 @@ export async function readDate(name: string): Promise<ShowingDate> {
 export const useDate = (name: string): UseQueryResult<ShowingDate> =>
   useQuery({ queryKey: ["date", name], queryFn: () => readDate(name), refetchInterval: 5_000 });
 
-const startOf = ({ performance }: ShowingDate): number =>
-  Number(performance.startTime?.seconds ?? Number.MAX_SAFE_INTEGER);
+export const startOf = ({ performance }: ShowingDate): number => toMs(performance.startTime) || Number.MAX_SAFE_INTEGER;
+
+/** Those that start, or whose last phase closes, at `fromMs` or later. */
+export const listPerformances = (fromMs: number): Promise<Performance[]> =>
+  readList(api.catalog.listPerformances, { pageSize: PAGE, fromTime: timestampFromMs(fromMs) }, "performances");
 
 /** The dates from so many days ago, in their order, and those without a start last. With `Infinity` it lists all. */
-export const useDates = (daysBack: number): UseQueryResult<ShowingDate[]> =>
+export const useDates = (daysBack: number, refreshMs: number | false = false): UseQueryResult<ShowingDate[]> =>
   useQuery({
     queryKey: ["dates", String(daysBack)],
     queryFn: async () => {
-      const fromTime = timestampFromMs(Math.max(0, Date.now() - daysBack * DAY_MS));
-      const performances = await readPages(
-        pageToken => api.catalog.listPerformances({ pageSize: PAGE, pageToken, fromTime }),
-        page => page.performances,
-      );
-      const [venues, seller] = await Promise.all([
-        readPages(
-          pageToken => api.catalog.listVenues({ pageSize: PAGE, pageToken }),
-          page => page.venues,
-        ),
-        api.catalog.getSeller({ asShown: true }),
-      ]);
-      const dates = performances.map(each =>
-        toDate(
-          each,
-          venues.find(venue => venue.name === each.venue),
-          seller,
-        ),
-      );
+      const performances = await listPerformances(Math.max(0, Date.now() - daysBack * DAY_MS));
+      const [venues, seller] = await Promise.all([listVenues(), readSeller()]);
+      const findVenue = (name: string): Venue | undefined => venues.find(venue => venue.name === name);
+      const dates = performances.map(each => toDate(each, findVenue(each.venue), seller));
       return dates.sort((a, b) => startOf(a) - startOf(b));
     },
+    refetchInterval: ({ state }) => (isTransient(state.error) ? RECOVERY_MS : refreshMs),
     placeholderData: previous => previous,
   });
 
@@ -142,11 +126,8 @@ const SHOWS_MAX = 1_000;
 /** The show of a date, or null. A search omits cancelled dates and all after the first hundred, so a show of the same title and hall is read in full too. */
 export async function findShow({ name, venue, displayName }: Performance): Promise<Show | null> {
   const hasDate = ({ dates }: Show): boolean => dates.some(date => date.performance === name);
-  const found = await readPages(
-    pageToken => api.shows.searchShows({ fromTime: timestampFromMs(1_000), pageSize: 100, pageToken }),
-    page => page.shows,
-    SHOWS_MAX,
-  );
+  const request = { fromTime: timestampFromMs(1_000), pageSize: 100 };
+  const found = await readList(api.shows.searchShows, request, "shows", { wanted: SHOWS_MAX });
   const likely = found.filter(
     show => hasDate(show) || (show.title === displayName && show.dates.some(date => date.venue === venue)),
   );
@@ -155,3 +136,13 @@ export async function findShow({ name, venue, displayName }: Performance): Promi
 
 export const useShowOf = (performance: Performance): UseQueryResult<Show | null> =>
   useQuery({ queryKey: ["show-of", performance.name], queryFn: () => findShow(performance), staleTime: 60_000 });
+
+export const findContact = (buyerId: string, signal?: AbortSignal): Promise<Contact | null> =>
+  unless(api.contacts.getContact({ buyerId }, { signal }), "CONTACT_NOT_FOUND");
+
+const readCounts = async (performance: string): Promise<SeatCounts | null> =>
+  (await api.seating.getSeatMap({ performance })).counts ?? null;
+
+/** Counting the seats of a date loads it on the node. */
+export const useSeatCounts = (performance: string, enabled: boolean): SeatCounts | null | undefined =>
+  useRead(readCounts, performance, { enabled, refetchInterval: 10_000 }).data;

@@ -3,10 +3,12 @@
 import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
-import { readPages } from "../../element/api";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
+import { findContact } from "../api/queries";
+import { readList } from "../api/reads";
+import { groupBy } from "../groups";
 import { Button } from "../ui/button";
 import { Field } from "../ui/fields";
 import type { Form } from "../ui/form";
@@ -24,20 +26,14 @@ type Customer = Contact & { buyerId: string };
 const describe = ({ name, email, phone }: Contact): string => [name, email, phone].filter(Boolean).join(" · ");
 
 async function findCustomers(text: string, signal: AbortSignal): Promise<Customer[]> {
-  const contacts = await readPages(
-    pageToken => api.contacts.searchContacts({ text, pageToken }, { signal }),
-    page => page.contacts,
-    MATCHES_MAX,
-  );
-  const keyOf = ({ buyerId, email }: Customer): string => `${buyerId} ${email}`;
-  const people = [...new Set(contacts.map(keyOf))].slice(0, MATCHES_MAX);
+  const contacts = await readList(api.contacts.searchContacts, { text }, "contacts", { wanted: MATCHES_MAX, signal });
+  const people = groupBy(contacts, ({ buyerId, email }) => `${buyerId} ${email}`).slice(0, MATCHES_MAX);
   const customers = await Promise.all(
-    people.map(async key => {
-      const rows = contacts.filter(row => keyOf(row) === key);
+    people.map(async rows => {
       const own = rows.find(row => !row.orderContact);
       const { buyerId, name, phone, email } = own?.name ? own : (rows.find(row => row.name) ?? rows[0]);
       // An order may be a gift. Its recipient must not join the account of the payer.
-      const account = own ?? (await unless(api.contacts.getContact({ buyerId }, { signal }), "CONTACT_NOT_FOUND"));
+      const account = own ?? (await findContact(buyerId, signal));
       return { name, phone, email, buyerId: account?.email === email ? buyerId : "" };
     }),
   );

@@ -1,13 +1,13 @@
 // The second step of a sale: the seats are held, and the cashier takes the money.
 
 import { timestampFromMs } from "@bufbuild/protobuf/wkt";
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { PriceQuote } from "../../../api/earlybird/v1/coupons_pb.js";
 import { SalesChannel } from "../../../api/earlybird/v1/orders_pb.js";
 import { api } from "../api/client";
 import { Refusal } from "../api/problem";
+import { useRead } from "../api/reads";
 import { clock } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
@@ -29,12 +29,8 @@ export function Payment({ counter, step }: { counter: Counter; step: PayStep }):
   const { hold, buyerId } = step;
   const { types, coupon } = form.values;
   const tickets = step.seats.map(seat => ({ seat, ticketType: types[seat] ?? "" })).filter(each => each.ticketType);
-  const { data: quote, error } = useQuery({
-    queryKey: ["till-quote", hold, tickets, coupon],
-    queryFn: () => api.coupons.quotePrice({ hold, buyerId, tickets, coupon }),
-    refetchInterval: REFRESH_MS,
-    enabled: !till.isLocked,
-  });
+  const polling = { refetchInterval: REFRESH_MS, enabled: !till.isLocked };
+  const { data: quote, error } = useRead(api.coupons.quotePrice, { hold, buyerId, tickets, coupon }, polling);
   // The last quote keeps the ticket types on the page, so that a refused choice can be undone.
   const shown = useRef<PriceQuote | undefined>(undefined);
   shown.current = quote ?? shown.current;

@@ -4,7 +4,7 @@ import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import type { Order, SalesChannel } from "../../../api/earlybird/v1/orders_pb.js";
 import type { Hold } from "../../../api/earlybird/v1/seating_pb.js";
 import { api } from "../api/client";
-import { unless } from "../api/problem";
+import { findContact } from "../api/queries";
 import { words } from "./words";
 
 /** Named seats, or else the best `count`. */
@@ -74,7 +74,7 @@ function call(performance: string, request: TillRequest, requestId: string): Pro
 /** Only a customer who has no contact yet keeps the typed one for later sales. */
 async function keepContact({ does, buyerId, contact }: TillRequest): Promise<void> {
   if (!["reserve", "give", "sell"].includes(does) || !Object.values(contact).some(Boolean)) return;
-  if (await unless(api.contacts.getContact({ buyerId }), "CONTACT_NOT_FOUND")) return;
+  if (await findContact(buyerId)) return;
   await api.contacts.updateContact({ contact: { ...contact, buyerId } });
 }
 

@@ -1,13 +1,12 @@
 // The telephone reservations of a date.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { LongHold } from "../../../api/earlybird/v1/box_office_pb.js";
-import { readPages } from "../../element/api";
 import { toSearchKey } from "../../names";
 import { api } from "../api/client";
 import { PAGE } from "../api/queries";
+import { useList } from "../api/reads";
 import { clock, count } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
@@ -52,13 +51,7 @@ function Reservation({ counter, reservation }: { counter: Counter; reservation: 
 export function Reservations({ counter }: { counter: Counter }): JSX.Element | null {
   const parent = counter.date.performance.name;
   const [text, setText] = useState("");
-  const query = useQuery({
-    queryKey: ["till-reservations", parent],
-    queryFn: () =>
-      readPages(
-        pageToken => api.boxOffice.listLongHolds({ parent, pageSize: PAGE, pageToken }),
-        page => page.longHolds,
-      ),
+  const query = useList(api.boxOffice.listLongHolds, { parent, pageSize: PAGE }, "longHolds", {
     refetchInterval: REFRESH_MS,
   });
   const all = query.data ?? [];

@@ -3,11 +3,11 @@
 import type { AccessCode } from "../../../api/earlybird/v1/access_codes_pb.js";
 import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { Campaign } from "../../../api/earlybird/v1/coupons_pb.js";
-import { readPages } from "../../element/api";
 import { api } from "../api/client";
 import { findOrganiser, nameGrade } from "../api/ids";
 import { unless } from "../api/problem";
 import { PAGE } from "../api/queries";
+import { readList } from "../api/reads";
 import { shorten } from "../text/format";
 import { words } from "./words";
 
@@ -47,10 +47,7 @@ export function listOwnSets(show: string): Map<string, string> {
 }
 
 export const listCampaigns = (): Promise<Campaign[]> =>
-  readPages(
-    pageToken => api.coupons.listCampaigns({ pageSize: PAGE, pageToken }),
-    page => page.campaigns,
-  );
+  readList(api.coupons.listCampaigns, { pageSize: PAGE }, "campaigns");
 
 /** No call lists the sets of access codes, so their ids are derived from the show and from its grades. */
 export async function readCodes(show: string, dates: Performance[]): Promise<ShowCodes> {

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { Order_State } from "../../../api/earlybird/v1/orders_pb.js";
-import { toMs } from "../../time";
+import { startOf } from "../api/queries";
 import { OrderPanel, useOrder } from "../orders/order-panel";
 import { OrderBadge } from "../orders/order-state";
 import { words as orderWords } from "../orders/words";
@@ -16,8 +16,6 @@ import { words } from "./words";
 const OPEN_MAX = 4;
 /** People also call during a show. */
 const RUNNING_MS = 6 * 3_600_000;
-
-const startOf = ({ date }: DatedOrder): number => toMs(date.performance.startTime) || Number.MAX_SAFE_INTEGER;
 
 function FreshBadge({ order }: DatedOrder): JSX.Element {
   return <OrderBadge order={useOrder(order.name).data ?? order} />;
@@ -47,8 +45,8 @@ function FoldedOrder({ order, date, startsOpen }: DatedOrder & { startsOpen: boo
 
 /** The order of `hold` was looked for, so it is open too. */
 export function CustomerOrders({ orders, hold }: { orders: DatedOrder[]; hold: string }): JSX.Element {
-  const byStart = orders.toSorted((a, b) => startOf(a) - startOf(b));
-  const upcoming = byStart.filter(each => startOf(each) > Date.now() - RUNNING_MS);
+  const byStart = orders.toSorted((a, b) => startOf(a.date) - startOf(b.date));
+  const upcoming = byStart.filter(each => startOf(each.date) > Date.now() - RUNNING_MS);
   const next = upcoming.filter(({ order }) => order.state !== Order_State.DECLINED).slice(0, OPEN_MAX);
   const opened = [...byStart.filter(each => each.order.hold === hold && !next.includes(each)), ...next];
   const sorted = [...new Set([...opened, ...upcoming, ...byStart.toReversed()])];

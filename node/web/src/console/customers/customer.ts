@@ -5,7 +5,7 @@ import type { BuyerClaims, Contact } from "../../../api/earlybird/v1/contacts_pb
 import type { Order } from "../../../api/earlybird/v1/orders_pb.js";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
-import { queryClient, readDate, type ShowingDate } from "../api/queries";
+import { findContact, queryClient, readDate, type ShowingDate } from "../api/queries";
 import { type Details, pickDetails } from "../orders/order-contact";
 import { performanceOf } from "../orders/order-state";
 import { nameStart } from "../ui/date-page";
@@ -39,7 +39,7 @@ export const fetchDate = (name: string): Promise<ShowingDate> =>
 /** Several people may have bought in one browser, so the order of `hold` names the person before any other. */
 export async function readPerson(buyerId: string, hold = ""): Promise<Person> {
   const [contact, orders, claims] = await Promise.all([
-    unless(api.contacts.getContact({ buyerId }), "CONTACT_NOT_FOUND"),
+    findContact(buyerId),
     searchOrders({ buyerId }, ORDERS_MAX),
     api.contacts.listBuyerClaims({ buyerId }),
   ]);

@@ -1,6 +1,6 @@
 // Erases a customer, and lists the customers who have asked for it.
 
-import { useInfiniteQuery, useQuery } from "@tanstack/preact-query";
+import { useInfiniteQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { ErasureRequest } from "../../../api/earlybird/v1/contacts_pb.js";
 import { Job_State } from "../../../api/earlybird/v1/jobs_pb.js";
@@ -8,6 +8,7 @@ import { sleep } from "../../element/api";
 import { api } from "../api/client";
 import { Refusal, toSentence } from "../api/problem";
 import { useTimeZones } from "../api/queries";
+import { useRead } from "../api/reads";
 import { navigate } from "../frame/route";
 import { date } from "../text/format";
 import { words as shared } from "../text/words";
@@ -65,7 +66,7 @@ export function Erase({ person: { buyerId, title } }: { person: Person }): JSX.E
 }
 
 function RequestLine({ request: { buyerId, createTime } }: { request: ErasureRequest }): JSX.Element {
-  const query = useQuery({ queryKey: ["person", buyerId], queryFn: () => readPerson(buyerId) });
+  const query = useRead(readPerson, buyerId);
   const [timeZone = ""] = useTimeZones();
   return (
     <li>

@@ -1,7 +1,7 @@
 // A member's grade. The API changes it only by an import, so the console imports one member.
 
 import type { DescMethodServerStreaming } from "@bufbuild/protobuf";
-import { type UseQueryResult, useQuery } from "@tanstack/preact-query";
+import type { UseQueryResult } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import {
   type ImportMembersRequestSchema,
@@ -12,6 +12,7 @@ import {
 import { caller } from "../api/caller";
 import { api, transport } from "../api/client";
 import { toSentence, unless } from "../api/problem";
+import { useRead } from "../api/reads";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Field } from "../ui/fields";
@@ -28,7 +29,7 @@ const readMember = (memberId: string): Promise<Member | null> =>
   unless(api.members.getMember({ memberId }), "MEMBER_NOT_FOUND");
 
 export const useMember = (memberId: string): UseQueryResult<Member | null> =>
-  useQuery({ queryKey: ["member", memberId], queryFn: () => readMember(memberId), enabled: caller.isAdmin });
+  useRead(readMember, memberId, { enabled: caller.isAdmin });
 
 /** Resolves to what is wrong with the grade; empty if it is stored. */
 async function storeGrade(memberId: string, grade: string): Promise<string> {

@@ -3,8 +3,8 @@
 import { type UseQueryResult, useQuery } from "@tanstack/preact-query";
 import type { Contact } from "../../../api/earlybird/v1/contacts_pb.js";
 import type { Order } from "../../../api/earlybird/v1/orders_pb.js";
-import { readPages } from "../../element/api";
 import { api } from "../api/client";
+import { readList } from "../api/reads";
 
 export interface Match {
   /** The address of the customer's page. */
@@ -13,6 +13,8 @@ export interface Match {
   details: string;
 }
 
+type OrderFilter = { parent?: string; text?: string; buyerId?: string };
+
 export const ALL_DATES = "performances/-";
 
 /** `hold` is that of the order which was looked for. */
@@ -20,23 +22,12 @@ export const customerPath = (buyerId: string, hold = ""): string =>
   `/customers/${encodeURIComponent(buyerId)}${hold && `?${new URLSearchParams({ hold })}`}`;
 
 export const searchContacts = (text: string, pageSize: number, signal?: AbortSignal): Promise<Contact[]> =>
-  readPages(
-    pageToken => api.contacts.searchContacts({ text, pageSize, pageToken }, { signal }),
-    page => page.contacts,
-    pageSize,
-  );
+  readList(api.contacts.searchContacts, { text, pageSize }, "contacts", { wanted: pageSize, signal });
 
-export const searchOrders = (
-  filter: { text?: string; buyerId?: string },
-  pageSize: number,
-  signal?: AbortSignal,
-): Promise<Order[]> =>
-  readPages(
-    pageToken =>
-      api.orders.listOrders({ ...filter, parent: ALL_DATES, pageSize, pageToken, withNames: true }, { signal }),
-    page => page.orders,
-    pageSize,
-  );
+export function searchOrders(filter: OrderFilter, pageSize: number, signal?: AbortSignal): Promise<Order[]> {
+  const request = { parent: ALL_DATES, ...filter, pageSize, withNames: true };
+  return readList(api.orders.listOrders, request, "orders", { wanted: pageSize, signal });
+}
 
 function toMatch(buyerId: string, hold: string | undefined, labels: (string | undefined)[]): Match {
   const [name = buyerId, ...details] = labels.filter(Boolean);

@@ -1,6 +1,5 @@
 // The door of one date: left the counts, check-in by hand and conflicts, right the scanners and the latest scans.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { DoorStatus } from "../../../api/earlybird/v1/check_ins_pb.js";
 import { IssuedTicket_Presence as Presence } from "../../../api/earlybird/v1/tickets_pb.js";
@@ -8,6 +7,7 @@ import { toMs } from "../../time";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import type { ShowingDate } from "../api/queries";
+import { useRead } from "../api/reads";
 import type { PageProps } from "../frame/route";
 import { useHall } from "../live/hall-data";
 import { count } from "../text/format";
@@ -41,11 +41,7 @@ export const DoorPage = ({ params }: PageProps): JSX.Element => (
 function DoorOfDate({ date }: { date: ShowingDate }): JSX.Element {
   const performance = date.performance.name;
   const hallQuery = useHall(date.venue.name);
-  const statusQuery = useQuery({
-    queryKey: ["door-status", performance],
-    queryFn: () => api.checkIns.getDoorStatus({ performance }),
-    refetchInterval: REFRESH_MS,
-  });
+  const statusQuery = useRead(api.checkIns.getDoorStatus, { performance }, { refetchInterval: REFRESH_MS });
   return (
     <Loaded query={hallQuery}>
       {({ hall, names }) => (

@@ -1,10 +1,11 @@
 // A list of scans, the latest first: all, the conflicts, or those of one seat. The last passage of a ticket can be undone.
 
-import { keepPreviousData, useQuery } from "@tanstack/preact-query";
+import { keepPreviousData } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { type RecordedScan, Scan_Direction } from "../../../api/earlybird/v1/check_ins_pb.js";
 import { api } from "../api/client";
+import { useRead } from "../api/reads";
 import { clock } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
@@ -20,9 +21,7 @@ const SCANS_MAX = 5_000;
 export function ScanList({ door, ...filter }: { door: Door; conflictsOnly?: boolean; seat?: number }): JSX.Element {
   const [pageSize, setPageSize] = useState(FIRST_SCANS);
   const request = { parent: door.performance.name, pageSize, ...filter };
-  const { data, error } = useQuery({
-    queryKey: ["scans", request],
-    queryFn: () => api.checkIns.listCheckIns(request),
+  const { data, error } = useRead(api.checkIns.listCheckIns, request, {
     refetchInterval: REFRESH_MS,
     placeholderData: keepPreviousData,
   });

@@ -3,14 +3,13 @@
 import { type JSX, render } from "preact";
 import type { Seller } from "../../../api/earlybird/v1/sellers_pb.js";
 import type { IssuedTicket } from "../../../api/earlybird/v1/tickets_pb.js";
-import { loadVenue } from "../../element/venue";
 import { isStanding } from "../../hall/standing";
 import type { Hall } from "../../hall/types";
-import { api, seatMapApi } from "../api/client";
+import { api } from "../api/client";
 import { findOrganiser } from "../api/ids";
 import { Refusal } from "../api/problem";
 import { queryClient, readDate, type ShowingDate } from "../api/queries";
-import { type HallData, keepHall } from "../live/hall-data";
+import { hallQuery } from "../live/hall-data";
 import { day, money } from "../text/format";
 import { words } from "../text/words";
 import { Action } from "../ui/action";
@@ -50,10 +49,7 @@ export async function showTickets(order: string, seat?: number): Promise<boolean
   ]);
   const tickets = listed.tickets.filter(ticket => seat === undefined || ticket.seat === seat);
   if (!tickets.length) throw new Refusal(text.noTickets);
-  const venue = date.venue.name;
-  const { hall } =
-    queryClient.getQueryData<HallData>(["hall-data", venue]) ??
-    keepHall(venue, (await loadVenue(seatMapApi, venue, null)).hall);
+  const { hall } = await queryClient.fetchQuery(hallQuery(date.venue.name));
   if (location.hash !== page || document.querySelector(".ticket-sheet")) return false;
   openSheet({ date, hall, seller, tickets });
   return true;

@@ -3,7 +3,7 @@
 import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { api } from "../api/client";
-import { unless } from "../api/problem";
+import { findContact } from "../api/queries";
 import { text } from "./words";
 
 /** The shop and the counter make such ids. Those of another frontend may be what its staff know people by. */
@@ -12,7 +12,7 @@ const MADE_ID = /^(buyer|counter|guest)-[0-9a-z-]{8,}$/;
 async function readName(parent: string, buyerId: string): Promise<string> {
   const [order] = (await api.orders.listOrders({ parent, buyerId, pageSize: 1, withNames: true })).orders;
   if (order?.buyerName) return order.buyerName;
-  const contact = await unless(api.contacts.getContact({ buyerId }), "CONTACT_NOT_FOUND");
+  const contact = await findContact(buyerId);
   return contact?.name || contact?.email || (MADE_ID.test(buyerId) ? order?.bookingReference || text.unnamed : buyerId);
 }
 

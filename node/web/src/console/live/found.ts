@@ -3,9 +3,9 @@
 import type { Order } from "../../../api/earlybird/v1/orders_pb.js";
 import type { Hold } from "../../../api/earlybird/v1/seating_pb.js";
 import type { WaitlistEntry } from "../../../api/earlybird/v1/waitlist_pb.js";
-import { readPages } from "../../element/api";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
+import { searchOrders } from "../customers/matches";
 
 export const MATCHES_MAX = 20;
 /** A shorter number is that of an order, if there is one. A longer one may also be the end of a phone number. */
@@ -32,13 +32,6 @@ async function findBuyer(parent: string, buyerId: string): Promise<Found | null>
   return orders.length + holds.length + waits.length ? { buyerId, orders, holds, waits } : null;
 }
 
-const searchOrders = (parent: string, text: string): Promise<Order[]> =>
-  readPages(
-    pageToken => api.orders.listOrders({ parent, text, pageSize: MATCHES_MAX, pageToken, withNames: true }),
-    page => page.orders,
-    MATCHES_MAX,
-  );
-
 export async function find(parent: string, text: string): Promise<Found> {
   const [, word, number] = /^(order[s ]*\/?|주문|#)? *([1-9]\d{0,14})$/i.exec(text.normalize("NFKC")) ?? [];
   const [numbered, buyer] = await Promise.all([
@@ -47,7 +40,7 @@ export async function find(parent: string, text: string): Promise<Found> {
     word ? null : unless(findBuyer(parent, text), "INVALID_FIELD"),
   ]);
   const isSettled = word || buyer || (numbered && number.length < PHONE_ENDING_DIGITS);
-  const others = isSettled ? (buyer?.orders ?? []) : await searchOrders(parent, text);
+  const others = isSettled ? (buyer?.orders ?? []) : await searchOrders({ parent, text }, MATCHES_MAX);
   const orders = numbered && !others.some(({ name }) => name === numbered.name) ? [numbered, ...others] : others;
   const [buyerId, ...otherBuyers] = new Set([...(buyer ? [text] : []), ...orders.map(order => order.buyerId)]);
   const claims = buyer ?? (buyerId && !otherBuyers.length ? await findBuyer(parent, buyerId) : null);

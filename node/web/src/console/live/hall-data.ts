@@ -1,11 +1,12 @@
 // The plan of a hall, and the names of its seats.
 
-import { type UseQueryResult, useQuery } from "@tanstack/preact-query";
+import { type UseQueryOptions, type UseQueryResult, useQuery } from "@tanstack/preact-query";
 import { loadVenue } from "../../element/venue";
 import { isStanding } from "../../hall/standing";
 import type { Hall } from "../../hall/types";
 import { seatMapApi } from "../api/client";
 import { queryClient } from "../api/queries";
+import { groupBy } from "../groups";
 import { SeatNames } from "../halls/seat-names";
 import { text } from "./words";
 
@@ -23,12 +24,8 @@ export class HallData {
   /** "Stalls, row A, seats 1, 2; Circle, row B, seats 5–9". */
   readonly nameSeats = (seats: Iterable<number>): string => {
     const { hall } = this;
-    const rows = new Map<string, number[]>();
-    for (const seat of [...seats].sort((a, b) => a - b)) {
-      const key = `${hall.block[seat]} ${hall.row[seat]}`;
-      rows.set(key, rows.get(key) ?? []);
-      rows.get(key)?.push(seat);
-    }
+    const sorted = [...seats].sort((a, b) => a - b);
+    const rows = groupBy(sorted, seat => `${hall.block[seat]} ${hall.row[seat]}`);
     const nameRow = (row: number[]): string => {
       const [first] = row;
       const block = hall.blocks[hall.block[first]].name;
@@ -37,7 +34,7 @@ export class HallData {
         ? text.entries(block, numbers, row.length)
         : text.place(block, hall.row[first], numbers, row.length);
     };
-    return [...rows.values()].map(nameRow).join("; ");
+    return rows.map(nameRow).join("; ");
   };
 }
 
@@ -52,12 +49,13 @@ function listNumbers(numbers: string[]): string {
 }
 
 /** `venueName` is `venues/{venue}`. */
-export const useHall = (venueName: string): UseQueryResult<HallData> =>
-  useQuery({
-    queryKey: ["hall-data", venueName],
-    queryFn: async () => new HallData((await loadVenue(seatMapApi, venueName, null)).hall),
-    staleTime: "static",
-  });
+export const hallQuery = (venueName: string): UseQueryOptions<HallData> => ({
+  queryKey: ["hall-data", venueName],
+  queryFn: async () => new HallData((await loadVenue(seatMapApi, venueName, null)).hall),
+  staleTime: "static",
+});
+
+export const useHall = (venueName: string): UseQueryResult<HallData> => useQuery(hallQuery(venueName));
 
 /** Spares `useHall` the download of a hall that a seat map has read. */
 export function keepHall(venueName: string, hall: Hall): HallData {

@@ -1,13 +1,13 @@
 // What has happened to a seat, an order or a buyer, the oldest first, as the journal has it. Only administrators may read it.
 
 import "./history.css";
-import { type UseQueryResult, useQuery } from "@tanstack/preact-query";
+import type { UseQueryResult } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { type Change, Change_Type as Type } from "../../../api/earlybird/v1/changes_pb.js";
-import { readPages } from "../../element/api";
 import { api } from "../api/client";
 import { PAGE, type ShowingDate } from "../api/queries";
+import { useList } from "../api/reads";
 import { nameOutcome } from "../door/scan-text";
 import { clock, count, instant, money, shorten } from "../text/format";
 import { Button } from "../ui/button";
@@ -52,16 +52,9 @@ export const useHistory = (
   { order, seat, buyerId }: Subject,
   changedAt = 0,
 ): UseQueryResult<Change[]> =>
-  useQuery({
+  // For each page the node reads the journal from its beginning, so pages are large.
+  useList(api.changes.listHistory, { parent: order ?? performance, seat, buyerId, pageSize: PAGE }, "changes", {
     refetchInterval: ({ state }) => (state.dataUpdatedAt < changedAt + LAG_MS ? LAG_MS / 2 : REFRESH_MS),
-    queryKey: ["history", performance, { order, seat, buyerId }],
-    // For each page the node reads the journal from its beginning, so pages are large.
-    queryFn: () =>
-      readPages(
-        pageToken =>
-          api.changes.listHistory({ parent: order ?? performance, seat, buyerId, pageSize: PAGE, pageToken }),
-        page => page.changes,
-      ),
   });
 
 /** Without `hall`, no seats are named. */

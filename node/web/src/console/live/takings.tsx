@@ -1,12 +1,12 @@
 // The money that a date has brought in, after discounts and refunds: by category, and by where it was sold.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
 import { SalesChannel } from "../../../api/earlybird/v1/orders_pb.js";
 import type { ReportLine } from "../../../api/earlybird/v1/payments_pb.js";
 import { SeatState } from "../../seat-state";
 import { api } from "../api/client";
+import { useRead } from "../api/reads";
 import { alignedMoney, count, nameChannel } from "../text/format";
 import { SeatBar } from "../ui/seat-states";
 import { Table } from "../ui/table";
@@ -18,11 +18,7 @@ import { text } from "./words";
 const REFRESH_MS = 10_000;
 
 export const useTakings = (performance: string): ReportLine[] | undefined =>
-  useQuery({
-    queryKey: ["live-takings", performance],
-    queryFn: async () => (await api.payments.getReport({ performance })).lines,
-    refetchInterval: REFRESH_MS,
-  }).data;
+  useRead(api.payments.getReport, { performance }, { refetchInterval: REFRESH_MS }).data?.lines;
 
 export const sumOf = (lines: ReportLine[], field: "seatsSold" | "seatsReturned" | "keptMinor"): bigint =>
   lines.reduce((sum, line) => sum + line[field], 0n);

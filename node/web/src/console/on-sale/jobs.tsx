@@ -6,6 +6,7 @@ import { type Job, Job_State as State } from "../../../api/earlybird/v1/jobs_pb.
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { readDate, type ShowingDate, useTimeZones } from "../api/queries";
+import { useRead } from "../api/reads";
 import { readPerson } from "../customers/customer";
 import { explainFailure } from "../customers/erasure";
 import { customerPath } from "../customers/matches";
@@ -73,11 +74,7 @@ function explainError({ kind, error }: Job): string {
 }
 
 function ErasureError({ error }: { error: string }): JSX.Element {
-  const query = useQuery({
-    queryKey: ["erasure-error", error],
-    queryFn: () => explainFailure(error),
-    staleTime: 60_000,
-  });
+  const query = useRead(explainFailure, error, { staleTime: 60_000 });
   return <>{query.data ?? (query.isError && error)}</>;
 }
 

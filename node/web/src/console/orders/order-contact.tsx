@@ -1,9 +1,10 @@
 // The address of one order, and its correction.
 
-import { type UseQueryResult, useQuery } from "@tanstack/preact-query";
+import type { UseQueryResult } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { OrderContact } from "../../../api/earlybird/v1/contact_details_pb.js";
 import { api } from "../api/client";
+import { useRead } from "../api/reads";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Field, Tick } from "../ui/fields";
@@ -47,11 +48,7 @@ export const ContactFields = ({ form }: { form: Form<Details> }): JSX.Element =>
 );
 
 export const useOrderContact = (name: string): UseQueryResult<OrderContact> =>
-  useQuery({
-    queryKey: ["order-contact", name],
-    queryFn: () => api.orderContacts.getOrderContact({ name }),
-    refetchInterval: REFRESH_MS,
-  });
+  useRead(api.orderContacts.getOrderContact, { name }, { refetchInterval: REFRESH_MS });
 
 export function OrderAddress({ name, contact }: { name: string; contact: OrderContact }): JSX.Element {
   const { email, phone } = pickDetails(contact.details);

@@ -1,14 +1,14 @@
 // The mail about one order, for administrators.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { OrderContact } from "../../../api/earlybird/v1/contact_details_pb.js";
 import { type MailMessage, MailMessage_Kind, MailMessage_State } from "../../../api/earlybird/v1/mail_pb.js";
 import type { Order } from "../../../api/earlybird/v1/orders_pb.js";
 import { toMs } from "../../time";
 import { api } from "../api/client";
-import { toSentence, unless } from "../api/problem";
-import { PAGE, type ShowingDate } from "../api/queries";
+import { toSentence } from "../api/problem";
+import { findContact, PAGE, type ShowingDate } from "../api/queries";
+import { useRead } from "../api/reads";
 import { clock } from "../text/format";
 import { Action } from "../ui/action";
 import { Loaded } from "../ui/loaded";
@@ -75,16 +75,11 @@ export function OrderMail({
   date: ShowingDate;
   contact: OrderContact;
 }): JSX.Element {
-  const filter = { buyerId: order.buyerId, performance: date.performance.name };
-  const query = useQuery({
-    queryKey: ["mail-of-buyer", filter],
-    queryFn: () => api.mail.listMail({ ...filter, pageSize: PAGE }),
+  const request = { buyerId: order.buyerId, performance: date.performance.name, pageSize: PAGE };
+  const query = useRead(api.mail.listMail, request, {
     refetchInterval: ({ state }) => !state.data?.mailOff && REFRESH_MS,
   });
-  const { data: payer } = useQuery({
-    queryKey: ["payer", order.buyerId],
-    queryFn: () => unless(api.contacts.getContact({ buyerId: order.buyerId }), "CONTACT_NOT_FOUND"),
-  });
+  const { data: payer } = useRead(findContact, order.buyerId);
   return (
     <Loaded query={query}>
       {({ messages, mailOff }) => {

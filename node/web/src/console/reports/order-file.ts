@@ -1,11 +1,11 @@
 // The orders of a settlement as CSV.
 
 import { Order_State } from "../../../api/earlybird/v1/orders_pb.js";
-import { readPages } from "../../element/api";
 import { formatAmount } from "../../money.mjs";
 import { toLocal, toMs } from "../../time";
 import { api } from "../api/client";
 import { PAGE } from "../api/queries";
+import { readList } from "../api/reads";
 import { needsRefundAccount } from "../orders/order-state";
 import { ORDER_STATES, words as orderWords } from "../orders/words";
 import { nameChannel, shorten } from "../text/format";
@@ -17,11 +17,8 @@ export async function downloadOrders(file: string, dates: SettledDate[]): Promis
   const rows: unknown[][] = [words.orderColumns];
   for (const { name: parent, startTime, timeZone } of dates) {
     const local = (ms: number): string => (ms ? toLocal(ms, timeZone).replace("T", " ") : "");
-    const orders = await readPages(
-      pageToken => api.orders.listOrders({ parent, pageSize: PAGE, pageToken, oldestFirst: true, withNames: true }),
-      page => page.orders,
-    );
-    for (const order of orders) {
+    const request = { parent, pageSize: PAGE, oldestFirst: true, withNames: true };
+    for (const order of await readList(api.orders.listOrders, request, "orders")) {
       const state = needsRefundAccount(order) ? orderWords.needsAccount : ORDER_STATES[Order_State[order.state]];
       rows.push([
         ...[shorten(parent), local(toMs(startTime)), shorten(order.name), order.bookingReference],

@@ -4,10 +4,10 @@ import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import { useQuery } from "@tanstack/preact-query";
 import type { ComponentChildren, JSX } from "preact";
 import { SearchShowsRequest_Order, type Show } from "../../../api/earlybird/v1/shows_pb.js";
-import { readPages } from "../../element/api";
 import { toMs } from "../../time";
 import { api } from "../api/client";
 import { type ShowingDate, useSeller, useShowOf, useVenues } from "../api/queries";
+import { readList, useRead } from "../api/reads";
 import type { PageProps } from "../frame/route";
 import { BROWSER_ZONE, date, shorten } from "../text/format";
 import { words as common } from "../text/words";
@@ -77,10 +77,7 @@ function useZoneOf(): { zoneOf?: (venue: string) => string; error: unknown } {
 
 export function ShowSettlement({ params }: PageProps): JSX.Element {
   const name = `shows/${params.id}`;
-  const { data: show, error } = useQuery({
-    queryKey: ["settled-show", name],
-    queryFn: () => api.shows.getShow({ name }),
-  });
+  const { data: show, error } = useRead(api.shows.getShow, { name });
   const { zoneOf, error: zoneError } = useZoneOf();
   const dates =
     zoneOf &&
@@ -128,19 +125,10 @@ function ShowChoice({ shows }: { shows: Show[] }): JSX.Element | null {
 }
 
 export function SettlementChooser(): JSX.Element {
+  const request = { fromTime: timestampFromMs(1_000), order: SearchShowsRequest_Order.NEWEST, pageSize: 100 };
   const shows = useQuery({
     queryKey: ["settled-shows"],
-    queryFn: () =>
-      readPages(
-        pageToken =>
-          api.shows.searchShows({
-            fromTime: timestampFromMs(1_000),
-            order: SearchShowsRequest_Order.NEWEST,
-            pageSize: 100,
-            pageToken,
-          }),
-        page => page.shows,
-      ),
+    queryFn: () => readList(api.shows.searchShows, request, "shows"),
   });
   return (
     <Page title={common.settlement}>

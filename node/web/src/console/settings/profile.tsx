@@ -1,12 +1,12 @@
 // The profile of the house or of an organiser, and a test mail that shows it.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { findOrganiser } from "../api/ids";
 import { Refusal } from "../api/problem";
 import { useVenues } from "../api/queries";
+import { useRead } from "../api/reads";
 import { navigate, type PageProps } from "../frame/route";
 import { language } from "../text/language";
 import { Action } from "../ui/action";
@@ -69,10 +69,7 @@ function TestMail({ organiser }: { organiser: string }): JSX.Element {
 
 export function Profile({ query }: PageProps): JSX.Element {
   const organiser = caller.organiser || (query.get("organiser") ?? "");
-  const profile = useQuery({
-    queryKey: ["seller-profile", organiser],
-    queryFn: () => api.catalog.getSeller({ organiser }),
-  });
+  const profile = useRead(api.catalog.getSeller, { organiser });
   return (
     <Page
       title={words.profile}

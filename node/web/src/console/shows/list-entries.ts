@@ -2,14 +2,13 @@
 
 import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import { keepPreviousData, skipToken, useQuery } from "@tanstack/preact-query";
-import { useEffect } from "preact/hooks";
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
-import { readPages } from "../../element/api";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
 import { DAY_MS, type ShowingDate, useDates } from "../api/queries";
+import { readList } from "../api/reads";
 
-export const REFRESH_MS = 10_000;
+const REFRESH_MS = 10_000;
 const FOUND_DATES_MAX = 100;
 /** The id of a date as the console and `apply` make it, which begins with that of its show. */
 const DATE_OF_SHOW = /^performances\/(.+)-\d{8}-\d{4}(-\d+)?$/;
@@ -27,12 +26,7 @@ async function readShows(dates: ShowingDate[], daysBack: number): Promise<Show[]
   // Only a search without a period finds what has no start.
   const periods = [undefined, timestampFromMs(Math.max(1_000, Date.now() - daysBack * DAY_MS))];
   const found = await Promise.all(
-    periods.map(fromTime =>
-      readPages(
-        pageToken => api.shows.searchShows({ fromTime, pageSize: 100, pageToken }),
-        page => page.shows,
-      ),
-    ),
+    periods.map(fromTime => readList(api.shows.searchShows, { fromTime, pageSize: 100 }, "shows")),
   );
   const shows = new Map(found.flat().map(show => [show.name, show]));
   const known = new Set([...shows.values()].flatMap(show => show.dates.map(date => date.performance)));
@@ -73,12 +67,8 @@ function groupDates(shows: Show[], dates: ShowingDate[]): Entry[] {
 /** `isAwaited` says that the entries are still those of before `hasPast` changed. */
 export function useEntries(hasPast: boolean): { data: Entry[] | undefined; error: unknown; isAwaited: boolean } {
   const daysBack = hasPast ? Infinity : 2;
-  const { data: dates, dataUpdatedAt, isPlaceholderData, error, refetch } = useDates(daysBack);
-  useEffect(() => {
-    // Reading all years again and again would be costly.
-    const timer = hasPast ? undefined : setInterval(refetch, REFRESH_MS);
-    return () => clearInterval(timer);
-  }, [hasPast, refetch]);
+  // Reading all years again and again would be costly.
+  const { data: dates, dataUpdatedAt, isPlaceholderData, error } = useDates(daysBack, !hasPast && REFRESH_MS);
   const query = useQuery({
     queryKey: ["show-list", hasPast, dataUpdatedAt],
     queryFn:

@@ -3,10 +3,9 @@
 import { type Timestamp, timestampFromMs } from "@bufbuild/protobuf/wkt";
 import type { JSX } from "preact";
 import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
-import { readPages } from "../../element/api";
 import { toMs } from "../../time";
 import { api } from "../api/client";
-import { PAGE, type ShowingDate } from "../api/queries";
+import { listPerformances, type ShowingDate } from "../api/queries";
 import { day } from "../text/format";
 import { Action } from "../ui/action";
 import { nameStart } from "../ui/date-page";
@@ -16,10 +15,7 @@ import { words } from "./words";
 
 /** Another date of the hall with this start. */
 async function findClash({ name, venue }: Performance, start?: Timestamp): Promise<Performance | undefined> {
-  const later = await readPages(
-    pageToken => api.catalog.listPerformances({ pageSize: PAGE, pageToken, fromTime: start }),
-    page => page.performances,
-  );
+  const later = await listPerformances(toMs(start));
   return later.find(
     each => each.name !== name && each.venue === venue && !each.cancellation && toMs(each.startTime) === toMs(start),
   );

@@ -5,6 +5,7 @@ import { type Price, type RefundPolicy, SalePhase_Kind } from "../../../api/earl
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
 import { toMs } from "../../time";
 import type { ShowingDate } from "../api/queries";
+import { groupBy } from "../groups";
 import { day, money } from "../text/format";
 import { nameStart } from "../ui/date-page";
 import { Picture } from "../ui/picture";
@@ -35,11 +36,7 @@ function listTerms({ performance, venue, timeZone }: ShowingDate): string[] {
 }
 
 export function Preview({ show, dates }: { show: Show | null; dates: ShowingDate[] }): JSX.Element {
-  const groups = new Map<string, ShowingDate[]>();
-  for (const date of dates) {
-    const terms = listTerms(date).join("\n");
-    groups.set(terms, [...(groups.get(terms) ?? []), date]);
-  }
+  const writeTerms = (date: ShowingDate): string => listTerms(date).join("\n");
   const facts = show && [
     show.artist,
     show.genre,
@@ -53,9 +50,9 @@ export function Preview({ show, dates }: { show: Show | null; dates: ShowingDate
         <h3>{show?.title ?? dates[0].performance.displayName}</h3>
         <p class="hint">{facts?.filter(Boolean).join(" · ")}</p>
         <p class="show-text">{show?.description}</p>
-        {[...groups].map(([terms, group]) => (
-          <div key={terms} class="halves">
-            <p class="show-text">{terms}</p>
+        {groupBy(dates, writeTerms).map(group => (
+          <div key={group[0].performance.name} class="halves">
+            <p class="show-text">{writeTerms(group[0])}</p>
             <ul>
               {group.map(date => (
                 <li key={date.performance.name}>

@@ -1,12 +1,10 @@
 // A show with its dates as they are now, and how dates are put into words.
 
-import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
-import { readPages } from "../../element/api";
 import { toMs } from "../../time";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
-import { PAGE, readDate, type ShowingDate } from "../api/queries";
+import { listPerformances, readDate, type ShowingDate, startOf } from "../api/queries";
 import { date as nameDay, day } from "../text/format";
 import { nameStart } from "../ui/date-page";
 import { words } from "./words";
@@ -17,16 +15,10 @@ export interface Run {
   dates: ShowingDate[];
 }
 
-export const startOf = ({ performance }: ShowingDate): number => toMs(performance.startTime) || Number.MAX_SAFE_INTEGER;
-
 /** The dates of a `Show` lag behind and have no terms, so one list of performances completes them. */
 export async function readRun(name: string): Promise<Run> {
   const show = await api.shows.getShow({ name });
-  const fromTime = timestampFromMs(Math.min(Date.now(), ...show.dates.map(date => toMs(date.startTime))));
-  const listed = await readPages(
-    pageToken => api.catalog.listPerformances({ pageSize: PAGE, pageToken, fromTime }),
-    page => page.performances,
-  );
+  const listed = await listPerformances(Math.min(Date.now(), ...show.dates.map(date => toMs(date.startTime))));
   const byName = new Map(listed.map(performance => [performance.name, performance]));
   const halls = new Map<string, ShowingDate>();
   const dates: ShowingDate[] = [];

@@ -6,14 +6,15 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { SalesChannel } from "../../../api/earlybird/v1/orders_pb.js";
 import type { Settlement } from "../../../api/earlybird/v1/payments_pb.js";
-import { readPages } from "../../element/api";
 import { toLocal, toMs } from "../../time";
 import { api } from "../api/client";
-import { DAY_MS, PAGE } from "../api/queries";
+import { DAY_MS, PAGE, startOf } from "../api/queries";
+import { readList } from "../api/reads";
+import { ALL_DATES } from "../customers/matches";
 import { count, date, money } from "../text/format";
 import { Button } from "../ui/button";
 import { Loaded } from "../ui/loaded";
-import { type Run, startOf } from "./run";
+import type { Run } from "./run";
 import { words } from "./words";
 
 const DAYS = 14;
@@ -32,11 +33,8 @@ async function readChart(show: string, lastDay: number, timeZone: string): Promi
   const firstDay = lastDay - (DAYS - 1) * DAY_MS;
   // A day more on each side covers every time zone.
   const [fromTime, toTime] = [timestampFromMs(firstDay - DAY_MS), timestampFromMs(lastDay + 2 * DAY_MS)];
-  const orders = await readPages(
-    pageToken => api.orders.listOrders({ parent: "performances/-", show, fromTime, toTime, pageSize: PAGE, pageToken }),
-    page => page.orders,
-    ORDERS_MAX,
-  );
+  const request = { parent: ALL_DATES, show, fromTime, toTime, pageSize: PAGE };
+  const orders = await readList(api.orders.listOrders, request, "orders", { wanted: ORDERS_MAX });
   const days = Array.from({ length: DAYS }, (_, index) => ({ day: firstDay + index * DAY_MS, tickets: 0 }));
   for (const { payTime, createTime, channel, seatsLeft } of orders) {
     if (!payTime || channel === SalesChannel.COMPLIMENTARY) continue;

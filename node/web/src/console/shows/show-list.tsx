@@ -1,19 +1,17 @@
 // All shows, the next one first. A search reaches back to any year.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { toSearchKey } from "../../names";
-import { api } from "../api/client";
-import type { ShowingDate } from "../api/queries";
+import { type ShowingDate, startOf, useSeatCounts } from "../api/queries";
 import { shorten } from "../text/format";
 import { words as shared } from "../text/words";
 import { Button } from "../ui/button";
 import { findPeriod } from "../ui/date-chooser";
 import { Loaded } from "../ui/loaded";
 import { Badge, Page, Section } from "../ui/page";
-import { type Entry, REFRESH_MS, useEntries } from "./list-entries";
-import { isPlayed, nameClosedSale, nameHalls, nameSpan, startOf } from "./run";
+import { type Entry, useEntries } from "./list-entries";
+import { isPlayed, nameClosedSale, nameHalls, nameSpan } from "./run";
 import { words } from "./words";
 
 const PAST_SHOWN = 50;
@@ -55,12 +53,7 @@ function ShowRow({
 }): JSX.Element {
   const published = dates.filter(date => isPlayed(date) && !date.performance.draft);
   const closed = published.every(nameClosedSale) ? published.map(nameClosedSale) : [];
-  const { data: counts } = useQuery({
-    queryKey: ["seat-counts", name],
-    queryFn: async () => (await api.seating.getSeatMap({ performance: name })).counts ?? null,
-    enabled: isCounted && !show && published.length > 0 && !closed.length,
-    refetchInterval: REFRESH_MS,
-  });
+  const counts = useSeatCounts(name, isCounted && !show && published.length > 0 && !closed.length);
   const names = new Set(published.map(date => date.performance.name));
   const capacity = published.reduce((sum, date) => sum + date.performance.capacity, 0);
   const free = show

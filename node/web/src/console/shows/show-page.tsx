@@ -1,8 +1,9 @@
 // One show: its dates, its codes and its sales.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { api } from "../api/client";
+import { startOf } from "../api/queries";
+import { useRead } from "../api/reads";
 import { CodeList } from "../codes/code-list";
 import type { PageProps } from "../frame/route";
 import { downloadSaleFile } from "../terms/sale-file";
@@ -15,7 +16,7 @@ import { Announcement } from "./announcement";
 import { DateTable } from "./date-table";
 import { DeleteDrafts, Drafts } from "./drafts";
 import { EditShow } from "./edit-show";
-import { isPlayed, nameHalls, nameSpan, type Run, readRun, startOf } from "./run";
+import { isPlayed, nameHalls, nameSpan, type Run, readRun } from "./run";
 import { SalesByDay } from "./sales-by-day";
 import { words } from "./words";
 
@@ -26,12 +27,8 @@ function ShowParts({ run }: { run: Run }): JSX.Element {
   const awaited = played.filter(date => !date.performance.draft && startOf(date) > Date.now());
   const isPublished = dates.some(date => !date.performance.draft);
   // It adds up all orders, so it is read seldom. Unlike a seat map, it loads no date.
-  const sheet = useQuery({
-    queryKey: ["show-sheet", show.name],
-    queryFn: () => api.payments.getSettlementSheet({ name: show.name }),
-    enabled: isPublished,
-    refetchInterval: 60_000,
-  });
+  const polling = { enabled: isPublished, refetchInterval: 60_000 };
+  const sheet = useRead(api.payments.getSettlementSheet, { name: show.name }, polling);
   return (
     <>
       <div class="acts">
@@ -78,7 +75,7 @@ function ShowParts({ run }: { run: Run }): JSX.Element {
 
 export function ShowPage({ params }: PageProps): JSX.Element {
   const name = `shows/${params.id}`;
-  const query = useQuery({ queryKey: ["show-run", name], queryFn: () => readRun(name), refetchInterval: 10_000 });
+  const query = useRead(readRun, name, { refetchInterval: 10_000 });
   const run = query.data;
   const subtitle = run && [run.show.artist, nameSpan(run.dates), nameHalls(run.dates)].filter(Boolean).join(" · ");
   return (

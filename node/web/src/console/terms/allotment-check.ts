@@ -2,10 +2,10 @@
 
 import { BallotStatus_State } from "../../../api/earlybird/v1/ballots_pb.js";
 import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
-import { readPages } from "../../element/api";
 import { toMs } from "../../time";
 import { api } from "../api/client";
 import { Refusal } from "../api/problem";
+import { readList } from "../api/reads";
 import { shorten } from "../text/format";
 import type { Form } from "../ui/form";
 import { callForEach } from "./batches";
@@ -39,10 +39,7 @@ function findLeak({ before, performance }: DatePlan, id: string): "name" | "seat
 }
 
 async function protectBallots(plans: DatePlan[], form: Form<Terms>, seen: Terms): Promise<void> {
-  const ballots = await readPages(
-    pageToken => api.ballots.listBallots({ unfinishedOnly: true, pageToken }),
-    page => page.ballots,
-  );
+  const ballots = await readList(api.ballots.listBallots, { unfinishedOnly: true }, "ballots");
   for (const { name, displayName, performances, allotment, status } of ballots) {
     if (status?.state === BallotStatus_State.CANCELLED) continue;
     const field = plans

@@ -4,10 +4,10 @@ import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
-import { readPages } from "../../element/api";
 import { api } from "../api/client";
 import { Refusal, readProblem, unless } from "../api/problem";
 import { PAGE } from "../api/queries";
+import { useList } from "../api/reads";
 import { day } from "../text/format";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
@@ -58,14 +58,7 @@ export function EditForm({ subject, dates, place, read }: Props): JSX.Element {
   const { stored, form, seen, edits } = useEdits(`edit ${subject} ${venue.name} ${currency}`, usual);
   const [hasOthers, setHasOthers] = useState(false);
   const [progress, setProgress] = useState<number | null>(null);
-  const { data: rooms = [] } = useQuery({
-    queryKey: ["rooms-of-terms"],
-    queryFn: () =>
-      readPages(
-        pageToken => api.waitingRooms.listWaitingRooms({ pageSize: PAGE, pageToken }),
-        page => page.waitingRooms,
-      ),
-  });
+  const { data: rooms = [] } = useList(api.waitingRooms.listWaitingRooms, { pageSize: PAGE }, "waitingRooms");
 
   const { data: releases } = useQuery({
     queryKey: ["releases-of-terms", dates.map(date => date.name)],

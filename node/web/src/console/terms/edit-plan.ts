@@ -4,6 +4,7 @@ import { toJson } from "@bufbuild/protobuf";
 import { type Performance, PerformanceSchema } from "../../../api/earlybird/v1/catalog_pb.js";
 import { createUuid } from "../../element/api";
 import { Refusal } from "../api/problem";
+import { groupBy } from "../groups";
 import { Form } from "../ui/form";
 import { applyEdit, type Edit, isSame, readAt } from "./edits";
 import { type Place, showTerms, type Terms } from "./values";
@@ -44,9 +45,8 @@ export const listOpenedPresales = (plans: DatePlan[]): Warning[] =>
 /** The value of each term that most dates have. */
 export function findUsualTerms(all: Terms[]): Terms {
   const findUsual = (name: keyof Terms): unknown => {
-    const counts = new Map<string, number>();
-    for (const text of all.map(terms => JSON.stringify(terms[name]))) counts.set(text, (counts.get(text) ?? 0) + 1);
-    return JSON.parse([...counts].sort((a, b) => b[1] - a[1])[0][0]);
+    const groups = groupBy(all, terms => JSON.stringify(terms[name]));
+    return structuredClone(groups.sort((a, b) => b.length - a.length)[0][0][name]);
   };
   return Object.fromEntries(Object.keys(all[0]).map(name => [name, findUsual(name as keyof Terms)])) as Terms;
 }

@@ -2,6 +2,7 @@
 
 import type { JSX } from "preact";
 import type { WaitingRoom } from "../../../api/earlybird/v1/waiting_rooms_pb.js";
+import { groupBy } from "../groups";
 import type { DatePlan, Finding, Warning } from "./edit-plan";
 import { listDates, nameTerm, nameValue } from "./edit-texts";
 import type { Place, Terms } from "./values";
@@ -17,11 +18,8 @@ interface Props {
 }
 
 function FindingList({ kind, plans, versions, place, rooms }: Props & { kind: "changed" | "kept" }): JSX.Element {
-  const groups = new Map<string, Finding[]>();
-  for (const finding of plans.flatMap(plan => plan[kind])) {
-    const key = JSON.stringify([finding.path, finding.from]);
-    groups.set(key, [...(groups.get(key) ?? []), finding]);
-  }
+  const keyOf = ({ path, from }: Finding): string => JSON.stringify([path, from]);
+  const findings = plans.flatMap(plan => plan[kind]);
   const nameDates = (group: Finding[]): string => {
     // Most dates need no names, but the exceptions do.
     if (group.length > 1 && (group.length === plans.length || (kind === "changed" && group.length > plans.length / 2)))
@@ -33,10 +31,10 @@ function FindingList({ kind, plans, versions, place, rooms }: Props & { kind: "c
   };
   return (
     <ul class="rows terms-changes" aria-label={kind === "changed" ? words.changes : words.kept}>
-      {[...groups].map(([key, group]) => {
+      {groupBy(findings, keyOf).map(group => {
         const [{ path, from, to }] = group;
         return (
-          <li key={key}>
+          <li key={keyOf(group[0])}>
             <div>{nameTerm(path, versions)}</div>
             <div>
               {nameValue(path, from, place.currency, rooms)}

@@ -1,12 +1,13 @@
 // The page that creates a show. It chooses the hall, and presets the seller's currency and tax.
 
-import { useQuery } from "@tanstack/preact-query";
+import { keepPreviousData } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { Venue } from "../../../api/earlybird/v1/catalog_pb.js";
 import { api } from "../api/client";
 import { findOrganiser } from "../api/ids";
 import { useVenues } from "../api/queries";
+import { useRead } from "../api/reads";
 import { navigate, type PageProps } from "../frame/route";
 import { BROWSER_ZONE, shorten } from "../text/format";
 import { readDraft } from "../ui/drafts";
@@ -26,11 +27,7 @@ function WithHalls({ venues, asked }: { venues: Venue[]; asked: Venue | undefine
   const venue =
     venues.find(each => each.name === chosen) ?? venues.find(each => !findOrganiser(each.name)) ?? venues[0];
   const organiser = findOrganiser(venue.name);
-  const seller = useQuery({
-    queryKey: ["seller-of", organiser],
-    queryFn: () => api.catalog.getSeller({ organiser, asShown: true }),
-    placeholderData: previous => previous,
-  });
+  const seller = useRead(api.catalog.getSeller, { organiser, asShown: true }, { placeholderData: keepPreviousData });
   const presets = { hall: venue.name, currency: seller.data?.currencyCode ?? "", ...showTax(seller.data?.taxRate) };
   const form = useForm<NewShow>(KEY, { ...BLANK_SHOW, ...presets }, "browser");
   useLayoutEffect(() => setChosen(form.values.hall), [form.values.hall]);

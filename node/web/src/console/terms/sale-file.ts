@@ -13,6 +13,7 @@ import { fromLocal, toLocal, toMs } from "../../time";
 import { api, seatMapApi } from "../api/client";
 import { findOrganiser } from "../api/ids";
 import type { PlannedAccess, PlannedPromo } from "../codes/code-requests";
+import { groupBy } from "../groups";
 import { BROWSER_ZONE, shorten } from "../text/format";
 import { download } from "../ui/download";
 import { isSame } from "./edits";
@@ -68,14 +69,12 @@ function writeRule({ days, offset }: RelativeTime): string | null {
 }
 
 function nameSeats(hall: Hall, seats: number[]): Table[] {
-  const rows = new Map<string, { zone: string; row?: string; numbers: string[] }>();
-  for (const seat of seats) {
-    const place = { zone: hall.blocks[hall.block[seat]].name, ...(!isStanding(hall, seat) && { row: hall.row[seat] }) };
-    const group = rows.get(JSON.stringify(place)) ?? { ...place, numbers: [] };
-    group.numbers.push(hall.number[seat]);
-    rows.set(JSON.stringify(place), group);
-  }
-  return [...rows.values()];
+  const placeOf = (seat: number): Table => ({
+    zone: hall.blocks[hall.block[seat]].name,
+    ...(!isStanding(hall, seat) && { row: hall.row[seat] }),
+  });
+  const rows = groupBy(seats, seat => JSON.stringify(placeOf(seat)));
+  return rows.map(row => ({ ...placeOf(row[0]), numbers: row.map(seat => hall.number[seat]) }));
 }
 
 function writeDate(date: Performance, hall: Hall | undefined, timeZone: string | undefined): Table {

@@ -1,8 +1,6 @@
 // Finds a free id for a new show, and has the node check all its parts. It changes nothing.
 
-import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
-import { readPages } from "../../element/api";
 import { toMs } from "../../time";
 import { api } from "../api/client";
 import {
@@ -14,7 +12,7 @@ import {
   WHOLE_ID_CHARS_MAX,
 } from "../api/ids";
 import { Refusal, unless } from "../api/problem";
-import { PAGE } from "../api/queries";
+import { listPerformances } from "../api/queries";
 import { checkNotAccess, checkNotPromo } from "../codes/code-requests";
 import type { Form } from "../ui/form";
 import { callForEach } from "./batches";
@@ -80,10 +78,7 @@ export async function checkShow(form: Form<NewShow>, place: Place): Promise<Show
 /** Refuses a show that would sell the same seats a second time. True if only drafts have its title, hall and a start. */
 export async function checkTwins({ dates, starts }: ShowPlan): Promise<boolean> {
   const [{ venue, displayName }] = dates;
-  const stored = await readPages(
-    pageToken => api.catalog.listPerformances({ pageSize: PAGE, pageToken, fromTime: timestampFromMs(starts[0].ms) }),
-    page => page.performances,
-  );
+  const stored = await listPerformances(starts[0].ms);
   const findStart = (date: Performance): ShowPlan["starts"][number] | undefined =>
     starts.find(start => start.ms === toMs(date.startTime));
   const twins = stored.filter(

@@ -7,7 +7,9 @@ import { Job_State } from "../../../api/earlybird/v1/jobs_pb.js";
 import { caller, type Right } from "../api/caller";
 import { api } from "../api/client";
 import { PAGE, readDate, type ShowingDate } from "../api/queries";
+import { useRead } from "../api/reads";
 import { customerPath } from "../customers/matches";
+import { groupBy } from "../groups";
 import { buyerOf, JobName } from "../on-sale/jobs";
 import { performanceOf } from "../orders/order-state";
 import { words } from "../text/words";
@@ -18,7 +20,7 @@ import { Loaded } from "../ui/loaded";
 import { Section } from "../ui/page";
 import { findFailedMail, findMailFault } from "./mail-tasks";
 import { findDifferences, findOpenOrders, findSetUpFault } from "./money-tasks";
-import { groupBy, REFRESH_MS, type Task } from "./task";
+import { REFRESH_MS, type Task } from "./task";
 import { todayWords as text } from "./words";
 
 /** Of each kind, so that one kind cannot bury the others. */
@@ -64,11 +66,7 @@ async function findErasures(): Promise<Task[]> {
 function useDateTasks(dates: ShowingDate[]): Task[][] {
   const open = dates.map(date => date.performance).filter(each => caller.isAdmin && !each.cancellation);
   const drafts = open.filter(each => each.draft);
-  const { data } = useQuery({
-    queryKey: ["coming-shows"],
-    queryFn: () => api.shows.searchShows({ pageSize: 100 }),
-    enabled: drafts.length > 0,
-  });
+  const { data } = useRead(api.shows.searchShows, { pageSize: 100 }, { enabled: drafts.length > 0 });
   const findShow = (name: string): string | undefined =>
     data?.shows.find(show => show.dates.some(date => date.performance === name))?.name;
   return [

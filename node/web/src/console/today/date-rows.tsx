@@ -1,18 +1,15 @@
 // Dates with how they have sold.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { SeatCounts } from "../../../api/earlybird/v1/seating_pb.js";
 import { toMs } from "../../time";
-import { api } from "../api/client";
-import type { ShowingDate } from "../api/queries";
+import { type ShowingDate, useSeatCounts } from "../api/queries";
 import { clock, hour } from "../text/format";
 import { words } from "../text/words";
 import { DateBadge, nameStart } from "../ui/date-page";
 import { SeatBar } from "../ui/seat-states";
 import { todayWords as text } from "./words";
 
-const REFRESH_MS = 10_000;
 /** Counting the seats of a date loads it on the node. */
 const COUNTED_MAX = 20;
 
@@ -36,12 +33,7 @@ function DateRow({
   const { performance, venue, timeZone } = date;
   const { name, displayName, startTime, cancellation } = performance;
   // A date that cannot be counted at the moment is listed all the same.
-  const { data: counts } = useQuery({
-    queryKey: ["seat-counts-today", name],
-    queryFn: async () => (await api.seating.getSeatMap({ performance: name })).counts ?? null,
-    enabled: isCounted && !cancellation,
-    refetchInterval: REFRESH_MS,
-  });
+  const counts = useSeatCounts(name, isCounted && !cancellation);
   return (
     <li>
       <p>

@@ -8,7 +8,9 @@ import {
 import { toMs } from "../../time";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
-import { groupBy, type Task } from "./task";
+import { findContact } from "../api/queries";
+import { groupBy } from "../groups";
+import type { Task } from "./task";
 import { todayWords as text } from "./words";
 
 /** Each failed message costs a call, which tells whether its address was corrected since. */
@@ -48,7 +50,7 @@ async function toTask({ name: key, kind, order, buyerId, createTime }: MailMessa
     };
   }
   if (!buyerId) return null;
-  const contact = await unless(api.contacts.getContact({ buyerId }), "CONTACT_NOT_FOUND");
+  const contact = await findContact(buyerId);
   if (toMs(contact?.updateTime) > toMs(createTime)) return null;
   return {
     key,

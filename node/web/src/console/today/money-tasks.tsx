@@ -10,12 +10,13 @@ import {
   Order_State as State,
 } from "../../../api/earlybird/v1/orders_pb.js";
 import { type PaymentDifference, PaymentDifference_Kind } from "../../../api/earlybird/v1/payments_pb.js";
-import { readPages } from "../../element/api";
 import { toMs } from "../../time";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
 import { DAY_MS, PAGE, readDate } from "../api/queries";
+import { readList } from "../api/reads";
+import { ALL_DATES } from "../customers/matches";
 import { findOwedRefund, needsRefundAccount, performanceOf } from "../orders/order-state";
 import { money } from "../text/format";
 import { Action } from "../ui/action";
@@ -24,7 +25,6 @@ import { useForm } from "../ui/form";
 import type { Task } from "./task";
 import { todayWords as text } from "./words";
 
-const ALL_DATES = "performances/-";
 /** A provider answers within seconds, but a buyer may take minutes to confirm a payment. */
 const PATIENCE_MS = 30 * 60_000;
 const DIFFERENCES_MAX = 100;
@@ -38,11 +38,7 @@ export async function findOpenOrders(): Promise<Task[]> {
     withNames: true,
     oldestFirst: true,
   };
-  const orders = await readPages(
-    pageToken => api.orders.listOrders({ ...request, pageToken }),
-    page => page.orders,
-    PAGE,
-  );
+  const orders = await readList(api.orders.listOrders, request, "orders", { wanted: PAGE });
   const waiting = caller.isAdmin ? orders.filter(waitsForProvider) : [];
   const fault = waiting.slice(0, 1).map(
     ({ name }): Task => ({

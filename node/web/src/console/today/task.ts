@@ -17,10 +17,3 @@ export interface Task {
   note?: string;
   action?: ComponentChildren;
 }
-
-/** Keeps the order of the items. */
-export function groupBy<Item>(items: Item[], keyOf: (item: Item) => string): Item[][] {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
-  return [...groups.values()];
-}

@@ -1,12 +1,11 @@
 // The first page: today's dates and takings, what needs a person, and the next dates.
 
 import { timestampNow } from "@bufbuild/protobuf/wkt";
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
-import { useEffect } from "preact/hooks";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { type ShowingDate, useDates, useSeller, useTimeZones, useVenues } from "../api/queries";
+import { useRead } from "../api/reads";
 import { date as nameDay } from "../text/format";
 import { words } from "../text/words";
 import { findPeriod } from "../ui/date-chooser";
@@ -23,13 +22,8 @@ import "./today.css";
 const NEXT_MAX = 6;
 
 export function TodayPage(): JSX.Element {
-  const query = useDates(2);
+  const query = useDates(2, REFRESH_MS);
   const [timeZone] = useTimeZones();
-  const { refetch } = query;
-  useEffect(() => {
-    const timer = setInterval(() => document.hidden || refetch(), REFRESH_MS);
-    return () => clearInterval(timer);
-  }, [refetch]);
   const tools = caller.isAdmin && (
     <a class="button" href="#/new-show">
       {text.newShow}
@@ -71,7 +65,7 @@ function Overview({ dates }: { dates: ShowingDate[] }): JSX.Element {
 
 /** Shown until the first date exists. */
 function FirstSteps(): JSX.Element | null {
-  const { data } = useQuery({ queryKey: ["any-date"], queryFn: () => api.catalog.listPerformances({ pageSize: 1 }) });
+  const { data } = useRead(api.catalog.listPerformances, { pageSize: 1 });
   const steps = [
     { path: "/settings", title: text.profile, hint: text.profileHint, isDone: !!useSeller().data?.displayName },
     { path: "/new-hall", title: text.hall, hint: text.hallHint, isDone: !!useVenues().data?.length },

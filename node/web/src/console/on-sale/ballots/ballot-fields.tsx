@@ -5,7 +5,7 @@ import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { JSX } from "preact";
 import type { Ballot, BallotSchema } from "../../../../api/earlybird/v1/ballots_pb.js";
 import { toMs } from "../../../time";
-import type { ShowingDate } from "../../api/queries";
+import { type ShowingDate, startOf } from "../../api/queries";
 import { nameStart } from "../../ui/date-page";
 import { Field, TimeField } from "../../ui/fields";
 import type { Form } from "../../ui/form";
@@ -54,7 +54,6 @@ export const readSettings = (form: Form<Values>, timeZone: string): MessageInitS
 
 /** The node accepts a ballot that is drawn when its dates are over. */
 export function checkBeforeDates(form: Form<Values>, timeZone: string, dates: ShowingDate[]): void {
-  const startOf = (date: ShowingDate): number => toMs(date.performance.startTime);
   const first = dates
     .filter(date => date.performance.startTime && !date.performance.cancellation)
     .sort((a, b) => startOf(a) - startOf(b))

@@ -1,12 +1,11 @@
 // All ballots, the unfinished ones first, and the form for a new one.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { type Ballot, BallotStatus_State as State } from "../../../../api/earlybird/v1/ballots_pb.js";
-import { readPages } from "../../../element/api";
 import { toMs } from "../../../time";
 import { api } from "../../api/client";
 import { useDates } from "../../api/queries";
+import { useList } from "../../api/reads";
 import { day, shorten } from "../../text/format";
 import { Loaded } from "../../ui/loaded";
 import { Page } from "../../ui/page";
@@ -49,15 +48,7 @@ function BallotTable({ ballots }: { ballots: Ballot[] }): JSX.Element {
 }
 
 export function BallotList(): JSX.Element {
-  const query = useQuery({
-    queryKey: ["ballot-list"],
-    queryFn: () =>
-      readPages(
-        pageToken => api.ballots.listBallots({ pageToken }),
-        page => page.ballots,
-      ),
-    refetchInterval: REFRESH_MS,
-  });
+  const query = useList(api.ballots.listBallots, {}, "ballots", { refetchInterval: REFRESH_MS });
   return (
     <Page title={words.ballots}>
       <Loaded query={useDates(0)}>{upcoming => <NewBallot upcoming={upcoming} />}</Loaded>

@@ -1,7 +1,6 @@
 // One ballot: applications against supply before the draw, and winners, payments and leftover seats after it.
 
 import { create } from "@bufbuild/protobuf";
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import {
   type Ballot,
@@ -17,6 +16,7 @@ import { toMs } from "../../../time";
 import { api } from "../../api/client";
 import { toSentence, unless } from "../../api/problem";
 import { readDate } from "../../api/queries";
+import { useRead } from "../../api/reads";
 import type { PageProps } from "../../frame/route";
 import { BROWSER_ZONE, clock, count, shorten } from "../../text/format";
 import { language } from "../../text/language";
@@ -159,7 +159,7 @@ async function saveRecord(name: string): Promise<void> {
 export function BallotPage({ params }: PageProps): JSX.Element {
   const name = `ballots/${params.id}`;
   // Counting the payments reads all orders, so the page does not poll.
-  const query = useQuery({ queryKey: ["ballot", name], queryFn: () => readBallot(name) });
+  const query = useRead(readBallot, name);
   const tools = (
     <>
       {query.data?.status.listDigest && <Action label={words.record} isRead run={() => saveRecord(name)} />}

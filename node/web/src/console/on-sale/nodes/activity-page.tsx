@@ -1,13 +1,14 @@
 // Background jobs with their progress, and the admin log: who has changed what.
 
-import { keepPreviousData, useQuery } from "@tanstack/preact-query";
+import { keepPreviousData } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { AdminCall } from "../../../../api/earlybird/v1/admin_pb.js";
-import { readPages } from "../../../element/api";
 import { api } from "../../api/client";
 import { toSentence } from "../../api/problem";
 import { PAGE, useTimeZones } from "../../api/queries";
+import { useList, useRead } from "../../api/reads";
+import { nameSubject, useStaff } from "../../settings/access";
 import { clock, shorten } from "../../text/format";
 import { REASONS } from "../../text/reasons";
 import { Button } from "../../ui/button";
@@ -25,15 +26,7 @@ const MORE = 50;
 /** All unfinished jobs, and the latest finished ones. */
 function Jobs(): JSX.Element {
   const [shown, setShown] = useState(5);
-  const query = useQuery({
-    queryKey: ["activity-jobs"],
-    queryFn: () =>
-      readPages(
-        pageToken => api.jobs.listJobs({ pageSize: PAGE, pageToken }),
-        page => page.jobs,
-      ),
-    refetchInterval: REFRESH_MS,
-  });
+  const query = useList(api.jobs.listJobs, { pageSize: PAGE }, "jobs", { refetchInterval: REFRESH_MS });
   const hidden = new Set(query.data?.filter(isOver).slice(shown));
   return (
     <Loaded query={query}>
@@ -63,10 +56,9 @@ const Outcome = ({ outcome }: { outcome: string }): JSX.Element =>
 function Calls({ calls }: { calls: AdminCall[] }): JSX.Element {
   const [timeZone = ""] = useTimeZones();
   const dates = useDatesByName();
-  const { data: staff } = useQuery({ queryKey: ["activity-staff"], queryFn: () => api.staff.listStaff({}) });
+  const { data: staff } = useStaff();
   const nameCaller = ({ caller, address }: AdminCall): string => {
-    const account = staff?.accounts.find(({ name }) => name === caller);
-    if (account) return account.displayName || account.email || shorten(caller);
+    if (staff?.some(({ name }) => name === caller)) return nameSubject(caller, staff);
     return caller.startsWith("key/") ? words.key(shorten(caller)) : caller || address;
   };
   const describe = ({ request }: AdminCall): JSX.Element => {
@@ -96,12 +88,8 @@ function Calls({ calls }: { calls: AdminCall[] }): JSX.Element {
 
 export function ActivityPage(): JSX.Element {
   const [shown, setShown] = useState(20);
-  const query = useQuery({
-    queryKey: ["admin-calls", shown],
-    queryFn: () => api.admin.listAdminCalls({ pageSize: Math.min(shown, PAGE) }),
-    refetchInterval: REFRESH_MS,
-    placeholderData: keepPreviousData,
-  });
+  const polling = { refetchInterval: REFRESH_MS, placeholderData: keepPreviousData };
+  const query = useRead(api.admin.listAdminCalls, { pageSize: Math.min(shown, PAGE) }, polling);
   return (
     <Page title={words.activity}>
       <Jobs />

@@ -1,6 +1,5 @@
 // The nodes of the cluster with their loads, and the actions that move many dates at once.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import {
   type ClusterNode,
@@ -9,6 +8,7 @@ import {
   ClusterNode_State as State,
 } from "../../../../api/earlybird/v1/cluster_pb.js";
 import { api } from "../../api/client";
+import { useRead } from "../../api/reads";
 import { count, shorten } from "../../text/format";
 import { Action } from "../../ui/action";
 import { Loaded } from "../../ui/loaded";
@@ -111,11 +111,7 @@ function NodeTable({ view, transfers }: { view: ClusterView; transfers: Transfer
 }
 
 export function NodesPage(): JSX.Element {
-  const query = useQuery({
-    queryKey: ["cluster-view"],
-    queryFn: () => api.cluster.getCluster({}),
-    refetchInterval: REFRESH_MS,
-  });
+  const query = useRead(api.cluster.getCluster, {}, { refetchInterval: REFRESH_MS });
   const transfers = useTransfers();
   return (
     <Page title={words.nodes}>

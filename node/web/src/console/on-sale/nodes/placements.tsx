@@ -5,6 +5,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Placement } from "../../../../api/earlybird/v1/cluster_pb.js";
 import { api } from "../../api/client";
+import { readList } from "../../api/reads";
 import { count, shorten } from "../../text/format";
 import { Action } from "../../ui/action";
 import { Button } from "../../ui/button";
@@ -12,7 +13,6 @@ import { Loaded } from "../../ui/loaded";
 import { Section } from "../../ui/page";
 import { Table } from "../../ui/table";
 import { DateLink, nameShowing, useDatesByName } from "../date-link";
-import { readPages } from "../../../element/api";
 import { words } from "./words";
 
 export const REFRESH_MS = 2_000;
@@ -60,12 +60,7 @@ export function Placements({ active }: { active: string[] }): JSX.Element {
   const dates = useDatesByName();
   const query = useQuery({
     queryKey: ["placements", shown],
-    queryFn: () =>
-      readPages(
-        pageToken => api.cluster.listPlacements({ pageSize: SHOWN, pageToken }),
-        page => page.placements,
-        shown,
-      ),
+    queryFn: () => readList(api.cluster.listPlacements, { pageSize: SHOWN }, "placements", { wanted: shown }),
     refetchInterval: REFRESH_MS,
     placeholderData: keepPreviousData,
   });

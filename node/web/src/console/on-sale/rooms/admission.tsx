@@ -5,10 +5,10 @@ import {
   WaitingRoomStatus_State as State,
   type WaitingRoomStatus,
 } from "../../../../api/earlybird/v1/waiting_rooms_pb.js";
-import { readPages } from "../../../element/api";
 import { formatSpan } from "../../../element/words";
 import { toMs } from "../../../time";
 import { api } from "../../api/client";
+import { readList } from "../../api/reads";
 import { day } from "../../text/format";
 import { language } from "../../text/language";
 import { Action } from "../../ui/action";
@@ -41,10 +41,7 @@ export function Admission({ status, timeZone }: { status: WaitingRoomStatus; tim
   async function findBuyer(): Promise<Buyer> {
     const text = form.text("buyer");
     if (!text.includes("@")) return { id: text, name: text };
-    const contacts = await readPages(
-      pageToken => api.contacts.searchContacts({ email: text, pageToken }),
-      page => page.contacts,
-    );
+    const contacts = await readList(api.contacts.searchContacts, { email: text }, "contacts");
     if (new Set(contacts.map(contact => contact.buyerId)).size > 1) form.refuse("buyer", words.severalBuyers);
     return { id: contacts[0]?.buyerId ?? text, name: contacts[0]?.name || text, isDoubtful: !contacts.length };
   }

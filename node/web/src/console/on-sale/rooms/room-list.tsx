@@ -1,11 +1,10 @@
 // All waiting rooms with their state and queue length, and the form for a new one.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { WaitingRoomStatus_State as State, type WaitingRoom } from "../../../../api/earlybird/v1/waiting_rooms_pb.js";
-import { readPages } from "../../../element/api";
 import { api } from "../../api/client";
 import { PAGE } from "../../api/queries";
+import { useList, useRead } from "../../api/reads";
 import { count } from "../../text/format";
 import { Loaded } from "../../ui/loaded";
 import { Badge, Page } from "../../ui/page";
@@ -19,12 +18,8 @@ const COUNTED_MAX = 50;
 
 /** A room whose owner does not answer is listed without figures. */
 function RoomRow({ room, isCounted }: { room: WaitingRoom; isCounted: boolean }): JSX.Element {
-  const { data, error } = useQuery({
-    queryKey: ["room-status", room.name],
-    queryFn: () => api.waitingRooms.getWaitingRoomStatus({ name: room.name }),
-    refetchInterval: REFRESH_MS,
-    enabled: isCounted,
-  });
+  const polling = { refetchInterval: REFRESH_MS, enabled: isCounted };
+  const { data, error } = useRead(api.waitingRooms.getWaitingRoomStatus, { name: room.name }, polling);
   const status = error ? undefined : data;
   const tone = status?.state === State.ADMITTING ? "good" : status?.state === State.PAUSED ? "amber" : undefined;
   return (
@@ -43,13 +38,7 @@ function RoomRow({ room, isCounted }: { room: WaitingRoom; isCounted: boolean })
 }
 
 export function RoomList(): JSX.Element {
-  const query = useQuery({
-    queryKey: ["room-list"],
-    queryFn: () =>
-      readPages(
-        pageToken => api.waitingRooms.listWaitingRooms({ pageSize: PAGE, pageToken }),
-        page => page.waitingRooms,
-      ),
+  const query = useList(api.waitingRooms.listWaitingRooms, { pageSize: PAGE }, "waitingRooms", {
     refetchInterval: REFRESH_MS,
   });
   return (

@@ -1,9 +1,9 @@
 // One waiting room: left its figures, right the operator's actions.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { api } from "../../api/client";
 import { useTimeZones } from "../../api/queries";
+import { useRead } from "../../api/reads";
 import type { PageProps } from "../../frame/route";
 import { Action } from "../../ui/action";
 import { Loaded } from "../../ui/loaded";
@@ -19,16 +19,8 @@ const REFRESH_MS = 1_000;
 export function RoomPage({ params }: PageProps): JSX.Element {
   const name = `waitingRooms/${params.id}`;
   // Any node answers for the settings, but only the room's owner for the status.
-  const settings = useQuery({
-    queryKey: ["room", name],
-    queryFn: () => api.waitingRooms.getWaitingRoom({ name }),
-    refetchInterval: REFRESH_MS,
-  });
-  const figures = useQuery({
-    queryKey: ["room-status", name],
-    queryFn: () => api.waitingRooms.getWaitingRoomStatus({ name }),
-    refetchInterval: REFRESH_MS,
-  });
+  const settings = useRead(api.waitingRooms.getWaitingRoom, { name }, { refetchInterval: REFRESH_MS });
+  const figures = useRead(api.waitingRooms.getWaitingRoomStatus, { name }, { refetchInterval: REFRESH_MS });
   const [usualZone = ""] = useTimeZones();
   const [room, status] = [settings.data, figures.data];
   const timeZone = status?.dates[0]?.timeZone || usualZone;
