@@ -1,4 +1,4 @@
-// The console. `frame/routes.ts` lists its pages.
+// The console. `frame/routes.tsx` lists its pages.
 
 import "./ui/base.css";
 import "./frame/frame.css";

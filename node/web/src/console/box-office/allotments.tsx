@@ -9,6 +9,7 @@ import type { ShowingDate } from "../api/queries";
 import type { LiveSale } from "../live/live-sale";
 import { clock, count } from "../text/format";
 import { Action } from "../ui/action";
+import { Item } from "../ui/list";
 import { Badge, Section } from "../ui/page";
 import { words } from "./words";
 
@@ -34,16 +35,9 @@ export function Allotments({
 }): JSX.Element {
   const describe = ({ id, displayName, capacity, freeSeats, releaseTime, released }: AllotmentStatus): JSX.Element => {
     const [name, free] = [displayName || id, count(freeSeats.length)];
+    const facts = [words.allotmentFacts(free, count(capacity)), words.releasedAt(clock(releaseTime, timeZone))];
     return (
-      <li key={id}>
-        <p>
-          <b>{name}</b>
-          {!released && (
-            <span>
-              {words.allotmentFacts(free, count(capacity))} · {words.releasedAt(clock(releaseTime, timeZone))}
-            </span>
-          )}
-        </p>
+      <Item key={id} title={name} facts={released ? [] : facts}>
         {released && <Badge>{words.released}</Badge>}
         {!released && caller.isAdmin && !performance.cancellation && (
           <Action
@@ -56,7 +50,7 @@ export function Allotments({
             }
           />
         )}
-      </li>
+      </Item>
     );
   };
   return (

@@ -14,11 +14,9 @@ import { OrderList } from "../orders/order-list";
 import { OrderPanel } from "../orders/order-panel";
 import { shorten } from "../text/format";
 import { words as shared } from "../text/words";
-import { Button } from "../ui/button";
-import { DateChooser } from "../ui/date-chooser";
+import { Button, CloseButton } from "../ui/button";
 import { DatePage } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
-import { Page } from "../ui/page";
 import { Allotments } from "./allotments";
 import { pressSeat, readAllotment } from "./choice";
 import { CounterPanel } from "./counter";
@@ -45,9 +43,7 @@ function OpenOrder({ counter, number }: { counter: Counter; number: string }): J
     );
   return (
     <section class="counter-order" aria-label={words.order} tabIndex={-1} ref={root}>
-      <Button kind="close" aria-label={shared.close} onPress={close}>
-        ×
-      </Button>
+      <CloseButton aria-label={shared.close} onPress={close} />
       <OrderPanel name={`${date.performance.name}/orders/${number}`} date={date} extra={offerExchange} />
     </section>
   );
@@ -98,9 +94,3 @@ export function BoxOfficePage({ params: { id }, query }: PageProps): JSX.Element
     </DatePage>
   );
 }
-
-export const BoxOfficeDates = (): JSX.Element => (
-  <Page title={shared.boxOffice}>
-    <DateChooser suffix="/box-office" />
-  </Page>
-);

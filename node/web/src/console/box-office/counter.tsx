@@ -2,7 +2,8 @@
 
 import type { JSX } from "preact";
 import { PrintTickets } from "../door/ticket-sheet";
-import { clock, money, nameChannel, shorten } from "../text/format";
+import { clock, joinFacts, money, nameChannel, shorten } from "../text/format";
+import { Alert } from "../ui/notices";
 import type { Counter, Receipt } from "./counter-state";
 import { Exchange } from "./exchange";
 import { ignoreHeldEnter } from "./focus";
@@ -35,7 +36,7 @@ function LastCustomer({
       <div>
         <h2>{title}</h2>
         <p>{live.hallData.nameSeats(order?.seatsLeft ?? answer.seats)}</p>
-        <p class="hint">{facts.filter(Boolean).join(" · ")}</p>
+        <p class="hint">{joinFacts(facts)}</p>
       </div>
       {order && (
         <div class="acts">
@@ -75,11 +76,7 @@ export function CounterPanel({ counter }: { counter: Counter }): JSX.Element {
       {typeof notice !== "string" ? (
         <HoldEnded parent={counter.date.performance.name} step={notice} />
       ) : (
-        notice && (
-          <p class="danger" role="alert">
-            {notice}
-          </p>
-        )
+        notice && <Alert>{notice}</Alert>
       )}
     </div>
   );

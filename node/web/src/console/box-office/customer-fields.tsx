@@ -9,10 +9,12 @@ import { unless } from "../api/problem";
 import { findContact } from "../api/queries";
 import { readList } from "../api/reads";
 import { groupBy } from "../groups";
+import { joinFacts } from "../text/format";
 import { Button } from "../ui/button";
 import { Field } from "../ui/fields";
 import type { Form } from "../ui/form";
 import { Loaded } from "../ui/loaded";
+import { Status } from "../ui/notices";
 import { BLANK, type Values } from "./counter-state";
 import { focusMain, onEnter } from "./focus";
 import type { Contact } from "./requests";
@@ -23,7 +25,7 @@ const TYPED_CHARS_MIN = 2;
 
 type Customer = Contact & { buyerId: string };
 
-const describe = ({ name, email, phone }: Contact): string => [name, email, phone].filter(Boolean).join(" · ");
+const describe = ({ name, email, phone }: Contact): string => joinFacts([name, email, phone]);
 
 async function findCustomers(text: string, signal: AbortSignal): Promise<Customer[]> {
   const contacts = await readList(api.contacts.searchContacts, { text }, "contacts", { wanted: MATCHES_MAX, signal });
@@ -97,11 +99,7 @@ export function KnownCustomer({ form }: { form: Form<Values> }): JSX.Element {
                   {nameOf(customer)}
                 </Button>
               ))}
-              {!customers.length && (
-                <p class="hint" role="status">
-                  {words.noCustomers}
-                </p>
-              )}
+              {!customers.length && <Status class="hint">{words.noCustomers}</Status>}
             </div>
           )}
         </Loaded>

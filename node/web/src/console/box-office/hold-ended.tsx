@@ -7,6 +7,7 @@ import { PAGE } from "../api/queries";
 import { useRead } from "../api/reads";
 import { shorten } from "../text/format";
 import { Loaded } from "../ui/loaded";
+import { Alert } from "../ui/notices";
 import type { PayStep } from "./counter-state";
 import { words } from "./words";
 
@@ -17,10 +18,10 @@ export function HoldEnded({ parent, step: { hold, buyerId } }: { parent: string;
       {({ orders }) => {
         const order = orders.find(each => each.hold === hold && each.state !== Order_State.DECLINED);
         return (
-          <p class="danger" role="alert">
+          <Alert>
             {order ? `${words.alreadyPaid} ${words.bookedAs(order.bookingReference)} · ` : words.holdOver}
             {order && <a href={`#/${parent}/box-office?order=${shorten(order.name)}`}>{words.openOrder}</a>}
-          </p>
+          </Alert>
         );
       }}
     </Loaded>

@@ -10,6 +10,7 @@ import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Field } from "../ui/fields";
 import type { RootForm } from "../ui/form";
+import { Status } from "../ui/notices";
 import type { Counter, PayStep } from "./counter-state";
 import { focusMain } from "./focus";
 import { OwnError } from "./own-error";
@@ -99,9 +100,9 @@ export function Price({ counter, quote, isStale }: Props & { isStale: boolean })
           </li>
         )}
       </ul>
-      <p class="counter-total" role="status">
+      <Status class="counter-total">
         {words.total} {amount(payableMinor)}
-      </p>
+      </Status>
     </>
   );
 }

@@ -5,6 +5,7 @@ import type { Order, SalesChannel } from "../../../api/earlybird/v1/orders_pb.js
 import type { Hold } from "../../../api/earlybird/v1/seating_pb.js";
 import { api } from "../api/client";
 import { findContact } from "../api/queries";
+import { joinFacts } from "../text/format";
 import { words } from "./words";
 
 /** Named seats, or else the best `count`. */
@@ -39,7 +40,7 @@ export type TillRequest = { buyerId: string; contact: Contact } & (
 export type Answer = Hold | Order;
 
 export const describeRequest = ({ does, contact }: TillRequest): string =>
-  [words.requests[does], contact.name].filter(Boolean).join(" · ");
+  joinFacts([words.requests[does], contact.name]);
 
 function call(performance: string, request: TillRequest, requestId: string): Promise<Answer> {
   const { buyerId, contact } = request;

@@ -7,11 +7,12 @@ import { toSearchKey } from "../../names";
 import { api } from "../api/client";
 import { PAGE } from "../api/queries";
 import { useList } from "../api/reads";
-import { clock, count } from "../text/format";
+import { clock, count, joinFacts } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Loaded } from "../ui/loaded";
 import { Section } from "../ui/page";
+import { FilterField } from "../ui/search";
 import type { Counter } from "./counter-state";
 import { words } from "./words";
 
@@ -29,9 +30,7 @@ function Reservation({ counter, reservation }: { counter: Counter; reservation: 
       <p>
         <b dir="auto">{customer}</b>
         <span>{counter.live.hallData.nameSeats(hold?.seats ?? [])}</span>
-        <span>
-          {[buyerPhone, words.reserved(clock(hold?.expireTime, counter.date.timeZone))].filter(Boolean).join(" · ")}
-        </span>
+        <span>{joinFacts([buyerPhone, words.reserved(clock(hold?.expireTime, counter.date.timeZone))])}</span>
       </p>
       <div class="acts">
         <Button aria-label={`${words.takePayment}: ${customer}`} onPress={() => counter.beginPayment(reservation)}>
@@ -61,13 +60,7 @@ export function Reservations({ counter }: { counter: Counter }): JSX.Element | n
   if (!all.length && !query.error) return null;
   return (
     <Section title={words.reservations(count(all.length))}>
-      <input
-        type="search"
-        aria-label={words.findReservation}
-        placeholder={words.findReservation}
-        value={text}
-        onInput={event => setText(event.currentTarget.value)}
-      />
+      <FilterField label={words.findReservation} value={text} onText={setText} />
       <Loaded query={query}>
         {() => (
           <ul class="rows">

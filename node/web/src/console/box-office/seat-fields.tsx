@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
 import { count, money } from "../text/format";
-import { Button } from "../ui/button";
+import { Button, CloseButton } from "../ui/button";
 import { Choice, Field, type Option } from "../ui/fields";
 import { addSeats, ORDER_SEATS_MAX, removeSeats } from "./choice";
 import type { Counter } from "./counter-state";
@@ -96,9 +96,7 @@ export function NamedSeats({ counter }: { counter: Counter }): JSX.Element {
               <b>{names.name(seat)}</b>
               <span class="hint">{sale.prices[sale.hall.category[seat]].category}</span>
               <span class="number">{money(sale.amountOf(seat), sale.performance.currencyCode)}</span>
-              <Button kind="close" aria-label={words.remove(names.name(seat))} onPress={() => remove(seat)}>
-                ×
-              </Button>
+              <CloseButton aria-label={words.remove(names.name(seat))} onPress={() => remove(seat)} />
             </li>
           ))}
         </ul>

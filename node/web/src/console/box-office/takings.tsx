@@ -4,7 +4,7 @@ import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
 import { api } from "../api/client";
-import { alignedMoney, count, nameChannel } from "../text/format";
+import { alignedMoney, count, joinFacts, nameChannel } from "../text/format";
 import { Loaded } from "../ui/loaded";
 import { Section } from "../ui/page";
 import { Table } from "../ui/table";
@@ -47,7 +47,7 @@ export function Takings({
                 .map(line => ({ ...line, source: nameSource(line.allotment), way: nameChannel(line.channel) }))}
               totals={total && [{ ...total, source: words.total }]}
               columns={[
-                { head: words.source, cell: row => [row.source, row.category].filter(Boolean).join(" · ") },
+                { head: words.source, cell: row => joinFacts([row.source, row.category]) },
                 { head: words.channel, cell: row => row.way },
                 { head: words.tickets, cell: row => count(row.seatsSold), isNumber: true },
                 { head: words.returned, cell: row => count(row.seatsReturned), isNumber: true },

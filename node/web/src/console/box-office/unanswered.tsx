@@ -7,6 +7,7 @@ import { shorten } from "../text/format";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
+import { Alert } from "../ui/notices";
 import type { Counter } from "./counter-state";
 import { describeRequest } from "./requests";
 import { words } from "./words";
@@ -30,9 +31,7 @@ export function Unanswered({ counter: { till, startOver } }: { counter: Counter 
       {!isOwn && <p>{words.begunBy(shorten(sender))}</p>}
       {isTooOld ? (
         <>
-          <p class="danger" role="alert">
-            {words.tooOld}
-          </p>
+          <Alert>{words.tooOld}</Alert>
           <Button onPress={dismiss}>{words.dismiss}</Button>
         </>
       ) : isOwn ? (

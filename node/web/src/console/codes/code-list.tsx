@@ -10,6 +10,7 @@ import { toMs } from "../../time";
 import { api } from "../api/client";
 import { money } from "../text/format";
 import { Action } from "../ui/action";
+import { Item } from "../ui/list";
 import { Loaded } from "../ui/loaded";
 import { Badge, Section } from "../ui/page";
 import { AddAccess, AddPromo, type ShowProps } from "./add-codes";
@@ -39,10 +40,7 @@ function PromoRow({ campaign, dates }: { campaign: Campaign; dates: ShowProps["d
     ordersMax ? words.orders(campaign.orders, ordersMax) : words.entered(campaign.issued),
   ];
   return (
-    <li>
-      <p>
-        <b>{promoCode || displayName}</b> <span>{facts.filter(Boolean).join(" · ")}</span>
-      </p>
+    <Item title={promoCode || displayName} facts={facts}>
       {!promoCode || (endTime && toMs(endTime) <= Date.now()) ? (
         <Badge>{words.ended}</Badge>
       ) : (
@@ -55,7 +53,7 @@ function PromoRow({ campaign, dates }: { campaign: Campaign; dates: ShowProps["d
           run={() => endCampaign(name)}
         />
       )}
-    </li>
+    </Item>
   );
 }
 
@@ -70,10 +68,7 @@ function AccessRow({
 }): JSX.Element {
   const facts = [words.accessCode, opens, words.use(buyers), ticketsMax && words.tickets(tickets, ticketsMax)];
   return (
-    <li>
-      <p>
-        <b>{code}</b> <span>{facts.filter(Boolean).join(" · ")}</span>
-      </p>
+    <Item title={code} facts={facts}>
       {revokeTime ? (
         <Badge>{words.revoked}</Badge>
       ) : (
@@ -86,7 +81,7 @@ function AccessRow({
           run={() => api.accessCodes.revokeAccessCode({ parent, code })}
         />
       )}
-    </li>
+    </Item>
   );
 }
 

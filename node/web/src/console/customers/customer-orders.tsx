@@ -7,6 +7,7 @@ import { startOf } from "../api/queries";
 import { OrderPanel, useOrder } from "../orders/order-panel";
 import { OrderBadge } from "../orders/order-state";
 import { words as orderWords } from "../orders/words";
+import { LinkButton } from "../ui/button";
 import { DateBadge, nameStart } from "../ui/date-page";
 import { Section } from "../ui/page";
 import { type DatedOrder, ORDERS_MAX } from "./customer";
@@ -23,11 +24,7 @@ function FreshBadge({ order }: DatedOrder): JSX.Element {
 
 function FoldedOrder({ order, date, startsOpen }: DatedOrder & { startsOpen: boolean }): JSX.Element {
   const [isOpen, setOpen] = useState(startsOpen);
-  const link = (): JSX.Element => (
-    <a class="button" href={`#/${order.name}`}>
-      {words.openOrder}
-    </a>
-  );
+  const link = (): JSX.Element => <LinkButton href={`#/${order.name}`}>{words.openOrder}</LinkButton>;
   return (
     <details class="customer-order" open={isOpen} onToggle={event => setOpen(event.currentTarget.open)}>
       <summary>

@@ -11,6 +11,7 @@ import type { PageProps } from "../frame/route";
 import { ContactFields, pickDetails, readDetails } from "../orders/order-contact";
 import { isErased } from "../orders/order-state";
 import { words as orderWords } from "../orders/words";
+import { joinFacts } from "../text/format";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { download } from "../ui/download";
@@ -100,7 +101,7 @@ export function CustomerPage({ params, query }: PageProps): JSX.Element {
     member?.grade && words.hasGrade(member.grade),
   ];
   return (
-    <Page title={title} subtitle={facts.filter(Boolean).join(" · ")}>
+    <Page title={title} subtitle={joinFacts(facts)}>
       <Loaded query={customer}>
         {({ person, orders }) => (
           <>

@@ -14,6 +14,7 @@ import { date } from "../text/format";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
+import { LoadedList } from "../ui/list";
 import { Loaded } from "../ui/loaded";
 import { Section } from "../ui/page";
 import { fetchDate, nameDate, type Person, readPerson } from "./customer";
@@ -102,19 +103,9 @@ export function ErasureRequests(): JSX.Element {
   });
   return (
     <Section title={words.requests}>
-      <Loaded query={query}>
-        {requests =>
-          requests.length ? (
-            <ul class="rows">
-              {requests.map(request => (
-                <RequestLine key={request.buyerId} request={request} />
-              ))}
-            </ul>
-          ) : (
-            <p class="empty">{words.noRequests}</p>
-          )
-        }
-      </Loaded>
+      <LoadedList query={query} empty={words.noRequests}>
+        {request => <RequestLine key={request.buyerId} request={request} />}
+      </LoadedList>
       {query.hasNextPage && <Button onPress={() => void query.fetchNextPage()}>{shared.more}</Button>}
     </Section>
   );

@@ -6,6 +6,7 @@ import { readProblem } from "../api/problem";
 import { navigate } from "../frame/route";
 import { TEXT_CHARS_MAX, useSearchText } from "../orders/search-text";
 import { words as shared } from "../text/words";
+import { Status } from "../ui/notices";
 import { useMatches } from "./matches";
 import { words } from "./words";
 import "./customers.css";
@@ -102,9 +103,7 @@ export function SearchBox(): JSX.Element {
             </button>
           ))}
         </div>
-        <p class="hint" role="status">
-          {isOpen && describeResult()}
-        </p>
+        <Status class="hint">{isOpen && describeResult()}</Status>
       </div>
     </search>
   );

@@ -2,16 +2,17 @@
 
 import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
-import { useLayoutEffect, useRef } from "preact/hooks";
 import { caller } from "../api/caller";
 import { unless } from "../api/problem";
 import { navigate, type PageProps } from "../frame/route";
-import { TEXT_CHARS_MAX } from "../orders/search-text";
 import { words as orderWords } from "../orders/words";
 import { words as shared } from "../text/words";
 import { Button } from "../ui/button";
+import { Item } from "../ui/list";
 import { Loaded } from "../ui/loaded";
+import { Status } from "../ui/notices";
 import { Page } from "../ui/page";
+import { SearchForm } from "../ui/search";
 import { listClaims } from "./claims";
 import { readPerson } from "./customer";
 import { ErasureRequests } from "./erasure";
@@ -22,11 +23,7 @@ import { words } from "./words";
 const People = ({ people }: { people: Match[] }): JSX.Element => (
   <ul class="rows" aria-label={words.found}>
     {people.map(({ path, name, details }) => (
-      <li key={path}>
-        <a href={`#${path}`}>
-          <b dir="auto">{name}</b> <span>{details}</span>
-        </a>
-      </li>
+      <Item key={path} href={`#${path}`} title={name} facts={[details]} />
     ))}
   </ul>
 );
@@ -43,9 +40,7 @@ function BuyerOfId({ buyerId }: { buyerId: string }): JSX.Element {
         person && listClaims(person.claims).length ? (
           <People people={[{ path: customerPath(buyerId), name: person.title, details: words.customerId(buyerId) }]} />
         ) : (
-          <p class="empty" role="status">
-            {words.notFound}
-          </p>
+          <Status class="empty">{words.notFound}</Status>
         )
       }
     </Loaded>
@@ -66,34 +61,16 @@ function Results({ text }: { text: string }): JSX.Element {
 }
 
 export function SearchPage({ query }: PageProps): JSX.Element {
-  const [text, input] = [query.get("text")?.trim() ?? "", useRef<HTMLInputElement>(null)];
-  const submit = (event: Event): void => {
-    event.preventDefault();
-    navigate(searchPath(input.current?.value ?? ""));
-  };
-  useLayoutEffect(() => {
-    if (input.current) input.current.value = text;
-  }, [text]);
+  const text = query.get("text")?.trim() ?? "";
+  const find = (wanted: string): void => navigate(searchPath(wanted));
   return (
     <Page title={shared.customers} subtitle={words.searchNote}>
-      {query.has("erased") && (
-        <p class="result" role="status">
-          {words.erased}
-        </p>
-      )}
-      <form class="customer-search" onSubmit={submit}>
-        <input
-          ref={input}
-          class="filter"
-          aria-label={orderWords.search}
-          placeholder={orderWords.search}
-          maxLength={TEXT_CHARS_MAX}
-          autocomplete="off"
-        />
+      {query.has("erased") && <Status class="result">{words.erased}</Status>}
+      <SearchForm formClass="search-form" class="filter" label={orderWords.search} text={text} onFind={find}>
         <Button type="submit" kind="main">
           {words.search}
         </Button>
-      </form>
+      </SearchForm>
       {text ? <Results key={text} text={text} /> : caller.isOperator && <ErasureRequests />}
     </Page>
   );

@@ -10,10 +10,13 @@ import {
 } from "../../../api/earlybird/v1/check_ins_pb.js";
 import { type IssuedTicket, IssuedTicket_Presence as Presence } from "../../../api/earlybird/v1/tickets_pb.js";
 import { api } from "../api/client";
+import { joinFacts } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Loaded } from "../ui/loaded";
+import { Status } from "../ui/notices";
 import { Section } from "../ui/page";
+import { SearchForm } from "../ui/search";
 import { type Door, PRESENCE_COLORS } from "./door";
 import { ScanList } from "./scan-list";
 import { explainScan, nameOutcome } from "./scan-text";
@@ -22,7 +25,6 @@ import { showTickets } from "./ticket-sheet";
 import { doorWords as text } from "./words";
 
 export function DoorDesk({ door }: { door: Door }): JSX.Element {
-  const [typed, setTyped] = useState("");
   /** Its turn makes a repeated search read again. */
   const [search, setSearch] = useState({ text: "", turn: 0 });
   const query = useQuery({
@@ -31,34 +33,25 @@ export function DoorDesk({ door }: { door: Door }): JSX.Element {
     enabled: search.text !== "",
     gcTime: 0,
   });
-  const submit = (event: Event): void => {
-    event.preventDefault();
-    setSearch({ text: typed.trim(), turn: search.turn + 1 });
-  };
+  const find = (wanted: string): void => setSearch({ text: wanted, turn: search.turn + 1 });
   return (
     <Section title={text.byHand}>
-      <form class="door-search" onSubmit={submit}>
-        <input
-          type="search"
-          aria-label={text.find}
-          placeholder={text.find}
-          maxLength={200}
-          autocomplete="off"
-          autocapitalize="off"
-          spellcheck={false}
-          value={typed}
-          onInput={event => setTyped(event.currentTarget.value)}
-        />
+      <SearchForm
+        formClass="search-form"
+        type="search"
+        autocapitalize="off"
+        spellcheck={false}
+        label={text.find}
+        onFind={find}
+      >
         <Button type="submit">{text.search}</Button>
-      </form>
+      </SearchForm>
       {search.text && (
         <Loaded key={search.turn} query={query}>
           {({ tickets, hasMore }) => (
             <>
               {(hasMore || !tickets.length) && (
-                <p class="hint" role="status">
-                  {hasMore ? text.tooMany : text.notFound(door.names.name(0))}
-                </p>
+                <Status class="hint">{hasMore ? text.tooMany : text.notFound(door.names.name(0))}</Status>
               )}
               <ul class="rows">
                 {tickets.map(ticket => (
@@ -103,7 +96,7 @@ function TicketRow({ door, ticket }: { door: Door; ticket: IssuedTicket }): JSX.
       <p>
         <b class="seat">{name}</b>{" "}
         <span class="dot" style={{ "--color": PRESENCE_COLORS[presence] }}>
-          {[text.presence[presence], ticketType].filter(Boolean).join(" · ")}
+          {joinFacts([text.presence[presence], ticketType])}
         </span>{" "}
         <span>
           {buyerName && `${buyerName} · `}

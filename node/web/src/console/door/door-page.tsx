@@ -11,12 +11,10 @@ import { useRead } from "../api/reads";
 import type { PageProps } from "../frame/route";
 import { useHall } from "../live/hall-data";
 import { count } from "../text/format";
-import { words } from "../text/words";
 import { Action } from "../ui/action";
-import { DateChooser } from "../ui/date-chooser";
 import { DatePage } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
-import { Page, Section } from "../ui/page";
+import { Section } from "../ui/page";
 import { type Door, PRESENCE_COLORS, REFRESH_MS } from "./door";
 import { DoorDesk } from "./door-desk";
 import { downloadDoorList } from "./door-list";
@@ -25,12 +23,6 @@ import { ScanList } from "./scan-list";
 import { ScannerList } from "./scanner-list";
 import { doorWords as text } from "./words";
 import "./door.css";
-
-export const DoorChooser = (): JSX.Element => (
-  <Page title={words.door}>
-    <DateChooser suffix="/door" />
-  </Page>
-);
 
 export const DoorPage = ({ params }: PageProps): JSX.Element => (
   <DatePage id={params.id} tab="/door">

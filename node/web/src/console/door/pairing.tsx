@@ -16,6 +16,7 @@ import { Button } from "../ui/button";
 import { Choice, Field, FieldFrame, Tick } from "../ui/fields";
 import { type Form, useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
+import { Status } from "../ui/notices";
 import type { Door } from "./door";
 import { listOtherDates, PAIRING_DAYS_MAX } from "./other-dates";
 import { QrCode } from "./qr-code";
@@ -154,9 +155,7 @@ function PairingCode({ door, scanners, dates, onClose }: Paired & { door: Door; 
     <div class={others.length ? "asked pairing dense" : "asked pairing"} tabIndex={-1} ref={root}>
       <h3>{text.pairNamed(displayName)}</h3>
       {link && <QrCode text={link} label={text.pairingCode} />}
-      <p class="connected" role="status">
-        {isConnected && text.paired}
-      </p>
+      <Status class="connected">{isConnected && text.paired}</Status>
       <p>{link ? text.pairHint : text.noLink}</p>
       <Warnings dates={dates} expireMs={toMs(expireTime)} timeZone={door.timeZone} />
       {link.startsWith("http:") && <p class="danger">{text.notHttps}</p>}

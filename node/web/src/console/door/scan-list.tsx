@@ -6,7 +6,7 @@ import { useRef, useState } from "preact/hooks";
 import { type RecordedScan, Scan_Direction } from "../../../api/earlybird/v1/check_ins_pb.js";
 import { api } from "../api/client";
 import { useRead } from "../api/reads";
-import { clock } from "../text/format";
+import { clock, joinFacts } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Loaded } from "../ui/loaded";
@@ -61,7 +61,7 @@ export function ScanList({ door, ...filter }: { door: Door; conflictsOnly?: bool
 function ScanRow({ door, scan, isLast }: { door: Door; scan: RecordedScan; isLast: boolean }): JSX.Element {
   const { id: scanId, seat, conflict, undone, direction, recordTime } = scan;
   const name = seat === undefined ? "" : door.names.name(seat);
-  const outcome = [name, nameOutcome(scan)].filter(Boolean).join(" · ");
+  const outcome = joinFacts([name, nameOutcome(scan)]);
   const ask = direction === Scan_Direction.EXIT ? text.askUndoExit : text.askUndoEntry;
   return (
     <li>
@@ -70,7 +70,7 @@ function ScanRow({ door, scan, isLast }: { door: Door; scan: RecordedScan; isLas
           {undone ? <s>{outcome}</s> : outcome} {undone && text.undone}
         </b>{" "}
         <span>{explainScan(scan, door)}</span>{" "}
-        <span>{[clock(recordTime, door.timeZone), nameSource(scan, door)].filter(Boolean).join(" · ")}</span>
+        <span>{joinFacts([clock(recordTime, door.timeZone), nameSource(scan, door)])}</span>
       </p>
       {(isLast || hasPassedOnlyOffline(scan)) && (
         <Action

@@ -7,7 +7,7 @@ import {
   type RecordedScan,
   type Scanner,
 } from "../../../api/earlybird/v1/check_ins_pb.js";
-import { clock } from "../text/format";
+import { clock, joinFacts } from "../text/format";
 import type { Door } from "./door";
 import { doorWords as text } from "./words";
 
@@ -60,5 +60,5 @@ export function nameSource(
   { scanners, timeZone }: Door,
 ): string {
   const offline = offlineVerdict ? [text.offline, scanTime && text.scannerClock(clock(scanTime, timeZone))] : [];
-  return [byHand ? text.manual : nameScanner(scanner, scanners), ...offline].filter(Boolean).join(" · ");
+  return joinFacts([byHand ? text.manual : nameScanner(scanner, scanners), ...offline]);
 }

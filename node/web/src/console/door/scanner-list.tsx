@@ -5,7 +5,7 @@ import type { Scanner } from "../../../api/earlybird/v1/check_ins_pb.js";
 import { toMs } from "../../time";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
-import { clock, count } from "../text/format";
+import { clock, count, joinFacts } from "../text/format";
 import { language } from "../text/language";
 import { Action } from "../ui/action";
 import type { Door } from "./door";
@@ -41,7 +41,7 @@ export function ScannerList({ door, nowMs }: { door: Door; nowMs: number }): JSX
               <span class="dot" style={{ "--color": `var(--${color})` }}>
                 {contact}
               </span>{" "}
-              <span>{facts.filter(Boolean).join(" · ")}</span>
+              <span>{joinFacts(facts)}</span>
             </p>
             {isActive(scanner, nowMs) && caller.isAdmin && <Revoke door={door} scanner={scanner} />}
           </li>

@@ -10,10 +10,11 @@ import { findOrganiser } from "../api/ids";
 import { Refusal } from "../api/problem";
 import { queryClient, readDate, type ShowingDate } from "../api/queries";
 import { hallQuery } from "../live/hall-data";
-import { day, money } from "../text/format";
+import { day, joinFacts, money } from "../text/format";
 import { words } from "../text/words";
 import { Action } from "../ui/action";
 import { Button, type ButtonKind } from "../ui/button";
+import { Figure } from "../ui/page";
 import { QrCode } from "./qr-code";
 import { doorWords as text } from "./words";
 import "./door.css";
@@ -121,20 +122,15 @@ function Ticket({
           <b>{seller.displayName}</b>
         </p>
         <h2>{performance.displayName}</h2>
-        <p>{[day(performance.startTime, timeZone), venue.displayName].filter(Boolean).join(" · ")}</p>
+        <p>{joinFacts([day(performance.startTime, timeZone), venue.displayName])}</p>
         <dl>
           {place.map(([name, value]) => (
-            <div key={name}>
-              <dt>{name}</dt>
-              <dd>{value}</dd>
-            </div>
+            <Figure key={name} name={name}>
+              {value}
+            </Figure>
           ))}
         </dl>
-        <p>
-          {[ticketType, money(paidMinor, performance.currencyCode), buyerName, bookingReference]
-            .filter(Boolean)
-            .join(" · ")}
-        </p>
+        <p>{joinFacts([ticketType, money(paidMinor, performance.currencyCode), buyerName, bookingReference])}</p>
       </div>
       <QrCode text={code} label={text.codeOf(place.map(([, value]) => value).join(" "))} />
     </article>

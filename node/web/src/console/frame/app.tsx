@@ -11,6 +11,7 @@ import { askOpenTabs, readToken, watchToken } from "../api/token";
 import { clearPending } from "../box-office/till";
 import { words } from "../text/words";
 import { clearDrafts } from "../ui/drafts";
+import { Alert } from "../ui/notices";
 import { Shell } from "./shell";
 import { SignIn } from "./sign-in";
 
@@ -71,9 +72,7 @@ export function App(): JSX.Element {
       {!identity && notice === null && failure && (
         <main class="sign-in">
           <h1>{words.title}</h1>
-          <p class="danger" role="alert">
-            {failure}
-          </p>
+          <Alert>{failure}</Alert>
         </main>
       )}
     </QueryClientProvider>

@@ -1,7 +1,7 @@
-// What a folder of pages tells the frame, and the address of the open page.
+// What the frame knows of a page, and the address of the open page.
 
 import type { ComponentType } from "preact";
-import { useLayoutEffect, useState } from "preact/hooks";
+import { useHashLocation } from "wouter-preact/use-hash-location";
 import type { Right } from "../api/caller";
 
 export type SectionName = "today" | "shows" | "customers" | "boxOffice" | "door" | "reports" | "onSale" | "settings";
@@ -22,18 +22,8 @@ export interface Route {
   Page: ComponentType<PageProps>;
 }
 
-const readAddress = (): string => `/${location.hash.replace(/^#?\/?/, "")}`;
-
 /** The path and query after the `#`. */
-export function useAddress(): string {
-  const [address, setAddress] = useState(readAddress);
-  useLayoutEffect(() => {
-    const update = (): void => setAddress(readAddress());
-    addEventListener("hashchange", update);
-    return () => removeEventListener("hashchange", update);
-  }, []);
-  return address;
-}
+export const useAddress = (): string => useHashLocation()[0];
 
 /** `address` begins with `/`. */
 export function navigate(address: string, { replace = false }: { replace?: boolean } = {}): void {

@@ -7,6 +7,7 @@ import { caller } from "../api/caller";
 import { SignOut } from "../box-office/sign-out";
 import { SearchBox } from "../customers/search-box";
 import { words } from "../text/words";
+import { Alert } from "../ui/notices";
 import { Page, Tabs } from "../ui/page";
 import { LanguageLink } from "./language-link";
 import { navigate, type PageProps, type Route, type SectionName, useAddress } from "./route";
@@ -19,9 +20,7 @@ const listTabs = (section?: SectionName): Route[] =>
 
 const Refused = ({ cause }: { cause: string }): JSX.Element => (
   <Page title={words.title}>
-    <p class="empty" role="alert">
-      {cause}
-    </p>
+    <Alert class="empty">{cause}</Alert>
   </Page>
 );
 

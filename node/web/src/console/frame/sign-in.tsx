@@ -11,6 +11,7 @@ import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Field } from "../ui/fields";
 import { useForm } from "../ui/form";
+import { Alert, Status } from "../ui/notices";
 import { LanguageLink } from "./language-link";
 
 /** A browser that has signed in before is not delayed by other people's wrong codes. */
@@ -50,11 +51,7 @@ export function SignIn({ notice }: { notice: string }): JSX.Element {
   return (
     <main class="sign-in" ref={main}>
       <h1>{words.signIn}</h1>
-      {notice && (
-        <p class="danger" role="alert">
-          {notice}
-        </p>
-      )}
+      {notice && <Alert>{notice}</Alert>}
       {accounts.map(([name, token]) => (
         <Button key={name} onPress={() => signIn(token)}>
           {words.continueAs(shorten(name))}
@@ -67,7 +64,7 @@ export function SignIn({ notice }: { notice: string }): JSX.Element {
           isRead
           extra={<Button onPress={() => setSent(false)}>{words.back}</Button>}
         >
-          <p role="status">{words.codeSent(read("email"))}</p>
+          <Status>{words.codeSent(read("email"))}</Status>
           <Field
             form={form}
             name="code"

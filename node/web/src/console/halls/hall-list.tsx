@@ -7,12 +7,13 @@ import { api } from "../api/client";
 import { findOrganiser } from "../api/ids";
 import { useVenues } from "../api/queries";
 import { useEtag } from "../settings/etag";
-import { count } from "../text/format";
+import { count, joinFacts } from "../text/format";
 import { words as common } from "../text/words";
 import { Action } from "../ui/action";
+import { LinkButton } from "../ui/button";
 import { Choice, Field, type Option, Tick } from "../ui/fields";
 import { useForm } from "../ui/form";
-import { Loaded } from "../ui/loaded";
+import { LoadedList } from "../ui/list";
 import { Page } from "../ui/page";
 import { listZones } from "./time-zones";
 import { words } from "./words";
@@ -98,25 +99,16 @@ function EditHall({ venue }: { venue: Venue }): JSX.Element {
   );
 }
 
-function nameOwner({ name }: Venue): string {
-  const organiser = findOrganiser(name);
-  return organiser && caller.isOperator ? words.organiser(organiser) : "";
+function describeHall({ name, capacity, categories, timeZone }: Venue): string {
+  const organiser = caller.isOperator && findOrganiser(name);
+  const owner = organiser && words.organiser(organiser);
+  return joinFacts([owner, words.places(count(capacity)), categories.slice(0, 6).join(", "), timeZone]);
 }
 
 const HallRow = ({ venue }: { venue: Venue }): JSX.Element => (
   <li aria-label={venue.displayName}>
     <p>
-      <b>{venue.displayName}</b>{" "}
-      <span>
-        {[
-          nameOwner(venue),
-          words.places(count(venue.capacity)),
-          venue.categories.slice(0, 6).join(", "),
-          venue.timeZone,
-        ]
-          .filter(Boolean)
-          .join(" · ")}
-      </span>
+      <b>{venue.displayName}</b> <span>{describeHall(venue)}</span>
     </p>
     <div class="acts">
       <EditHall venue={venue} />
@@ -133,26 +125,9 @@ const HallRow = ({ venue }: { venue: Venue }): JSX.Element => (
 );
 
 export const HallList = (): JSX.Element => (
-  <Page
-    title={words.halls}
-    tools={
-      <a class="button" href="#/new-hall">
-        {words.newHall}
-      </a>
-    }
-  >
-    <Loaded query={useVenues()}>
-      {venues =>
-        venues.length ? (
-          <ul class="rows">
-            {venues.map(venue => (
-              <HallRow key={venue.name} venue={venue} />
-            ))}
-          </ul>
-        ) : (
-          <p class="empty">{words.noHalls}</p>
-        )
-      }
-    </Loaded>
+  <Page title={words.halls} tools={<LinkButton href="#/new-hall">{words.newHall}</LinkButton>}>
+    <LoadedList query={useVenues()} empty={words.noHalls}>
+      {venue => <HallRow key={venue.name} venue={venue} />}
+    </LoadedList>
   </Page>
 );

@@ -6,10 +6,10 @@ import type { ShowingDate } from "../api/queries";
 import { navigate } from "../frame/route";
 import { OrderList } from "../orders/order-list";
 import { OrderPanel } from "../orders/order-panel";
-import { TEXT_CHARS_MAX } from "../orders/search-text";
 import { shorten } from "../text/format";
 import { words } from "../text/words";
-import { Button } from "../ui/button";
+import { CloseButton } from "../ui/button";
+import { SearchForm } from "../ui/search";
 import { addressOf } from "./address";
 import type { LiveSale } from "./live-sale";
 import { Matches } from "./matches";
@@ -17,27 +17,9 @@ import { OneSeat, SeveralSeats } from "./seats";
 import { text } from "./words";
 
 export function Finder({ date, typed }: { date: ShowingDate; typed: string }): JSX.Element {
-  const input = useRef<HTMLInputElement>(null);
-  useLayoutEffect(() => {
-    if (input.current) input.current.value = typed;
-  }, [typed]);
-  const find = (event: Event): void => {
-    event.preventDefault();
-    const wanted = input.current?.value.trim();
-    navigate(addressOf(date, wanted ? { text: wanted } : undefined));
-  };
+  const find = (wanted: string): void => navigate(addressOf(date, wanted ? { text: wanted } : undefined));
   return (
-    <form class="live-finder" onSubmit={find}>
-      <input
-        ref={input}
-        type="search"
-        aria-label={text.find}
-        placeholder={text.find}
-        maxLength={TEXT_CHARS_MAX}
-        autocomplete="off"
-        spellcheck={false}
-      />
-    </form>
+    <SearchForm formClass="live-finder" type="search" spellcheck={false} label={text.find} text={typed} onFind={find} />
   );
 }
 
@@ -74,9 +56,7 @@ export function Desk(props: Props): JSX.Element {
     <section class="part live-desk" aria-label={title} tabIndex={-1} ref={root}>
       <div class="part-head">
         <h2>{title}</h2>
-        <Button kind="close" aria-label={words.close} onPress={close}>
-          ×
-        </Button>
+        <CloseButton aria-label={words.close} onPress={close} />
       </div>
       {content}
     </section>

@@ -9,6 +9,7 @@ import { SeatMap } from "../../map/seat-map";
 import type { Pen } from "../../map/sheet";
 import { THEMES } from "../../tokens";
 import { Button } from "../ui/button";
+import { Alert } from "../ui/notices";
 import type { LiveSale } from "./live-sale";
 import type { Look } from "./looks";
 import { useScheme } from "./scheme";
@@ -108,11 +109,7 @@ export function HallMap(props: Props): JSX.Element {
     <div class="hall-map">
       <div class="hall-tools">
         {children}
-        {isOffline && (
-          <p class="danger" role="alert">
-            {text.offline}
-          </p>
-        )}
+        {isOffline && <Alert>{text.offline}</Alert>}
         <Button kind="quiet" onPress={() => map.current?.showHall()}>
           {text.wholeHall}
         </Button>

@@ -115,3 +115,14 @@ export function History({ date, ...subject }: Subject & { date: ShowingDate }): 
     </div>
   );
 }
+
+/** It reads the journal only while it is open. */
+export function FoldedHistory({ title, ...props }: Subject & { title: string; date: ShowingDate }): JSX.Element {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <details onToggle={event => setOpen(event.currentTarget.open)}>
+      <summary>{title}</summary>
+      {isOpen && <History {...props} />}
+    </details>
+  );
+}

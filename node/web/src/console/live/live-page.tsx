@@ -7,6 +7,7 @@ import { isStanding } from "../../hall/standing";
 import { toMs } from "../../time";
 import type { ShowingDate } from "../api/queries";
 import { navigate, type PageProps } from "../frame/route";
+import { LinkButton } from "../ui/button";
 import { DatePage } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
 import { addressOf } from "./address";
@@ -47,14 +48,8 @@ function LiveView({ date, live, query }: { date: ShowingDate; live: LiveSale; qu
         <div class="hall-side">
           <div class="acts">
             <Finder date={date} typed={typed ?? ""} />
-            <a class="button" href={`#${addressOf(date, { orders: "" })}`}>
-              {text.orders}
-            </a>
-            {room && (
-              <a class="button" href={`#/${room}`}>
-                {text.waitingRoom}
-              </a>
-            )}
+            <LinkButton href={`#${addressOf(date, { orders: "" })}`}>{text.orders}</LinkButton>
+            {room && <LinkButton href={`#/${room}`}>{text.waitingRoom}</LinkButton>}
             <PauseAction date={date} />
           </div>
           <Places live={live} />

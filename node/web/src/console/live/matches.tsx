@@ -2,18 +2,18 @@
 
 import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
 import { Hold_State } from "../../../api/earlybird/v1/seating_pb.js";
 import type { ShowingDate } from "../api/queries";
 import { OrderPanel } from "../orders/order-panel";
 import { OrderBadge } from "../orders/order-state";
 import { clock, count, shorten } from "../text/format";
+import { Item } from "../ui/list";
 import { Loaded } from "../ui/loaded";
 import { addressOf } from "./address";
 import { BuyerLink } from "./buyer-name";
 import { type Found, find, MATCHES_MAX } from "./found";
 import type { HallData } from "./hall-data";
-import { History } from "./history";
+import { FoldedHistory } from "./history";
 import { text } from "./words";
 
 /** Holds end, and places in line move up, while somebody looks at them. */
@@ -29,43 +29,32 @@ function Rows({ date, hall, holds, waits, orders }: Props & Omit<Found, "buyerId
   return (
     <ul class="rows">
       {holds.map(({ name, seats, state, offer, expireTime }) => (
-        <li key={name}>
-          <p>
-            <b>{state === Hold_State.PAYING ? text.isPaying : offer ? text.isOffered : text.holds}</b>{" "}
-            <span>{hall.nameSeats(seats)}</span>
-          </p>
+        <Item
+          key={name}
+          title={state === Hold_State.PAYING ? text.isPaying : offer ? text.isOffered : text.holds}
+          facts={[hall.nameSeats(seats)]}
+        >
           {state !== Hold_State.PAYING && text.until(clock(expireTime, date.timeZone))}
-        </li>
+        </Item>
       ))}
       {waits.map(({ seat, position, category, count: size }) => (
-        <li key={`${seat} ${category}`}>
-          <p>
-            <b>{text.waits(count(position))}</b> <span>{size ? `${size} × ${category}` : hall.nameSeats([seat])}</span>
-          </p>
-        </li>
+        <Item
+          key={`${seat} ${category}`}
+          title={text.waits(count(position))}
+          facts={[size ? `${size} × ${category}` : hall.nameSeats([seat])]}
+        />
       ))}
       {orders.map(order => (
-        <li key={order.name}>
-          <a href={`#${addressOf(date, { order: shorten(order.name) })}`}>
-            <b dir="auto">{order.buyerName || order.bookingReference}</b>{" "}
-            <span>
-              {[text.order(shorten(order.name)), hall.nameSeats(order.seatsLeft)].filter(Boolean).join(" · ")}
-            </span>
-          </a>
+        <Item
+          key={order.name}
+          href={`#${addressOf(date, { order: shorten(order.name) })}`}
+          title={order.buyerName || order.bookingReference}
+          facts={[text.order(shorten(order.name)), hall.nameSeats(order.seatsLeft)]}
+        >
           <OrderBadge order={order} />
-        </li>
+        </Item>
       ))}
     </ul>
-  );
-}
-
-function BuyerHistory({ date, buyerId }: { date: ShowingDate; buyerId: string }): JSX.Element {
-  const [isOpen, setOpen] = useState(false);
-  return (
-    <details onToggle={event => setOpen(event.currentTarget.open)}>
-      <summary>{text.buyerHistory}</summary>
-      {isOpen && <History date={date} buyerId={buyerId} />}
-    </details>
   );
 }
 
@@ -91,7 +80,9 @@ export function Matches({ date, hall, typed }: Props & { typed: string }): JSX.E
           {orders.length === 1 && <OrderPanel name={orders[0].name} date={date} />}
           {orders.length >= MATCHES_MAX && <p class="hint">{text.moreMatches}</p>}
           {/* A buyer who has nothing left still has a history. */}
-          {(buyerId || !orders.length) && <BuyerHistory date={date} buyerId={buyerId || typed} />}
+          {(buyerId || !orders.length) && (
+            <FoldedHistory title={text.buyerHistory} date={date} buyerId={buyerId || typed} />
+          )}
         </>
       )}
     </Loaded>

@@ -10,6 +10,8 @@ import { unless } from "../api/problem";
 import type { ShowingDate } from "../api/queries";
 import { count, money, shorten } from "../text/format";
 import { Action } from "../ui/action";
+import { LinkButton } from "../ui/button";
+import { Figure } from "../ui/page";
 import { ALLOTTED, STATES } from "../ui/seat-states";
 import { addressOf } from "./address";
 import { BuyerLink } from "./buyer-name";
@@ -106,33 +108,24 @@ export function OneSeat({ date, live, seat }: Props & { seat: number }): JSX.Ele
   return (
     <>
       <dl class="live-facts">
-        <div>
-          <dt>{text.status}</dt>
-          <dd>
-            {(state === ALLOTTED && sale.allotmentOf(seat)?.displayName) ||
-              STATES.find(each => each.state === state)?.name}
-          </dd>
-        </div>
-        <div>
-          <dt>{text.listPrice}</dt>
-          <dd>
-            {money(sale.amountOf(seat) - Number(bookingFeeMinor), currencyCode)} ·{" "}
-            {sale.hall.categories[sale.hall.category[seat]]}
-          </dd>
-        </div>
+        <Figure name={text.status}>
+          {(state === ALLOTTED && sale.allotmentOf(seat)?.displayName) ||
+            STATES.find(each => each.state === state)?.name}
+        </Figure>
+        <Figure name={text.listPrice}>
+          {money(sale.amountOf(seat) - Number(bookingFeeMinor), currencyCode)} ·{" "}
+          {sale.hall.categories[sale.hall.category[seat]]}
+        </Figure>
         {holder?.buyerId && (
-          <div>
-            <dt>{text.buyer}</dt>
-            <dd>
-              <BuyerLink performance={name} buyerId={holder.buyerId} />
-            </dd>
-          </div>
+          <Figure name={text.buyer}>
+            <BuyerLink performance={name} buyerId={holder.buyerId} />
+          </Figure>
         )}
       </dl>
       {holder?.order && (
-        <a class="button" href={`#${addressOf(date, { order: shorten(holder.order), seat: String(seat) })}`}>
+        <LinkButton href={`#${addressOf(date, { order: shorten(holder.order), seat: String(seat) })}`}>
           {text.openOrder(shorten(holder.order))}
-        </a>
+        </LinkButton>
       )}
       {!cancellation && <BlockActions date={date} live={live} seats={[seat]} />}
       <Waitlist performance={name} seat={seat} changes={changes} />

@@ -16,6 +16,7 @@ import { api } from "../api/client";
 import type { ShowingDate } from "../api/queries";
 import { day, money } from "../text/format";
 import { Action } from "../ui/action";
+import { Alert } from "../ui/notices";
 import { findOwedRefund, needsRefundAccount } from "./order-state";
 import { NOTE, RefundAccountAction } from "./refund";
 import { words } from "./words";
@@ -71,11 +72,7 @@ export function OpenMoney({ order, date }: Props): JSX.Element {
   const [late, setLate] = useState<Refund>();
   return (
     <>
-      {late && (
-        <p class="danger" role="alert">
-          {words.handedBackBefore(money(late.amountMinor, order.currencyCode))}
-        </p>
-      )}
+      {late && <Alert>{words.handedBackBefore(money(late.amountMinor, order.currencyCode))}</Alert>}
       {owed && <HandBack key={String(owed.number)} order={order} date={date} refund={owed} onLate={setLate} />}
       {order.state === Order_State.AWAITING_DEPOSIT && (
         <p>{words.depositDue(day(order.depositDeadline, date.timeZone))}</p>

@@ -5,6 +5,7 @@ import type { JSX } from "preact";
 import type { OrderContact } from "../../../api/earlybird/v1/contact_details_pb.js";
 import { api } from "../api/client";
 import { useRead } from "../api/reads";
+import { joinFacts } from "../text/format";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Field, Tick } from "../ui/fields";
@@ -64,7 +65,7 @@ export function OrderAddress({ name, contact }: { name: string; contact: OrderCo
   return (
     <div class="acts order-address">
       <p>
-        {[email || words.noAddress, phone].filter(Boolean).join(" · ")}{" "}
+        {joinFacts([email || words.noAddress, phone])}{" "}
         {contact.undeliverable && <Badge tone="danger">{words.undeliverable}</Badge>}
       </p>
       <Action

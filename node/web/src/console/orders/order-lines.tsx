@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { type Order, Refund_State, type SeatCharge } from "../../../api/earlybird/v1/orders_pb.js";
-import { money } from "../text/format";
+import { joinFacts, money } from "../text/format";
 import { words } from "./words";
 
 interface Props {
@@ -41,7 +41,7 @@ export function OrderLines({ order, nameSeats, ticked, onTick }: Props): JSX.Ele
         )}
         <p>
           {name} <b>{nameFate(order, seat)}</b>
-          <span>{notes.filter(Boolean).join(" · ")}</span>
+          <span>{joinFacts(notes)}</span>
         </p>
         {charge && sum(charge.priceMinor + charge.feeMinor - charge.discountMinor)}
       </li>

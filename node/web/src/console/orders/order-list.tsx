@@ -6,9 +6,11 @@ import { useState } from "preact/hooks";
 import { type Order, SalesChannel } from "../../../api/earlybird/v1/orders_pb.js";
 import { api } from "../api/client";
 import type { ShowingDate } from "../api/queries";
-import { clock, money, nameChannel } from "../text/format";
+import { clock, joinFacts, money, nameChannel } from "../text/format";
 import { Button } from "../ui/button";
 import { Loaded } from "../ui/loaded";
+import { Status } from "../ui/notices";
+import { FilterField } from "../ui/search";
 import { OrderBadge } from "./order-state";
 import { TEXT_CHARS_MAX, useSearchText } from "./search-text";
 import { words } from "./words";
@@ -47,14 +49,12 @@ export function OrderList({ date, onOpen }: { date: ShowingDate; onOpen: (order:
           {order.buyerName || order.bookingReference}
         </Button>
         <span>
-          {[
+          {joinFacts([
             order.buyerName && order.bookingReference,
             words.seats(order.seats.length),
             clock(order.createTime, date.timeZone),
             nameChannel(order.channel),
-          ]
-            .filter(Boolean)
-            .join(" · ")}
+          ])}
         </span>
       </p>
       <OrderBadge order={order} />
@@ -64,13 +64,13 @@ export function OrderList({ date, onOpen }: { date: ShowingDate; onOpen: (order:
   return (
     <div class="stack order-list">
       <div class="acts">
-        <input
-          aria-label={words.search}
-          placeholder={words.search}
+        <FilterField
+          type="text"
+          label={words.search}
           maxLength={TEXT_CHARS_MAX}
           autocomplete="off"
           value={typed}
-          onInput={event => setTyped(event.currentTarget.value)}
+          onText={setTyped}
         />
         <select aria-label={words.channel} value={channel} onChange={event => setChannel(event.currentTarget.value)}>
           <option value="">{words.allChannels}</option>
@@ -88,9 +88,7 @@ export function OrderList({ date, onOpen }: { date: ShowingDate; onOpen: (order:
               {orders.map(describe)}
             </ul>
           ) : (
-            <p class="empty" role="status">
-              {filter.text || channel ? words.noMatches : words.noOrders}
-            </p>
+            <Status class="empty">{filter.text || channel ? words.noMatches : words.noOrders}</Status>
           )
         }
       </Loaded>

@@ -9,7 +9,7 @@ import { api } from "../api/client";
 import { toSentence } from "../api/problem";
 import { findContact, PAGE, type ShowingDate } from "../api/queries";
 import { useRead } from "../api/reads";
-import { clock } from "../text/format";
+import { clock, joinFacts } from "../text/format";
 import { Action } from "../ui/action";
 import { Loaded } from "../ui/loaded";
 import { Badge } from "../ui/page";
@@ -49,9 +49,7 @@ function MailLine({ message, to, timeZone }: { message: MailMessage; to: string;
     <li>
       <p>
         {title} <Badge tone={TONES[MailMessage_State[state]]}>{MAIL_STATES[MailMessage_State[state]]}</Badge>
-        <span>
-          {[clock(createTime, timeZone), to, waitsForServer ? words.mailWaits : cause].filter(Boolean).join(" · ")}
-        </span>
+        <span>{joinFacts([clock(createTime, timeZone), to, waitsForServer ? words.mailWaits : cause])}</span>
         {waitsForServer && <span>{cause}</span>}
       </p>
       {state !== MailMessage_State.WAITING && kind !== MailMessage_Kind.ADDRESS_CHANGED && (

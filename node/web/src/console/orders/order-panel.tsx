@@ -10,8 +10,8 @@ import type { ShowingDate } from "../api/queries";
 import { customerPath } from "../customers/matches";
 import { PrintTickets } from "../door/ticket-sheet";
 import { useHall } from "../live/hall-data";
-import { History } from "../live/history";
-import { day, nameChannel } from "../text/format";
+import { FoldedHistory } from "../live/history";
+import { day, joinFacts, nameChannel } from "../text/format";
 import { REASONS } from "../text/reasons";
 import { Loaded } from "../ui/loaded";
 import { OpenMoney, OpenMoneyActions } from "./open-money";
@@ -89,16 +89,6 @@ function SeatsAndMoney({
   );
 }
 
-function FoldedHistory({ name, date }: Props): JSX.Element {
-  const [isOpen, setOpen] = useState(false);
-  return (
-    <details onToggle={event => setOpen(event.currentTarget.open)}>
-      <summary>{words.history}</summary>
-      {isOpen && <History date={date} order={name} />}
-    </details>
-  );
-}
-
 export function OrderPanel(props: Props): JSX.Element {
   const { name, date, isHeadless } = props;
   const [{ data: order, error }, contact, hall] = [
@@ -122,15 +112,13 @@ export function OrderPanel(props: Props): JSX.Element {
                 </div>
               )}
               <p class="hint">
-                {[
+                {joinFacts([
                   isHeadless ? person : person && order.bookingReference,
                   words.ordered(day(order.createTime, date.timeZone)),
                   nameChannel(order.channel),
                   order.reference,
                   order.note,
-                ]
-                  .filter(Boolean)
-                  .join(" · ")}
+                ])}
               </p>
             </div>
             <div class="order-parts">
@@ -155,7 +143,7 @@ export function OrderPanel(props: Props): JSX.Element {
                     )}
                   </p>
                 )}
-                {caller.isAdmin && <FoldedHistory name={name} date={date} />}
+                {caller.isAdmin && <FoldedHistory title={words.history} date={date} order={name} />}
               </div>
             </div>
           </>

@@ -10,6 +10,7 @@ import { money } from "../text/format";
 import { Action } from "../ui/action";
 import { Field } from "../ui/fields";
 import { type Form, useForm } from "../ui/form";
+import { Alert } from "../ui/notices";
 import { words } from "./words";
 
 /** The note of each change, which the order's history shows. */
@@ -99,11 +100,7 @@ export function RefundAction({ order, seats, nameSeats, isByTerms }: Props): JSX
   );
   return (
     <>
-      {wasLate && (
-        <p class="danger" role="alert">
-          {words.seatsChanged}
-        </p>
-      )}
+      {wasLate && <Alert>{words.seatsChanged}</Alert>}
       {action}
     </>
   );

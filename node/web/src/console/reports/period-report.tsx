@@ -10,6 +10,7 @@ import { Button } from "../ui/button";
 import { Choice, Field } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
+import { Alert } from "../ui/notices";
 import { Page } from "../ui/page";
 import type { SheetTable } from "./cells";
 import { type Days, showDay } from "./periods";
@@ -72,9 +73,7 @@ function ChosenPeriod({ title, hint, name, listPeriods, tabulate, zones }: Props
       {isPeriod && firstDay <= lastDay ? (
         <Sheet name={`${name}-${firstDay}-${lastDay}`} variant={timeZone} read={read} hint={hint} />
       ) : (
-        <p class="empty" role="alert">
-          {words.noPeriod}
-        </p>
+        <Alert class="empty">{words.noPeriod}</Alert>
       )}
     </Page>
   );

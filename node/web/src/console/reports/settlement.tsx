@@ -9,9 +9,10 @@ import { api } from "../api/client";
 import { type ShowingDate, useSeller, useShowOf, useVenues } from "../api/queries";
 import { readList, useRead } from "../api/reads";
 import type { PageProps } from "../frame/route";
-import { BROWSER_ZONE, date, shorten } from "../text/format";
+import { BROWSER_ZONE, date, joinFacts, shorten } from "../text/format";
 import { words as common } from "../text/words";
 import { Action } from "../ui/action";
+import { LinkButton } from "../ui/button";
 import { DateChooser } from "../ui/date-chooser";
 import { DatePage } from "../ui/date-page";
 import { Choice, type Option } from "../ui/fields";
@@ -108,16 +109,14 @@ function ShowChoice({ shows }: { shows: Show[] }): JSX.Element | null {
   const options = shows.map(
     ({ name, title, dates: [first] }): Option => [
       name,
-      [title, first && date(first.startTime, zoneOf?.(first.venue) ?? "")].filter(Boolean).join(" · "),
+      joinFacts([title, first && date(first.startTime, zoneOf?.(first.venue) ?? "")]),
     ],
   );
   return shows.length ? (
     <>
       <div class="acts report-show">
         <Choice form={form} name="show" label={words.chooseShow} options={options} />
-        <a class="button" href={`#/${form.values.show}/settlement`}>
-          {words.openSettlement}
-        </a>
+        <LinkButton href={`#/${form.values.show}/settlement`}>{words.openSettlement}</LinkButton>
       </div>
       <p class="hint">{words.orDate}</p>
     </>

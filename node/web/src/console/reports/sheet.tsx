@@ -7,6 +7,7 @@ import { shorten } from "../text/format";
 import { Action } from "../ui/action";
 import { downloadCsv } from "../ui/download";
 import { Loaded } from "../ui/loaded";
+import { Alert } from "../ui/notices";
 import { Section } from "../ui/page";
 import { Table } from "../ui/table";
 import { type SheetRow, type SheetTable, showCell, writeTables } from "./cells";
@@ -77,14 +78,14 @@ export function Sheet({ name, variant, read, hint, tools }: Props): JSX.Element 
             {tools}
           </div>
           {damagedOrders.length > 0 && (
-            <p class="acts danger" role="alert">
+            <Alert class="acts danger">
               {words.damaged}
               {damagedOrders.map(order => (
                 <a key={order} href={`#/${order}`}>
                   {words.order(shorten(order))}
                 </a>
               ))}
-            </p>
+            </Alert>
           )}
           {tables
             .toSorted((a, b) => isLong(a) - isLong(b))

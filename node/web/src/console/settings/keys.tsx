@@ -7,10 +7,11 @@ import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
 import { queryClient, useTimeZones } from "../api/queries";
-import { day, shorten } from "../text/format";
+import { day, type Fact, shorten } from "../text/format";
 import { Action } from "../ui/action";
 import { Field } from "../ui/fields";
 import { useForm } from "../ui/form";
+import { Item } from "../ui/list";
 import { Loaded } from "../ui/loaded";
 import { Badge, Page } from "../ui/page";
 import { AccessFields, describeAccess, nameSubject, Remaining, useKeys, useStaff } from "./access";
@@ -53,21 +54,15 @@ function NewKey(): JSX.Element {
 export function Keys(): JSX.Element {
   const [query, { data: accounts }, [timeZone = ""]] = [useKeys(), useStaff(), useTimeZones()];
   const [remaining, setRemaining] = useState<RemainingAccess>();
-  const describe = ({ roles, organiser, createdBy, expireTime }: ApiKey): string =>
-    [
-      describeAccess(roles, organiser),
-      createdBy && words.createdBy(nameSubject(createdBy, accounts)),
-      expireTime && words.validUntil(day(expireTime, timeZone)),
-    ]
-      .filter(Boolean)
-      .join(" · ");
+  const describe = ({ roles, organiser, createdBy, expireTime }: ApiKey): Fact[] => [
+    describeAccess(roles, organiser),
+    createdBy && words.createdBy(nameSubject(createdBy, accounts)),
+    expireTime && words.validUntil(day(expireTime, timeZone)),
+  ];
   const showKey = (key: ApiKey): JSX.Element => {
     const id = shorten(key.name);
     return (
-      <li key={id}>
-        <p>
-          <b>{id}</b> <span>{describe(key)}</span>
-        </p>
+      <Item key={id} title={id} facts={describe(key)}>
         {`key/${id}` === caller.subject ? (
           <Badge>{words.signedIn}</Badge>
         ) : (
@@ -81,7 +76,7 @@ export function Keys(): JSX.Element {
             onDone={revoked => setRemaining(revoked.remainingAccess)}
           />
         )}
-      </li>
+      </Item>
     );
   };
   return (

@@ -12,7 +12,7 @@ import { words as common } from "../text/words";
 import { Action } from "../ui/action";
 import { Field } from "../ui/fields";
 import { useForm } from "../ui/form";
-import { Loaded } from "../ui/loaded";
+import { Item, LoadedList } from "../ui/list";
 import { Badge, Page } from "../ui/page";
 import { AccessFields, describeAccess, Remaining, useStaff } from "./access";
 import { words } from "./words";
@@ -67,11 +67,7 @@ function AccountRow({
   const readKeys = async (): Promise<string[]> =>
     (await api.staff.listStaff({})).accounts.find(each => each.name === name)?.apiKeys ?? [];
   return (
-    <li>
-      <p>
-        <b dir="auto">{person}</b>{" "}
-        <span>{[displayName && email, describeAccess([role], organiser)].filter(Boolean).join(" · ")}</span>
-      </p>
+    <Item title={person} facts={[displayName && email, describeAccess([role], organiser)]}>
       {name === caller.subject ? (
         <Badge>{words.signedIn}</Badge>
       ) : (
@@ -90,31 +86,20 @@ function AccountRow({
           onDone={removed => onRemoved(removed.remainingAccess)}
         />
       )}
-    </li>
+    </Item>
   );
 }
 
 export function Staff(): JSX.Element {
-  const query = useStaff();
+  const { data, error } = useStaff();
   const [remaining, setRemaining] = useState<RemainingAccess>();
   return (
     <Page title={words.staff}>
       <Invitation />
       <Remaining access={remaining} />
-      <Loaded query={query}>
-        {all => {
-          const accounts = all.filter(account => !account.removeTime);
-          return accounts.length ? (
-            <ul class="rows">
-              {accounts.map(account => (
-                <AccountRow key={account.name} account={account} onRemoved={setRemaining} />
-              ))}
-            </ul>
-          ) : (
-            <p class="empty">{words.noStaff}</p>
-          );
-        }}
-      </Loaded>
+      <LoadedList query={{ data: data?.filter(account => !account.removeTime), error }} empty={words.noStaff}>
+        {account => <AccountRow key={account.name} account={account} onRemoved={setRemaining} />}
+      </LoadedList>
     </Page>
   );
 }

@@ -15,6 +15,7 @@ import { clock, money, shorten } from "../text/format";
 import { Action } from "../ui/action";
 import { nameStart } from "../ui/date-page";
 import { FieldFrame } from "../ui/fields";
+import { Item } from "../ui/list";
 import { Loaded } from "../ui/loaded";
 import { Section } from "../ui/page";
 import { words } from "./words";
@@ -111,11 +112,7 @@ export function Cancelled({
             <JobList jobs={jobs} />
             <ul class="rows">
               {owed.map(order => (
-                <li key={order.name}>
-                  <a href={`#/${order.name}`}>
-                    <b>{nameDebt(order)}</b>
-                  </a>
-                </li>
+                <Item key={order.name} href={`#/${order.name}`} title={nameDebt(order)} facts={[]} />
               ))}
             </ul>
           </>

@@ -6,7 +6,7 @@ import { SalePhase_Kind } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { Settlement } from "../../../api/earlybird/v1/payments_pb.js";
 import { toMs } from "../../time";
 import type { ShowingDate } from "../api/queries";
-import { count, day } from "../text/format";
+import { count, day, joinFacts } from "../text/format";
 import { words as shared } from "../text/words";
 import { Button } from "../ui/button";
 import { findPeriod } from "../ui/date-chooser";
@@ -43,9 +43,7 @@ export function DateTable({ run: { show, dates }, settlements }: { run: Run; set
     const { name, displayName, draft, pause } = date.performance;
     const isPublic = isPlayed(date) && !draft;
     const figure = (value?: number | bigint): string => (isPublic && value !== undefined ? count(value) : "");
-    const note = [displayName !== show.title && displayName, hasHalls && date.venue.displayName]
-      .filter(Boolean)
-      .join(" · ");
+    const note = joinFacts([displayName !== show.title && displayName, hasHalls && date.venue.displayName]);
     return (
       <tr key={name} class={isPlayed(date) ? undefined : "show-called-off"}>
         <td>

@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { type ShowingDate, useShowOf } from "../api/queries";
 import type { PageProps } from "../frame/route";
+import { LinkButton } from "../ui/button";
 import { DatePage } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
 import { Section } from "../ui/page";
@@ -22,11 +23,7 @@ function DateParts({ date }: { date: ShowingDate }): JSX.Element {
       {draft && !cancellation && <Loaded query={show}>{found => <Drafts show={found} drafts={[date]} />}</Loaded>}
       <Section title={words.thisDate}>
         <div class="acts">
-          {!cancellation && (
-            <a class="button" href={`#/${name}/edit`}>
-              {words.editDate}
-            </a>
-          )}
+          {!cancellation && <LinkButton href={`#/${name}/edit`}>{words.editDate}</LinkButton>}
           <AddDates opener={words.copyDate} subject={name} originals={[date]} />
           {!draft && !cancellation && <Announcement subject={name} title={displayName} dates={[date]} />}
         </div>

@@ -6,7 +6,7 @@ import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
 import { toMs } from "../../time";
 import type { ShowingDate } from "../api/queries";
 import { groupBy } from "../groups";
-import { day, money } from "../text/format";
+import { day, joinFacts, money } from "../text/format";
 import { nameStart } from "../ui/date-page";
 import { Picture } from "../ui/picture";
 import { words } from "./words";
@@ -48,7 +48,7 @@ export function Preview({ show, dates }: { show: Show | null; dates: ShowingDate
       {show?.poster && <Picture name={show.poster} label={words.poster} />}
       <div class="stack">
         <h3>{show?.title ?? dates[0].performance.displayName}</h3>
-        <p class="hint">{facts?.filter(Boolean).join(" · ")}</p>
+        <p class="hint">{joinFacts(facts ?? [])}</p>
         <p class="show-text">{show?.description}</p>
         {groupBy(dates, writeTerms).map(group => (
           <div key={group[0].performance.name} class="halves">

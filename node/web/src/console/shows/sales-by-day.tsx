@@ -14,6 +14,7 @@ import { ALL_DATES } from "../customers/matches";
 import { count, date, money } from "../text/format";
 import { Button } from "../ui/button";
 import { Loaded } from "../ui/loaded";
+import { Figure } from "../ui/page";
 import type { Run } from "./run";
 import { words } from "./words";
 
@@ -82,18 +83,9 @@ export function SalesByDay({ run: { show, dates }, totals }: { run: Run; totals:
     <>
       {totals.map(({ currencyCode, paidTickets, complimentaryTickets, total }) => (
         <dl key={currencyCode} class="figures">
-          <div>
-            <dt>{words.tickets}</dt>
-            <dd>{count(paidTickets)}</dd>
-          </div>
-          <div>
-            <dt>{words.complimentary}</dt>
-            <dd>{count(complimentaryTickets)}</dd>
-          </div>
-          <div>
-            <dt>{words.takings}</dt>
-            <dd>{money(total?.keptMinor ?? 0, currencyCode)}</dd>
-          </div>
+          <Figure name={words.tickets}>{count(paidTickets)}</Figure>
+          <Figure name={words.complimentary}>{count(complimentaryTickets)}</Figure>
+          <Figure name={words.takings}>{money(total?.keptMinor ?? 0, currencyCode)}</Figure>
         </dl>
       ))}
       <Loaded query={chart}>{loaded => <Bars {...loaded} />}</Loaded>

@@ -4,12 +4,14 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { toSearchKey } from "../../names";
 import { type ShowingDate, startOf, useSeatCounts } from "../api/queries";
-import { shorten } from "../text/format";
+import { joinFacts, shorten } from "../text/format";
 import { words as shared } from "../text/words";
 import { Button } from "../ui/button";
 import { findPeriod } from "../ui/date-chooser";
 import { Loaded } from "../ui/loaded";
+import { Status } from "../ui/notices";
 import { Badge, Page, Section } from "../ui/page";
+import { FilterField } from "../ui/search";
 import { type Entry, useEntries } from "./list-entries";
 import { isPlayed, nameClosedSale, nameHalls, nameSpan } from "./run";
 import { words } from "./words";
@@ -63,8 +65,7 @@ function ShowRow({
   return (
     <li>
       <a href={show ? `#/${name}` : `#/${name}/manage`}>
-        <b>{title}</b> <Badges dates={dates} />{" "}
-        <span>{[nameSpan(dates), nameHalls(dates)].filter(Boolean).join(" · ")}</span>
+        <b>{title}</b> <Badges dates={dates} /> <span>{joinFacts([nameSpan(dates), nameHalls(dates)])}</span>
       </a>
       <p class="hint">{closed.find(text => text !== words.saleClosed) ?? (seats || closed[0])}</p>
     </li>
@@ -114,14 +115,7 @@ export function ShowList(): JSX.Element {
         </a>
       }
     >
-      <input
-        type="search"
-        class="filter"
-        aria-label={words.filter}
-        placeholder={words.filter}
-        value={text}
-        onInput={event => setText(event.currentTarget.value)}
-      />
+      <FilterField class="filter" label={words.filter} value={text} onText={setText} />
       <Loaded query={query}>
         {entries => {
           const { upcoming, past } = sortOut(entries, text);
@@ -133,11 +127,7 @@ export function ShowList(): JSX.Element {
                   <ShowRows entries={upcoming} />
                 </Section>
               )}
-              {!upcoming.length && notice && !query.isAwaited && (
-                <p class="empty" role="status">
-                  {notice}
-                </p>
-              )}
+              {!upcoming.length && notice && !query.isAwaited && <Status class="empty">{notice}</Status>}
               {(past.length > 0 || !isSearch) && (
                 <Section title={words.pastShows}>
                   {hasPast && <ShowRows entries={past.slice(0, shown)} />}

@@ -7,8 +7,10 @@ import { useRead } from "../api/reads";
 import { CodeList } from "../codes/code-list";
 import type { PageProps } from "../frame/route";
 import { downloadSaleFile } from "../terms/sale-file";
+import { joinFacts } from "../text/format";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
+import { LinkButton } from "../ui/button";
 import { Loaded } from "../ui/loaded";
 import { Page, Section } from "../ui/page";
 import { AddDates } from "./add-dates";
@@ -52,13 +54,7 @@ function ShowParts({ run }: { run: Run }): JSX.Element {
       {drafts.length > 0 && <Drafts show={show} drafts={drafts} />}
       <Section
         title={words.dates}
-        tools={
-          played.length > 0 && (
-            <a class="button" href={`#/${show.name}/edit`}>
-              {words.editAll}
-            </a>
-          )
-        }
+        tools={played.length > 0 && <LinkButton href={`#/${show.name}/edit`}>{words.editAll}</LinkButton>}
       >
         <DateTable run={run} settlements={sheet.data?.dates ?? []} />
         <AddDates opener={words.addDates} subject={show.name} originals={dates} />
@@ -77,7 +73,7 @@ export function ShowPage({ params }: PageProps): JSX.Element {
   const name = `shows/${params.id}`;
   const query = useRead(readRun, name, { refetchInterval: 10_000 });
   const run = query.data;
-  const subtitle = run && [run.show.artist, nameSpan(run.dates), nameHalls(run.dates)].filter(Boolean).join(" · ");
+  const subtitle = run && joinFacts([run.show.artist, nameSpan(run.dates), nameHalls(run.dates)]);
   return (
     <Page title={run?.show.title ?? words.show} subtitle={subtitle}>
       <Loaded query={query}>{loaded => <ShowParts run={loaded} />}</Loaded>

@@ -58,6 +58,11 @@ export const instant = createTimeFormat({
 /** The last part of a resource's name: `node-1` of `nodes/node-1`. */
 export const shorten = (name: string): string => name.slice(name.lastIndexOf("/") + 1);
 
+export type Fact = string | number | false | null | undefined;
+
+/** Leaves out the facts that are empty. */
+export const joinFacts = (facts: Fact[]): string => facts.filter(Boolean).join(" · ");
+
 const CHANNELS: Record<string, string> = {
   ONLINE: t("Online", "온라인"),
   BOX_OFFICE_CASH: t("Cash", "현금"),

@@ -12,11 +12,13 @@ import { customerPath } from "../customers/matches";
 import { groupBy } from "../groups";
 import { buyerOf, JobName } from "../on-sale/jobs";
 import { performanceOf } from "../orders/order-state";
+import { joinFacts } from "../text/format";
 import { words } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { nameStart } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
+import { Status } from "../ui/notices";
 import { Section } from "../ui/page";
 import { findFailedMail, findMailFault } from "./mail-tasks";
 import { findDifferences, findOpenOrders, findSetUpFault } from "./money-tasks";
@@ -116,11 +118,7 @@ export function Attention({ dates }: { dates: ShowingDate[] }): JSX.Element {
           onDone={({ messages }) => setResent(text.resent(messages))}
         />
       )}
-      {resent && (
-        <p class="result" role="status">
-          {resent}
-        </p>
-      )}
+      {resent && <Status class="result">{resent}</Status>}
       <Loaded query={status}>{() => !groups.flat().length && <p class="empty">{text.noTasks}</p>}</Loaded>
     </Section>
   );
@@ -156,9 +154,7 @@ function TaskRow({ task: { title, path, about, date = "", note, action } }: { ta
     <li>
       <p>
         {path ? <a href={`#${path}`}>{title}</a> : <b>{title}</b>}{" "}
-        <span>
-          {[about, data && `${data.performance.displayName}, ${nameStart(data)}`].filter(Boolean).join(" · ")}
-        </span>{" "}
+        <span>{joinFacts([about, data && `${data.performance.displayName}, ${nameStart(data)}`])}</span>{" "}
         <span>{note}</span>
       </p>
       {action}

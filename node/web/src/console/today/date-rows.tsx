@@ -6,6 +6,7 @@ import { toMs } from "../../time";
 import { type ShowingDate, useSeatCounts } from "../api/queries";
 import { clock, hour } from "../text/format";
 import { words } from "../text/words";
+import { LinkButton } from "../ui/button";
 import { DateBadge, nameStart } from "../ui/date-page";
 import { SeatBar } from "../ui/seat-states";
 import { todayWords as text } from "./words";
@@ -50,12 +51,8 @@ function DateRow({
       )}
       {isToday && (
         <div class="acts">
-          <a class="button" href={`#/${name}/box-office`}>
-            {words.boxOffice}
-          </a>
-          <a class="button" href={`#/${name}/door`}>
-            {words.door}
-          </a>
+          <LinkButton href={`#/${name}/box-office`}>{words.boxOffice}</LinkButton>
+          <LinkButton href={`#/${name}/door`}>{words.door}</LinkButton>
         </div>
       )}
     </li>

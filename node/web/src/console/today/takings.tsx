@@ -9,7 +9,7 @@ import { api } from "../api/client";
 import { useTimeZones } from "../api/queries";
 import { money, nameChannel } from "../text/format";
 import { Loaded } from "../ui/loaded";
-import { Section } from "../ui/page";
+import { Figure, Section } from "../ui/page";
 import { REFRESH_MS } from "./task";
 import { todayWords as text } from "./words";
 
@@ -46,10 +46,7 @@ export function Takings(): JSX.Element {
 
 const describe = (label: string, { sums, currencyCode }: CashUpLine): JSX.Element | undefined =>
   sums && (
-    <div key={`${label} ${currencyCode}`}>
-      <dt>{label}</dt>
-      <dd>
-        {money(sums.keptMinor, currencyCode)} <small>{text.sold(sums.seatsSold - sums.seatsReturned)}</small>
-      </dd>
-    </div>
+    <Figure key={`${label} ${currencyCode}`} name={label}>
+      {money(sums.keptMinor, currencyCode)} <small>{text.sold(sums.seatsSold - sums.seatsReturned)}</small>
+    </Figure>
   );

@@ -8,6 +8,7 @@ import { type ShowingDate, useDates, useSeller, useTimeZones, useVenues } from "
 import { useRead } from "../api/reads";
 import { date as nameDay } from "../text/format";
 import { words } from "../text/words";
+import { LinkButton } from "../ui/button";
 import { findPeriod } from "../ui/date-chooser";
 import { Loaded } from "../ui/loaded";
 import { Badge, Page, Section } from "../ui/page";
@@ -24,11 +25,7 @@ const NEXT_MAX = 6;
 export function TodayPage(): JSX.Element {
   const query = useDates(2, REFRESH_MS);
   const [timeZone] = useTimeZones();
-  const tools = caller.isAdmin && (
-    <a class="button" href="#/new-show">
-      {text.newShow}
-    </a>
-  );
+  const tools = caller.isAdmin && <LinkButton href="#/new-show">{text.newShow}</LinkButton>;
   return (
     <Page title={words.today} subtitle={timeZone && nameDay(timestampNow(), timeZone)} tools={tools}>
       <Loaded query={query}>{dates => <Overview dates={dates.filter(date => findPeriod(date) !== "past")} />}</Loaded>

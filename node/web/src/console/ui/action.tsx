@@ -10,6 +10,7 @@ import { words } from "../text/words";
 import { Button, type ButtonKind } from "./button";
 import { FieldErrorContext, type FieldErrors, findInvalid, findRefused, focusError } from "./field-errors";
 import type { Draft } from "./form";
+import { Alert } from "./notices";
 
 const ATTEMPTS_MAX = 4;
 const BACKOFF_MS = 250;
@@ -159,11 +160,7 @@ export function Action<Plan = undefined, Result = unknown>(props: ActionProps<Pl
   const hasFields = children !== undefined;
   const controls = (
     <>
-      {step.is === "idle" && step.message && (
-        <p class="danger" role="alert">
-          {step.message}
-        </p>
-      )}
+      {step.is === "idle" && step.message && <Alert>{step.message}</Alert>}
       {step.is === "asking" && (
         <div class="asked">
           {step.question}
@@ -179,9 +176,7 @@ export function Action<Plan = undefined, Result = unknown>(props: ActionProps<Pl
       )}
       {step.is === "unknown" && (
         <div class="asked">
-          <p class="danger" role="alert">
-            {step.message}
-          </p>
+          <Alert>{step.message}</Alert>
           <div class="acts">
             <Button kind="main" data-focus onPress={step.proceed}>
               {words.retry}

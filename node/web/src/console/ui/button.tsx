@@ -9,3 +9,11 @@ export function Button({ kind, onPress, ...own }: Props): JSX.Element {
   const press = (event: MouseEvent): void => (event.detail > 1 ? event.preventDefault() : onPress?.());
   return <button type="button" {...own} class={kind} onClick={press} />;
 }
+
+export const CloseButton = (props: Props): JSX.Element => (
+  <Button kind="close" {...props}>
+    ×
+  </Button>
+);
+
+export const LinkButton = (props: { href: string; children: string }): JSX.Element => <a class="button" {...props} />;

@@ -8,8 +8,11 @@ import { type ShowingDate, useDates } from "../api/queries";
 import { words } from "../text/words";
 import { Button } from "./button";
 import { DateBadge, nameStart } from "./date-page";
+import { Item } from "./list";
 import { Loaded } from "./loaded";
-import { Section } from "./page";
+import { Status } from "./notices";
+import { Page, Section } from "./page";
+import { FilterField } from "./search";
 
 const SHOWN = 20;
 
@@ -45,15 +48,14 @@ function DateList({
     <Section title={title}>
       <ul class="rows">
         {dates.slice(0, shown).map(date => (
-          <li key={date.performance.name}>
-            <a href={`#/${date.performance.name}${suffix}`}>
-              <b>{date.performance.displayName}</b>{" "}
-              <span>
-                {nameStart(date)} · {date.venue.displayName}
-              </span>
-            </a>
+          <Item
+            key={date.performance.name}
+            href={`#/${date.performance.name}${suffix}`}
+            title={date.performance.displayName}
+            facts={[nameStart(date), date.venue.displayName]}
+          >
             <DateBadge performance={date.performance} />
-          </li>
+          </Item>
         ))}
       </ul>
       {dates.length > shown && <Button onPress={() => setShown(shown + 5 * SHOWN)}>{words.more}</Button>}
@@ -74,25 +76,14 @@ export function DateChooser({ suffix }: { suffix: string }): JSX.Element {
   };
   return (
     <>
-      <input
-        type="search"
-        class="filter"
-        aria-label={words.chooseDate}
-        placeholder={words.chooseDate}
-        value={text}
-        onInput={event => setText(event.currentTarget.value)}
-      />
+      <FilterField class="filter" label={words.chooseDate} value={text} onText={setText} />
       <Loaded query={query}>
         {all => {
           const dates = all.filter(matches);
           const of = (period: string): ShowingDate[] => dates.filter(date => findPeriod(date) === period);
           return (
             <>
-              {!dates.length && (
-                <p class="empty" role="status">
-                  {words.noDates}
-                </p>
-              )}
+              {!dates.length && <Status class="empty">{words.noDates}</Status>}
               <DateList title={words.today} dates={of("today")} suffix={suffix} />
               <DateList title={words.upcoming} dates={of("upcoming")} suffix={suffix} />
               <DateList title={words.past} dates={of("past").reverse()} suffix={suffix} />
@@ -103,3 +94,16 @@ export function DateChooser({ suffix }: { suffix: string }): JSX.Element {
     </>
   );
 }
+
+export const DateChooserPage = ({
+  suffix,
+  ...head
+}: {
+  title: string;
+  subtitle?: string;
+  suffix: string;
+}): JSX.Element => (
+  <Page {...head}>
+    <DateChooser suffix={suffix} />
+  </Page>
+);

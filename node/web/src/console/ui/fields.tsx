@@ -3,7 +3,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useContext, useId, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../text/words";
-import { Button } from "./button";
+import { Button, CloseButton } from "./button";
 import { FieldErrorContext } from "./field-errors";
 import type { Form, NameOf, RowOf } from "./form";
 
@@ -201,9 +201,7 @@ export function Rows<Values, Name extends NameOf<Values, object[]>>({
       {form.rows(name).map((row, index) => (
         <div class="row" key={index}>
           <div class="fields">{children(row, index)}</div>
-          <Button kind="close" aria-label={words.removeRow} onPress={() => remove(index)}>
-            ×
-          </Button>
+          <CloseButton aria-label={words.removeRow} onPress={() => remove(index)} />
         </div>
       ))}
       <Button onPress={add}>{addLabel}</Button>

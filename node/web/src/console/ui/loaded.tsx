@@ -1,6 +1,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { readProblem } from "../api/problem";
 import { words } from "../text/words";
+import { Alert } from "./notices";
 
 interface Props<Data> {
   query: { data: Data | undefined; error: unknown };
@@ -12,11 +13,7 @@ export function Loaded<Data>({ query: { data, error }, children }: Props<Data>):
   const explain = data === undefined ? words.notLoaded : words.stale;
   return (
     <>
-      {!!error && (
-        <p class="danger unread" role="alert">
-          {explain(readProblem(error).message)}
-        </p>
-      )}
+      {!!error && <Alert class="danger unread">{explain(readProblem(error).message)}</Alert>}
       {data === undefined ? !error && <p class="hint loading">{words.loading}</p> : children(data)}
     </>
   );

@@ -70,3 +70,11 @@ export const Badge = ({
   tone?: "danger" | "amber" | "good";
   children: ComponentChildren;
 }): JSX.Element => <span class={`badge ${tone ?? ""}`}>{children}</span>;
+
+/** A name and its value in a `<dl>`. */
+export const Figure = ({ name, children }: { name: string; children: ComponentChildren }): JSX.Element => (
+  <div>
+    <dt>{name}</dt>
+    <dd>{children}</dd>
+  </div>
+);

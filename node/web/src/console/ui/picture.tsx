@@ -10,6 +10,7 @@ import { words } from "../text/words";
 import { Button } from "./button";
 import { FieldFrame } from "./fields";
 import type { Form, NameOf } from "./form";
+import { Alert } from "./notices";
 
 /** `name` is `pictures/{picture}`. */
 export function Picture({ name, label }: { name: string; label: string }): JSX.Element {
@@ -74,11 +75,7 @@ export function PictureField<Values>({ form, name, label, refusals }: Props<Valu
       {attributes => (
         <>
           <input type="file" accept="image/*" {...attributes} onChange={event => upload(event.currentTarget)} />
-          {message && (
-            <p class="danger" role="alert">
-              {message}
-            </p>
-          )}
+          {message && <Alert>{message}</Alert>}
           {form.text(name) && (
             <div class="acts">
               <Picture name={form.text(name)} label={t("The chosen picture", "선택한 이미지")} />

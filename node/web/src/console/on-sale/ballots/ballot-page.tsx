@@ -24,7 +24,8 @@ import { Action } from "../../ui/action";
 import { download } from "../../ui/download";
 import { useForm } from "../../ui/form";
 import { Loaded } from "../../ui/loaded";
-import { Page, Section } from "../../ui/page";
+import { Alert } from "../../ui/notices";
+import { Figure, Page, Section } from "../../ui/page";
 import { type Column, Table } from "../../ui/table";
 import { DateLink, useDatesByName } from "../date-link";
 import { listChanged } from "../settings";
@@ -44,23 +45,13 @@ const counted = <Row,>(head: string, read: (row: Row) => number | bigint): Colum
 });
 
 function Summary({ ballot, status, timeZone }: Props): JSX.Element {
-  const figures = [
-    [words.state, words.states[State[status.state]]],
-    [words.applications, count(status.applications)],
-    [words.closes, clock(ballot.closeTime, timeZone)],
-    [words.next, toMs(status.nextTime) === toMs(ballot.closeTime) ? "" : clock(status.nextTime, timeZone)],
-  ];
+  const next = toMs(status.nextTime) === toMs(ballot.closeTime) ? "" : clock(status.nextTime, timeZone);
   return (
     <dl class="figures">
-      {figures.map(
-        ([name, value]) =>
-          value && (
-            <div key={name}>
-              <dt>{name}</dt>
-              <dd>{value}</dd>
-            </div>
-          ),
-      )}
+      <Figure name={words.state}>{words.states[State[status.state]]}</Figure>
+      <Figure name={words.applications}>{count(status.applications)}</Figure>
+      <Figure name={words.closes}>{clock(ballot.closeTime, timeZone)}</Figure>
+      {next && <Figure name={words.next}>{next}</Figure>}
     </dl>
   );
 }
@@ -175,11 +166,7 @@ export function BallotPage({ params }: PageProps): JSX.Element {
       <Loaded query={query}>
         {read => (
           <>
-            {read.status.obstacle && (
-              <p class="danger" role="alert">
-                {words.delayed(toSentence(read.status.obstacle))}
-              </p>
-            )}
+            {read.status.obstacle && <Alert>{words.delayed(toSentence(read.status.obstacle))}</Alert>}
             <Summary {...read} />
             <Figures {...read} />
             <Settings {...read} />

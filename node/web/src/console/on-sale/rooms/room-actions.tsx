@@ -15,6 +15,7 @@ import { language } from "../../text/language";
 import { Action } from "../../ui/action";
 import { Field } from "../../ui/fields";
 import { useForm } from "../../ui/form";
+import { Status } from "../../ui/notices";
 import { Section } from "../../ui/page";
 import { openFrom } from "../settings";
 import { changeRoom, EditRoom } from "./room-form";
@@ -31,7 +32,7 @@ function explainDraw({ state, drawTime, draw }: WaitingRoomStatus, timeZone: str
 
 export const Draw = ({ status, timeZone }: { status: WaitingRoomStatus; timeZone: string }): JSX.Element => (
   <Section title={words.draw}>
-    <p role="status">{explainDraw(status, timeZone)}</p>
+    <Status>{explainDraw(status, timeZone)}</Status>
     {status.state === State.DRAWING && (
       <Action
         label={words.drawLocally}
@@ -50,7 +51,7 @@ export function Cap({ room: { name, admissionsPerMinuteMax: cap } }: { room: Wai
     changeRoom(name, { admissionsPerMinuteMax: form.integer("cap") ?? 0 }, ["admissions_per_minute_max"]);
   return (
     <Section title={words.cap}>
-      <p role="status">{cap ? words.capped(count(cap)) : words.noCap}</p>
+      <Status>{cap ? words.capped(count(cap)) : words.noCap}</Status>
       <Action label={words.setCap} kind="plain" form={form} run={save}>
         <Field
           form={form}

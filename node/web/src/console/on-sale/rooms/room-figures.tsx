@@ -11,6 +11,7 @@ import { formatSpan } from "../../../element/words";
 import { type Strip, Strips } from "../../live/strips";
 import { count, day } from "../../text/format";
 import { language } from "../../text/language";
+import { Figure } from "../../ui/page";
 import { Table } from "../../ui/table";
 import { countFree, countWaiting, Forecaster } from "./forecast";
 import { nameState, words } from "./words";
@@ -21,13 +22,10 @@ function Forecast({ status }: { status: WaitingRoomStatus }): JSX.Element {
   const about = (seconds: number | null): string | false =>
     seconds !== null && words.about(formatSpan(seconds, language));
   const figure = (name: string, value: string | false, note?: string | false): JSX.Element => (
-    <div>
-      <dt>{name}</dt>
-      <dd>
-        {value || <small>{words.noForecast}</small>}
-        {note && <small>{note}</small>}
-      </dd>
-    </div>
+    <Figure name={name}>
+      {value || <small>{words.noForecast}</small>}
+      {note && <small>{note}</small>}
+    </Figure>
   );
   return (
     <dl class="figures room-forecast">

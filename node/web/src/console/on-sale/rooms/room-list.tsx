@@ -6,7 +6,7 @@ import { api } from "../../api/client";
 import { PAGE } from "../../api/queries";
 import { useList, useRead } from "../../api/reads";
 import { count } from "../../text/format";
-import { Loaded } from "../../ui/loaded";
+import { Item, LoadedList } from "../../ui/list";
 import { Badge, Page } from "../../ui/page";
 import { countWaiting } from "./forecast";
 import { NewRoom } from "./room-form";
@@ -22,18 +22,11 @@ function RoomRow({ room, isCounted }: { room: WaitingRoom; isCounted: boolean })
   const { data, error } = useRead(api.waitingRooms.getWaitingRoomStatus, { name: room.name }, polling);
   const status = error ? undefined : data;
   const tone = status?.state === State.ADMITTING ? "good" : status?.state === State.PAUSED ? "amber" : undefined;
+  const facts = status ? [words.countDates(status.dates.length), words.countWaiting(count(countWaiting(status)))] : [];
   return (
-    <li>
-      <a href={`#/${room.name}`}>
-        <b>{nameRoom(room)}</b>{" "}
-        {status && (
-          <span>
-            {words.countDates(status.dates.length)} · {words.countWaiting(count(countWaiting(status)))}
-          </span>
-        )}
-      </a>
+    <Item href={`#/${room.name}`} title={nameRoom(room)} facts={facts}>
       {status && <Badge tone={tone}>{nameState(status.state)}</Badge>}
-    </li>
+    </Item>
   );
 }
 
@@ -43,19 +36,9 @@ export function RoomList(): JSX.Element {
   });
   return (
     <Page title={words.waitingRooms} tools={<NewRoom />}>
-      <Loaded query={query}>
-        {rooms =>
-          rooms.length ? (
-            <ul class="rows">
-              {rooms.map((room, index) => (
-                <RoomRow key={room.name} room={room} isCounted={index < COUNTED_MAX} />
-              ))}
-            </ul>
-          ) : (
-            <p class="empty">{words.noRooms}</p>
-          )
-        }
-      </Loaded>
+      <LoadedList query={query} empty={words.noRooms}>
+        {(room, index) => <RoomRow key={room.name} room={room} isCounted={index < COUNTED_MAX} />}
+      </LoadedList>
     </Page>
   );
 }

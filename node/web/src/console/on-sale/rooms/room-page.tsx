@@ -7,6 +7,7 @@ import { useRead } from "../../api/reads";
 import type { PageProps } from "../../frame/route";
 import { Action } from "../../ui/action";
 import { Loaded } from "../../ui/loaded";
+import { Status } from "../../ui/notices";
 import { Page } from "../../ui/page";
 import { Admission } from "./admission";
 import { Cap, Draw, Settings } from "./room-actions";
@@ -42,11 +43,7 @@ export function RoomPage({ params }: PageProps): JSX.Element {
       <Loaded query={settings}>
         {room => (
           <>
-            {room.paused && (
-              <p class="room-paused" role="status">
-                {words.pausedNote}
-              </p>
-            )}
+            {room.paused && <Status class="room-paused">{words.pausedNote}</Status>}
             <div class="halves room-halves">
               <div class="stack">
                 <Loaded query={{ data: status, error: settings.error ? null : figures.error }}>
