@@ -3,7 +3,7 @@
 import { create } from "@bufbuild/protobuf";
 import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import { ConnectError } from "@connectrpc/connect";
-import { QueryClient, type UseQueryResult, useQuery } from "@tanstack/preact-query";
+import { QueryClient, type UseQueryOptions, type UseQueryResult, useQuery } from "@tanstack/preact-query";
 import { type Performance, type Venue, VenueSchema } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { Contact } from "../../../api/earlybird/v1/contacts_pb.js";
 import type { SeatCounts } from "../../../api/earlybird/v1/seating_pb.js";
@@ -97,8 +97,16 @@ export async function readDate(name: string): Promise<ShowingDate> {
 }
 
 /** `name` is `performances/{performance}`. */
+export const dateQuery = (name: string): UseQueryOptions<ShowingDate> => ({
+  queryKey: ["date", name],
+  queryFn: () => readDate(name),
+});
+
+export const fetchDate = (name: string): Promise<ShowingDate> =>
+  queryClient.fetchQuery({ ...dateQuery(name), staleTime: 10_000 });
+
 export const useDate = (name: string): UseQueryResult<ShowingDate> =>
-  useQuery({ queryKey: ["date", name], queryFn: () => readDate(name), refetchInterval: 5_000 });
+  useQuery({ ...dateQuery(name), refetchInterval: 5_000 });
 
 export const startOf = ({ performance }: ShowingDate): number => toMs(performance.startTime) || Number.MAX_SAFE_INTEGER;
 
@@ -136,6 +144,9 @@ export async function findShow({ name, venue, displayName }: Performance): Promi
 
 export const useShowOf = (performance: Performance): UseQueryResult<Show | null> =>
   useQuery({ queryKey: ["show-of", performance.name], queryFn: () => findShow(performance), staleTime: 60_000 });
+
+export const findPerformance = (name: string): Promise<Performance | null> =>
+  unless(api.catalog.getPerformance({ name }), "PERFORMANCE_NOT_FOUND");
 
 export const findContact = (buyerId: string, signal?: AbortSignal): Promise<Contact | null> =>
   unless(api.contacts.getContact({ buyerId }, { signal }), "CONTACT_NOT_FOUND");

@@ -3,7 +3,7 @@
 import "./box-office.css";
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { type Order, Order_State } from "../../../api/earlybird/v1/orders_pb.js";
+import type { Order } from "../../../api/earlybird/v1/orders_pb.js";
 import { caller } from "../api/caller";
 import type { ShowingDate } from "../api/queries";
 import { navigate, type PageProps } from "../frame/route";
@@ -12,6 +12,7 @@ import { type LiveSale, useLiveSale } from "../live/live-sale";
 import { byPrice } from "../live/looks";
 import { OrderList } from "../orders/order-list";
 import { OrderPanel } from "../orders/order-panel";
+import { isPaid } from "../orders/order-state";
 import { shorten } from "../text/format";
 import { words as shared } from "../text/words";
 import { Button, CloseButton } from "../ui/button";
@@ -37,7 +38,7 @@ function OpenOrder({ counter, number }: { counter: Counter; number: string }): J
     focusMain();
   };
   const offerExchange = (order: Order): JSX.Element | false =>
-    [Order_State.PAID, Order_State.PARTIALLY_REFUNDED].includes(order.state) &&
+    isPaid(order) &&
     !date.performance.cancellation && (
       <Button onPress={() => counter.beginExchange(order) && navigate(addressOf(date))}>{words.exchange}</Button>
     );

@@ -11,8 +11,8 @@ import { readList } from "../api/reads";
 import { groupBy } from "../groups";
 import { joinFacts } from "../text/format";
 import { Button } from "../ui/button";
-import { Field } from "../ui/fields";
-import type { Form } from "../ui/form";
+import { EmailField, Field, LineField } from "../ui/fields";
+import { bindFields, type Form } from "../ui/form";
 import { Loaded } from "../ui/loaded";
 import { Status } from "../ui/notices";
 import { BLANK, type Values } from "./counter-state";
@@ -81,11 +81,10 @@ export function KnownCustomer({ form }: { form: Form<Values> }): JSX.Element {
   const toMatches = onEnter(() => root.current?.querySelector("button")?.focus());
   return (
     <div class="stack" ref={root}>
-      <Field
+      <LineField
         form={form}
         name="search"
         type="search"
-        maxLength={200}
         label={words.knownCustomer}
         placeholder={words.knownHint}
         onKeyDown={text ? toMatches : undefined}
@@ -109,27 +108,12 @@ export function KnownCustomer({ form }: { form: Form<Values> }): JSX.Element {
 }
 
 export function ContactFields({ form, needsName }: { form: Form<Values>; needsName?: boolean }): JSX.Element {
+  const bind = bindFields(form, "contact");
   return (
     <>
-      <Field
-        form={form}
-        name="name"
-        label={words.name}
-        dir="auto"
-        maxLength={200}
-        required={needsName}
-        refusals="contact.name"
-      />
-      <Field form={form} name="phone" label={words.phone} type="tel" maxLength={40} refusals="contact.phone" />
-      <Field
-        form={form}
-        name="email"
-        label={words.email}
-        inputMode="email"
-        maxLength={254}
-        spellcheck={false}
-        refusals="contact.email"
-      />
+      <LineField {...bind("name")} label={words.name} dir="auto" required={needsName} />
+      <Field {...bind("phone")} label={words.phone} type="tel" maxLength={40} />
+      <EmailField {...bind("email")} label={words.email} spellcheck={false} />
     </>
   );
 }

@@ -7,7 +7,7 @@ import { DAY_MS, type ShowingDate } from "../api/queries";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
-import { Field, TimeField } from "../ui/fields";
+import { LineField, TimeField } from "../ui/fields";
 import { askForSeats, readWanted } from "./choice";
 import { type Counter, readCustomer } from "./counter-state";
 import { ContactFields, KnownCustomer } from "./customer-fields";
@@ -70,7 +70,7 @@ export function NewSale({ counter, purpose }: { counter: Counter; purpose: Purpo
             {purpose === "reserve" ? (
               <TimeField form={form} name="until" label={words.reserveUntil} required refusals="expire_time" />
             ) : (
-              <Field form={form} name="note" label={words.note} maxLength={200} refusals="note" />
+              <LineField form={form} name="note" label={words.note} refusals="note" />
             )}
           </div>
         )}

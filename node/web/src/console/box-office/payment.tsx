@@ -11,7 +11,7 @@ import { useRead } from "../api/reads";
 import { clock } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
-import { Field } from "../ui/fields";
+import { LineField } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
 import { type Counter, isHoldGone, type PayStep, readCustomer } from "./counter-state";
@@ -89,7 +89,7 @@ export function Payment({ counter, step }: { counter: Counter; step: PayStep }):
         >
           <div class="fields">
             <ContactFields form={form} />
-            <Field form={form} name="reference" label={words.reference} maxLength={200} refusals="reference" />
+            <LineField form={form} name="reference" label={words.reference} refusals="reference" />
           </div>
         </Action>
       </div>

@@ -8,7 +8,7 @@ import { Refusal, unless } from "../api/problem";
 import { money } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
-import { Field } from "../ui/fields";
+import { Field, Options } from "../ui/fields";
 import type { RootForm } from "../ui/form";
 import { Status } from "../ui/notices";
 import type { Counter, PayStep } from "./counter-state";
@@ -46,11 +46,7 @@ function TypeChoice({
       value={others.length ? VARIOUS : common}
       onChange={event => choose(event.currentTarget.value)}
     >
-      {offered.map(({ name }) => (
-        <option key={name} value={name}>
-          {name || words.standard}
-        </option>
-      ))}
+      <Options options={offered.map(({ name }) => [name, name || words.standard])} />
       {others.length > 0 && (
         <option value={VARIOUS} disabled>
           {words.variousTypes}

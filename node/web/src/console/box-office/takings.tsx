@@ -3,56 +3,41 @@
 import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
+import type { ReportLine } from "../../../api/earlybird/v1/payments_pb.js";
 import { api } from "../api/client";
-import { alignedMoney, count, joinFacts, nameChannel } from "../text/format";
+import { nameAllotment, type TakingsRow, TakingsTable } from "../live/takings";
+import { joinFacts, nameChannel } from "../text/format";
 import { Loaded } from "../ui/loaded";
 import { Section } from "../ui/page";
-import { Table } from "../ui/table";
 import { words } from "./words";
 
 /** Each read goes through all orders of the date. */
 const REFRESH_MS = 10_000;
 
-interface Row {
-  source: string;
-  category?: string;
-  way?: string;
-  seatsSold: bigint;
-  seatsReturned: bigint;
-  keptMinor: bigint;
-}
-
-export function Takings({
-  performance: { name, allotments, currencyCode },
-}: {
-  performance: Performance;
-}): JSX.Element {
+export function Takings({ performance }: { performance: Performance }): JSX.Element {
+  const { name, currencyCode } = performance;
   const query = useQuery({
     queryKey: ["till-takings", name],
     queryFn: () =>
       Promise.all([api.payments.getReport({ performance: name }), api.payments.getSettlement({ performance: name })]),
     refetchInterval: REFRESH_MS,
   });
-  const nameSource = (id: string): string =>
-    id ? allotments.find(each => each.id === id)?.displayName || id : words.publicSale;
+  const toRow = (line: ReportLine): TakingsRow => ({
+    source: joinFacts([nameAllotment(performance, line.allotment) || words.publicSale, line.category]),
+    channel: nameChannel(line.channel),
+    lines: [line],
+  });
   return (
     <Section title={words.takings}>
       <Loaded query={query}>
         {([{ lines }, { total }]) =>
           lines.length ? (
-            <Table<Row>
-              label={words.takings}
+            <TakingsTable
+              currency={currencyCode}
               rows={lines
                 .toSorted((a, b) => a.allotment.localeCompare(b.allotment) || a.channel - b.channel)
-                .map(line => ({ ...line, source: nameSource(line.allotment), way: nameChannel(line.channel) }))}
-              totals={total && [{ ...total, source: words.total }]}
-              columns={[
-                { head: words.source, cell: row => joinFacts([row.source, row.category]) },
-                { head: words.channel, cell: row => row.way },
-                { head: words.tickets, cell: row => count(row.seatsSold), isNumber: true },
-                { head: words.returned, cell: row => count(row.seatsReturned), isNumber: true },
-                { head: words.netSales, cell: row => alignedMoney(row.keptMinor, currencyCode), isNumber: true },
-              ]}
+                .map(toRow)}
+              totals={total && [{ source: words.total, lines: [total] }]}
             />
           ) : (
             <p class="hint">{words.nothingSold}</p>

@@ -177,9 +177,5 @@ export const words = {
       `${name}의 잔여 ${free}석을 지금 일반 판매로 전환하시겠습니까? 이 작업은 되돌릴 수 없습니다.`,
     ),
   takings: t("Takings of this date", "이 회차의 매출"),
-  channel: t("Channel", "판매 경로"),
-  tickets: t("Tickets", "매수"),
-  returned: t("Returned", "반환"),
-  netSales: t("Net sales", "순매출"),
   nothingSold: t("Nothing has been sold yet.", "아직 판매 내역이 없습니다."),
 };

@@ -1,7 +1,7 @@
 // The fields of one promo code and of one access code. They stand in a `.fields` or in a row of `Rows`.
 
 import type { JSX } from "preact";
-import { Choice, Field, Tick } from "../ui/fields";
+import { Choice, DecimalField, Field, Tick } from "../ui/fields";
 import type { Form, NameOf } from "../ui/form";
 import type { PromoValues } from "./code-requests";
 import { words } from "./words";
@@ -23,11 +23,10 @@ export function PromoFields({ form, currency }: { form: Form<PromoValues>; curre
   return (
     <>
       <CodeField form={form} name="code" label={words.promoCode} required />
-      <Field
+      <DecimalField
         form={form}
         name="discount"
         label={form.values.kind === "amount" ? words.amountOff(currency) : words.percentOff}
-        inputMode="decimal"
       />
       <Choice
         form={form}

@@ -82,7 +82,7 @@ export function planAccess(
 }
 
 /** Puts a refusal beside the code's field. `CAMPAIGN_EXISTS` stays an error of the node, because another id cures it. */
-const refuseAt =
+export const refuseAt =
   (path: string, ifTaken?: string) =>
   (error: unknown): never => {
     const { message, reason, isUnknown } = readProblem(error);

@@ -6,9 +6,9 @@ import { type ShowingDate, useDate } from "../api/queries";
 import { useHall } from "../live/hall-data";
 import { performanceOf } from "../orders/order-state";
 import { clock } from "../text/format";
+import { nameShowing } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
 import { Section } from "../ui/page";
-import { nameDate } from "./customer";
 import { words } from "./words";
 
 interface Claim {
@@ -42,7 +42,7 @@ function ClaimLink({ claim, date }: { claim: Claim; date: ShowingDate }): JSX.El
     <Loaded query={useHall(date.performance.venue)}>
       {hall => (
         <a href={`#/${claim.name}`}>
-          <b>{claim.describe(hall.nameSeats(claim.seats), date.timeZone)}</b> <span>{nameDate(date)}</span>
+          <b>{claim.describe(hall.nameSeats(claim.seats), date.timeZone)}</b> <span>{nameShowing(date)}</span>
         </a>
       )}
     </Loaded>

@@ -5,10 +5,9 @@ import type { BuyerClaims, Contact } from "../../../api/earlybird/v1/contacts_pb
 import type { Order } from "../../../api/earlybird/v1/orders_pb.js";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
-import { findContact, queryClient, readDate, type ShowingDate } from "../api/queries";
+import { fetchDate, findContact, type ShowingDate } from "../api/queries";
 import { type Details, pickDetails } from "../orders/order-contact";
 import { performanceOf } from "../orders/order-state";
-import { nameStart } from "../ui/date-page";
 import { searchContacts, searchOrders } from "./matches";
 import { words } from "./words";
 
@@ -30,11 +29,6 @@ export interface DatedOrder {
   order: Order;
   date: ShowingDate;
 }
-
-export const nameDate = (date: ShowingDate): string => `${date.performance.displayName}, ${nameStart(date)}`;
-
-export const fetchDate = (name: string): Promise<ShowingDate> =>
-  queryClient.fetchQuery({ queryKey: ["date", name], queryFn: () => readDate(name), staleTime: 10_000 });
 
 /** Several people may have bought in one browser, so the order of `hold` names the person before any other. */
 export async function readPerson(buyerId: string, hold = ""): Promise<Person> {

@@ -7,17 +7,18 @@ import { Job_State } from "../../../api/earlybird/v1/jobs_pb.js";
 import { sleep } from "../../element/api";
 import { api } from "../api/client";
 import { Refusal, toSentence } from "../api/problem";
-import { useTimeZones } from "../api/queries";
+import { fetchDate, useTimeZones } from "../api/queries";
 import { useRead } from "../api/reads";
 import { navigate } from "../frame/route";
 import { date } from "../text/format";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
+import { nameShowing } from "../ui/date-page";
 import { LoadedList } from "../ui/list";
 import { Loaded } from "../ui/loaded";
 import { Section } from "../ui/page";
-import { fetchDate, nameDate, type Person, readPerson } from "./customer";
+import { type Person, readPerson } from "./customer";
 import { customerPath } from "./matches";
 import { words } from "./words";
 
@@ -31,7 +32,7 @@ export async function explainFailure(error: string): Promise<string> {
   const ids = /^(.+): the buyer has a ticket/.exec(error)?.[1].split(", ");
   if (!ids) return error ? shared.refused(toSentence(error)) : words.erasureStopped;
   const dates = await Promise.all(ids.map(id => fetchDate(`performances/${id}`)));
-  return words.blockedByDates(dates.map(nameDate).join("; "));
+  return words.blockedByDates(dates.map(nameShowing).join("; "));
 }
 
 /** Resolves to false if the job takes longer than a person waits. */

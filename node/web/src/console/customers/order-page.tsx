@@ -5,10 +5,9 @@ import { useDate } from "../api/queries";
 import type { PageProps } from "../frame/route";
 import { OrderPanel, useOrder } from "../orders/order-panel";
 import { words } from "../orders/words";
-import { DateBadge } from "../ui/date-page";
+import { DateBadge, nameShowing } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
 import { Page } from "../ui/page";
-import { nameDate } from "./customer";
 
 export function OrderPage({ params }: PageProps): JSX.Element {
   const performance = `performances/${params.id}`;
@@ -16,7 +15,7 @@ export function OrderPage({ params }: PageProps): JSX.Element {
   const [query, { data: order }] = [useDate(performance), useOrder(name)];
   const subtitle = query.data && (
     <>
-      <a href={`#/${performance}`}>{nameDate(query.data)}</a> · {query.data.venue.displayName}{" "}
+      <a href={`#/${performance}`}>{nameShowing(query.data)}</a> · {query.data.venue.displayName}{" "}
       <DateBadge performance={query.data.performance} />
     </>
   );

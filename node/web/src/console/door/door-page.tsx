@@ -15,6 +15,7 @@ import { Action } from "../ui/action";
 import { DatePage } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
 import { Section } from "../ui/page";
+import { Bar } from "../ui/seat-states";
 import { type Door, PRESENCE_COLORS, REFRESH_MS } from "./door";
 import { DoorDesk } from "./door-desk";
 import { downloadDoorList } from "./door-list";
@@ -82,14 +83,7 @@ function Counts({ status: { tickets, inside, exited, peopleInside } }: { status:
       <p>
         <b>{count(inside)}</b> {text.insideOf(count(tickets))}
       </p>
-      <span class="split" aria-hidden="true">
-        {shares.map(
-          ([presence, share]) =>
-            share > 0 && (
-              <i key={presence} style={{ "--share": String(share), "--color": PRESENCE_COLORS[presence] }} />
-            ),
-        )}
-      </span>
+      <Bar shares={shares.map(([presence, share]) => [PRESENCE_COLORS[presence], share])} />
       <div class="acts">
         {shares.map(([presence, share]) => (
           <span key={presence} class="dot" style={{ "--color": PRESENCE_COLORS[presence] }}>

@@ -13,7 +13,7 @@ import { DAY_MS } from "../api/queries";
 import { day } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
-import { Choice, Field, FieldFrame, Tick } from "../ui/fields";
+import { Choice, FieldFrame, LineField, Tick } from "../ui/fields";
 import { type Form, useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
 import { Status } from "../ui/notices";
@@ -68,14 +68,13 @@ export function Pairing({ door }: { door: Door }): JSX.Element {
   return (
     <Action opener={text.pair} label={text.create} form={form} run={pair} onDone={setPaired}>
       <div class="fields">
-        <Field
+        <LineField
           form={form}
           name="name"
           label={text.name}
           refusals="scanner.display_name"
           required
           pattern=".*\S.*"
-          maxLength={200}
           placeholder={text.nameExample}
         />
         <Choice

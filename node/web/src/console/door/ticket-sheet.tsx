@@ -13,7 +13,7 @@ import { hallQuery } from "../live/hall-data";
 import { day, joinFacts, money } from "../text/format";
 import { words } from "../text/words";
 import { Action } from "../ui/action";
-import { Button, type ButtonKind } from "../ui/button";
+import { Button } from "../ui/button";
 import { Figure } from "../ui/page";
 import { QrCode } from "./qr-code";
 import { doorWords as text } from "./words";
@@ -27,15 +27,9 @@ interface Sheet {
 }
 
 /** Opens the valid tickets of an order, and the browser's print dialog. `order` is its name. */
-export function PrintTickets({ order, kind }: { order: string; kind?: ButtonKind }): JSX.Element {
+export function PrintTickets({ order }: { order: string }): JSX.Element {
   return (
-    <Action
-      label={text.printTickets}
-      kind={kind}
-      isRead
-      run={() => showTickets(order)}
-      onDone={isOpen => isOpen && print()}
-    />
+    <Action label={text.printTickets} isRead run={() => showTickets(order)} onDone={isOpen => isOpen && print()} />
   );
 }
 

@@ -9,7 +9,7 @@ import { language } from "../text/language";
 import { words } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
-import { Field } from "../ui/fields";
+import { EmailField, Field } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { Alert, Status } from "../ui/notices";
 import { LanguageLink } from "./language-link";
@@ -79,16 +79,7 @@ export function SignIn({ notice }: { notice: string }): JSX.Element {
       {!isSent && (
         <>
           <Action label={words.sendCode} run={begin} isRead>
-            <Field
-              form={form}
-              name="email"
-              label={words.email}
-              refusals="email"
-              required
-              inputMode="email"
-              autocomplete="email"
-              maxLength={254}
-            />
+            <EmailField form={form} name="email" label={words.email} required autocomplete="email" />
           </Action>
           <Action label={words.signIn} kind="plain" run={async () => signIn(read("token"))} isRead>
             <Field form={form} name="token" label={words.token} type="password" required pattern="\s*[!-~]+\s*" />

@@ -11,7 +11,7 @@ import { count, joinFacts } from "../text/format";
 import { words as common } from "../text/words";
 import { Action } from "../ui/action";
 import { LinkButton } from "../ui/button";
-import { Choice, Field, type Option, Tick } from "../ui/fields";
+import { Choice, Field, LineField, type Option, Tick } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { LoadedList } from "../ui/list";
 import { Page } from "../ui/page";
@@ -68,7 +68,7 @@ function EditHall({ venue }: { venue: Venue }): JSX.Element {
   return (
     <Action label={common.save} opener={words.edit} form={form} run={save} done={common.saved}>
       <div class="fields">
-        <Field form={form} name="name" label={words.hallName} refusals="venue.display_name" required maxLength={200} />
+        <LineField form={form} name="name" label={words.hallName} refusals="venue.display_name" required />
         <Choice
           form={form}
           name="zone"

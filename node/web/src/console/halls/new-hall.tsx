@@ -15,7 +15,7 @@ import { BROWSER_ZONE } from "../text/format";
 import { words as common } from "../text/words";
 import { Action } from "../ui/action";
 import { downloadCsv } from "../ui/download";
-import { Choice, Field, FieldFrame } from "../ui/fields";
+import { Choice, Field, FieldFrame, LineField } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
 import { Page } from "../ui/page";
@@ -111,14 +111,7 @@ function HallForm({ usualZone }: { usualZone: string }): JSX.Element {
           onDone={name => location.hash.includes("/new-hall") && navigate(`/new-show?hall=${name}`)}
         >
           <div class="fields">
-            <Field
-              form={form}
-              name="name"
-              label={words.hallName}
-              refusals="venue.display_name"
-              required
-              maxLength={200}
-            />
+            <LineField form={form} name="name" label={words.hallName} refusals="venue.display_name" required />
             <Choice
               form={form}
               name="zone"

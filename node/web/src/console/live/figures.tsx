@@ -16,7 +16,7 @@ import { Badge } from "../ui/page";
 import { Table } from "../ui/table";
 import type { LiveSale } from "./live-sale";
 import { type Rates, useRates } from "./rates";
-import { type Strip, Strips } from "./strips";
+import { type Strip, Strips, toCountStrip } from "./strips";
 import { Categories, Channels, sumOf, useTakings } from "./takings";
 import { text } from "./words";
 
@@ -25,17 +25,10 @@ const REASONS_SHOWN = 5;
 const formatMs = (ms: number): string => (ms < 10 ? ms.toFixed(1) : count(ms));
 
 function listStrips({ sold, refused, waiting, medianMs, p99Ms }: Rates, isHidden: boolean): Strip[] {
-  const rate = (name: string, value: number): Strip => ({
-    name,
-    values: [value],
-    text: count(value),
-    unit: text.aSecond,
-    isFilled: true,
-  });
   const allRefused = refused.reduce((sum, [, each]) => sum + each, 0);
   return [
-    rate(text.sold, sold),
-    { ...rate(text.refused, allRefused), isHidden },
+    toCountStrip(text.sold, sold, text.aSecond),
+    { ...toCountStrip(text.refused, allRefused, text.aSecond), isHidden },
     { name: text.waitlist, values: [waiting], text: count(waiting), unit: text.people(waiting) },
     {
       name: text.latency,

@@ -14,6 +14,7 @@ import { Button } from "../ui/button";
 import { Loaded } from "../ui/loaded";
 import { BuyerLink } from "./buyer-name";
 import { type HallData, useHall } from "./hall-data";
+import { nameAllotment } from "./takings";
 import { CHANGES, text } from "./words";
 
 const LAG_MS = 2_000;
@@ -66,7 +67,7 @@ function listFacts(change: Change, { performance, timeZone }: ShowingDate, hall:
   const [role, ...subject] = causedBy.split(":");
   return [
     oldSeats.length ? `${name(oldSeats)} → ${name(seats)}` : name(seats),
-    performance.allotments.find(({ id }) => id === allotment)?.displayName || allotment,
+    nameAllotment(performance, allotment),
     order && text.order(shorten(order)),
     amountMinor > 0n ? money(amountMinor, performance.currencyCode) : "",
     expireTime ? text.until(clock(expireTime, timeZone)) : "",

@@ -8,7 +8,7 @@ import { api } from "../api/client";
 import { queryClient, type ShowingDate } from "../api/queries";
 import { language } from "../text/language";
 import { Action } from "../ui/action";
-import { Field, Tick } from "../ui/fields";
+import { LineField, Tick } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { type LiveSale, useSeatChanges } from "./live-sale";
 import { text } from "./words";
@@ -30,7 +30,7 @@ export function PauseAction({ date }: { date: ShowingDate }): JSX.Element | null
       form={form}
       run={requestId => api.admin.pauseSale({ performance, reason: form.text("reason"), holdsWait, requestId })}
     >
-      <Field form={form} name="reason" label={text.why} refusals="reason" maxLength={200} />
+      <LineField form={form} name="reason" label={text.why} refusals="reason" />
       <Tick form={form} name="holdsWait" label={text.holdsWait} />
     </Action>
   );

@@ -3,6 +3,7 @@
 import "./strips.css";
 import type { JSX } from "preact";
 import { useMemo, useRef } from "preact/hooks";
+import { count } from "../text/format";
 import { text as words } from "./words";
 
 /** So much of the past is shown: less of it while there is less. */
@@ -22,6 +23,14 @@ export interface Strip {
   /** Its values are still recorded. */
   isHidden?: boolean;
 }
+
+export const toCountStrip = (name: string, value: number, unit?: string): Strip => ({
+  name,
+  values: [value],
+  text: count(value),
+  unit,
+  isFilled: true,
+});
 
 interface Props {
   /** The present values. */

@@ -1,6 +1,6 @@
 // The money that a date has brought in, after discounts and refunds: by category, and by where it was sold.
 
-import type { JSX } from "preact";
+import type { ComponentChildren, JSX } from "preact";
 import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
 import { SalesChannel } from "../../../api/earlybird/v1/orders_pb.js";
 import type { ReportLine } from "../../../api/earlybird/v1/payments_pb.js";
@@ -20,14 +20,15 @@ const REFRESH_MS = 10_000;
 export const useTakings = (performance: string): ReportLine[] | undefined =>
   useRead(api.payments.getReport, { performance }, { refetchInterval: REFRESH_MS }).data?.lines;
 
-export const sumOf = (lines: ReportLine[], field: "seatsSold" | "seatsReturned" | "keptMinor"): bigint =>
-  lines.reduce((sum, line) => sum + line[field], 0n);
+type Sums = Pick<ReportLine, "seatsSold" | "seatsReturned" | "keptMinor">;
 
-const showKept = (lines: ReportLine[], { currencyCode }: Pick<Performance, "currencyCode">): string =>
-  alignedMoney(sumOf(lines, "keptMinor"), currencyCode);
+export const sumOf = (lines: Sums[], field: keyof Sums): bigint => lines.reduce((sum, line) => sum + line[field], 0n);
+
+const showKept = (lines: Sums[], currency: string): string => alignedMoney(sumOf(lines, "keptMinor"), currency);
 
 export function Categories({ live, lines }: { live: LiveSale; lines: ReportLine[] | undefined }): JSX.Element {
   const { prices, performance } = live.sale;
+  const { currencyCode } = performance;
   useSeatChanges(live);
   const rows = countByCategory(live).map((counts, index) => {
     const { category } = prices[index];
@@ -42,15 +43,32 @@ export function Categories({ live, lines }: { live: LiveSale; lines: ReportLine[
         { head: "", cell: row => <SeatBar counts={row.counts} /> },
         { head: text.sold, isNumber: true, cell: row => count(row.counts[SeatState.SOLD]) },
         { head: text.available, isNumber: true, cell: row => count(row.counts[SeatState.FREE]) },
-        {
-          head: text.netSales,
-          isNumber: true,
-          cell: row => (row.lines ? showKept(row.lines, performance) : "–"),
-        },
+        { head: text.netSales, isNumber: true, cell: row => (row.lines ? showKept(row.lines, currencyCode) : "–") },
       ]}
     />
   );
 }
+
+export const nameAllotment = ({ allotments }: Performance, id: string): string =>
+  allotments.find(each => each.id === id)?.displayName || id;
+
+export type TakingsRow = { source: ComponentChildren; channel?: string; lines: Sums[] };
+
+type Props = { currency: string; rows: TakingsRow[]; totals?: TakingsRow[] };
+
+export const TakingsTable = ({ currency, ...table }: Props): JSX.Element => (
+  <Table
+    {...table}
+    label={text.takings}
+    columns={[
+      { head: text.source, cell: row => row.source },
+      { head: text.channel, cell: row => row.channel },
+      { head: text.tickets, isNumber: true, cell: row => count(sumOf(row.lines, "seatsSold")) },
+      { head: text.returned, isNumber: true, cell: row => count(sumOf(row.lines, "seatsReturned")) },
+      { head: text.netSales, isNumber: true, cell: row => showKept(row.lines, currency) },
+    ]}
+  />
+);
 
 /** A row for each channel of the public sale and of each allotment, so that complimentary tickets never count as sales. */
 export function Channels({
@@ -65,25 +83,9 @@ export function Channels({
   const rows = [...new Set(lines.map(keyOf))].sort().map(key => {
     const group = lines.filter(line => keyOf(line) === key);
     const [{ allotment, channel }] = group;
-    const source = performance.allotments.find(({ id }) => id === allotment)?.displayName || allotment;
-    return { source: source || text.publicSale, channel: nameChannel(channel), lines: group };
+    const source = <b>{nameAllotment(performance, allotment) || text.publicSale}</b>;
+    return { source, channel: nameChannel(channel), lines: group };
   });
-  return (
-    <Table
-      label={text.takings}
-      rows={rows}
-      totals={[{ source: text.total, channel: "", lines }]}
-      columns={[
-        { head: text.source, cell: row => <b>{row.source}</b> },
-        { head: text.channel, cell: row => row.channel },
-        { head: text.tickets, isNumber: true, cell: row => count(sumOf(row.lines, "seatsSold")) },
-        { head: text.returned, isNumber: true, cell: row => count(sumOf(row.lines, "seatsReturned")) },
-        {
-          head: text.netSales,
-          isNumber: true,
-          cell: row => showKept(row.lines, performance),
-        },
-      ]}
-    />
-  );
+  const totals = [{ source: <b>{text.total}</b>, lines }];
+  return <TakingsTable currency={performance.currencyCode} rows={rows} totals={totals} />;
 }

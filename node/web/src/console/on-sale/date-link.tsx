@@ -11,8 +11,6 @@ export function useDatesByName(): Map<string, ShowingDate> {
   return useMemo(() => new Map(data?.map(date => [date.performance.name, date])), [data]);
 }
 
-export const nameShowing = (date: ShowingDate): string => `${date.performance.displayName}, ${nameStart(date)}`;
-
 /** For a cell of a table. */
 export const DateLink = ({ date }: { date: ShowingDate | undefined }): JSX.Element | null =>
   date ? (

@@ -13,7 +13,7 @@ import { customerPath } from "../customers/matches";
 import { isErased } from "../orders/order-state";
 import { clock, count, shorten } from "../text/format";
 import { Action } from "../ui/action";
-import { nameStart } from "../ui/date-page";
+import { nameShowing } from "../ui/date-page";
 import { words } from "./job-words";
 
 const REFUNDS = "performance-cancellation";
@@ -30,7 +30,7 @@ export const refunds = (job: Job, performance: string): boolean =>
 
 /** A job holds only the id of its date. `JobName` reads the date itself. */
 export function nameJob(job: Job, date?: ShowingDate): string {
-  if (date && job.kind === REFUNDS) return words.refundsOf(`${date.performance.displayName}, ${nameStart(date)}`);
+  if (date && job.kind === REFUNDS) return words.refundsOf(nameShowing(date));
   return job.kind === "birthday" ? words.birthdayOf(job.arguments.date) : (words.kinds[job.kind] ?? job.kind);
 }
 

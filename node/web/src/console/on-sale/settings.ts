@@ -1,35 +1,20 @@
 // What the forms of rooms and ballots share: their values, their update masks and their ids.
 
-import { type Timestamp, timestampFromMs } from "@bufbuild/protobuf/wkt";
+import type { Timestamp } from "@bufbuild/protobuf/wkt";
 import { toLocal, toMs } from "../../time";
 import { ID_ATTEMPTS_MAX } from "../api/ids";
 import { unless } from "../api/problem";
 import { navigate } from "../frame/route";
-import type { Form, NameOf, RootForm } from "../ui/form";
+import { type RootForm, toApiName } from "../ui/form";
 
 export const writeTime = (time: Timestamp | undefined, timeZone: string): string =>
   time ? toLocal(toMs(time), timeZone) : "";
-
-export function readTime<Values>(
-  form: Form<Values>,
-  name: NameOf<Values, string>,
-  timeZone: string,
-): Timestamp | undefined {
-  const ms = form.time(name, timeZone);
-  return ms === null ? undefined : timestampFromMs(ms);
-}
-
-export const splitGrades = (text: string): string[] =>
-  text
-    .split(",")
-    .map(grade => grade.trim())
-    .filter(Boolean);
 
 /** The API's paths of the changed fields. A form shows no seconds, so an untouched time must not be sent. */
 export const listChanged = <Values extends object>({ edits }: RootForm<Values>, stored: Values): string[] =>
   Object.entries(edits)
     .filter(([name, value]) => value !== stored[name as keyof Values])
-    .map(([name]) => name.replace(/[A-Z]/g, letter => `_${letter.toLowerCase()}`));
+    .map(([name]) => toApiName(name));
 
 /** Adds a number to `name` while the node answers `exists`. It accepts the same settings again, so a retry creates nothing. */
 export async function createNumbered<Created>(

@@ -9,7 +9,7 @@ import { joinFacts } from "../text/format";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Field, Tick } from "../ui/fields";
-import { type Form, useForm } from "../ui/form";
+import { bindFields, type Form, useForm } from "../ui/form";
 import { Badge } from "../ui/page";
 import { words } from "./words";
 
@@ -33,20 +33,16 @@ export const readDetails = (form: Form<Details>): Details => ({
   phone: form.text("phone"),
 });
 
-export const ContactFields = ({ form }: { form: Form<Details> }): JSX.Element => (
-  <div class="fields">
-    <Field
-      form={form}
-      name="email"
-      label={words.email}
-      refusals="contact.email email"
-      inputMode="email"
-      spellcheck={false}
-    />
-    <Field form={form} name="name" label={words.name} refusals="contact.name" />
-    <Field form={form} name="phone" label={words.phone} refusals="contact.phone phone" type="tel" />
-  </div>
-);
+export function ContactFields({ form }: { form: Form<Details> }): JSX.Element {
+  const bind = bindFields(form, "contact");
+  return (
+    <div class="fields">
+      <Field {...bind("email", "email")} label={words.email} inputMode="email" spellcheck={false} />
+      <Field {...bind("name")} label={words.name} />
+      <Field {...bind("phone", "phone")} label={words.phone} type="tel" />
+    </div>
+  );
+}
 
 export const useOrderContact = (name: string): UseQueryResult<OrderContact> =>
   useRead(api.orderContacts.getOrderContact, { name }, { refetchInterval: REFRESH_MS });

@@ -8,6 +8,7 @@ import { api } from "../api/client";
 import type { ShowingDate } from "../api/queries";
 import { clock, joinFacts, money, nameChannel } from "../text/format";
 import { Button } from "../ui/button";
+import { Options } from "../ui/fields";
 import { Loaded } from "../ui/loaded";
 import { Status } from "../ui/notices";
 import { FilterField } from "../ui/search";
@@ -74,11 +75,7 @@ export function OrderList({ date, onOpen }: { date: ShowingDate; onOpen: (order:
         />
         <select aria-label={words.channel} value={channel} onChange={event => setChannel(event.currentTarget.value)}>
           <option value="">{words.allChannels}</option>
-          {CHANNELS.map(each => (
-            <option key={each} value={each}>
-              {nameChannel(each)}
-            </option>
-          ))}
+          <Options options={CHANNELS.map(each => [String(each), nameChannel(each)])} />
         </select>
       </div>
       <Loaded query={query}>

@@ -31,9 +31,10 @@ export const isErased = (buyerId: string): boolean => /^erased-[0-9a-f]{64}$/.te
 
 export const performanceOf = (name: string): string => name.split("/").slice(0, 2).join("/");
 
+export const nameOrderState = (order: Order): string | undefined =>
+  needsRefundAccount(order) ? words.needsAccount : ORDER_STATES[Order_State[order.state]];
+
 export function OrderBadge({ order }: { order: Order }): JSX.Element {
   const tone = isPassing(order) ? "amber" : isPaid(order) ? "good" : undefined;
-  return (
-    <Badge tone={tone}>{needsRefundAccount(order) ? words.needsAccount : ORDER_STATES[Order_State[order.state]]}</Badge>
-  );
+  return <Badge tone={tone}>{nameOrderState(order)}</Badge>;
 }

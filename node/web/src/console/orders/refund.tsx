@@ -9,7 +9,7 @@ import { readProblem, unless } from "../api/problem";
 import { money } from "../text/format";
 import { Action } from "../ui/action";
 import { Field } from "../ui/fields";
-import { type Form, useForm } from "../ui/form";
+import { bindFields, type Form, useForm } from "../ui/form";
 import { Alert } from "../ui/notices";
 import { words } from "./words";
 
@@ -24,19 +24,16 @@ const readAccount = (form: Form<Account>): Account => ({
   holderName: form.text("holderName"),
 });
 
-const AccountFields = ({ form }: { form: Form<Account> }): JSX.Element => (
-  <div class="fields">
-    <Field form={form} name="bankCode" label={words.bankCode} refusals="refund_account.bank_code" required />
-    <Field
-      form={form}
-      name="accountNumber"
-      label={words.accountNumber}
-      refusals="refund_account.account_number"
-      required
-    />
-    <Field form={form} name="holderName" label={words.accountHolder} refusals="refund_account.holder_name" required />
-  </div>
-);
+function AccountFields({ form }: { form: Form<Account> }): JSX.Element {
+  const bind = bindFields(form, "refund_account");
+  return (
+    <div class="fields">
+      <Field {...bind("bankCode")} label={words.bankCode} required />
+      <Field {...bind("accountNumber")} label={words.accountNumber} required />
+      <Field {...bind("holderName")} label={words.accountHolder} required />
+    </div>
+  );
+}
 
 interface Props {
   order: Order;

@@ -18,7 +18,8 @@ const toRow = (names: Cell[], { currencyCode, sums = NO_SUMS }: CashUpLine): She
   ],
 });
 
-const nameLine = (line: CashUpLine): string => (line.paidOutside ? words.paidOutside : nameChannel(line.channel));
+export const nameLine = (line: CashUpLine): string =>
+  line.paidOutside ? words.paidOutside : nameChannel(line.channel);
 
 function toCashierRow(line: CashUpLine): SheetRow {
   const day = { shown: showDay(line.day), written: line.day };

@@ -1,13 +1,11 @@
 // The orders of a settlement as CSV.
 
-import { Order_State } from "../../../api/earlybird/v1/orders_pb.js";
 import { formatAmount } from "../../money.mjs";
 import { toLocal, toMs } from "../../time";
 import { api } from "../api/client";
 import { PAGE } from "../api/queries";
 import { readList } from "../api/reads";
-import { needsRefundAccount } from "../orders/order-state";
-import { ORDER_STATES, words as orderWords } from "../orders/words";
+import { nameOrderState } from "../orders/order-state";
 import { nameChannel, shorten } from "../text/format";
 import { downloadCsv } from "../ui/download";
 import type { SettledDate } from "./settlement-tables";
@@ -19,11 +17,10 @@ export async function downloadOrders(file: string, dates: SettledDate[]): Promis
     const local = (ms: number): string => (ms ? toLocal(ms, timeZone).replace("T", " ") : "");
     const request = { parent, pageSize: PAGE, oldestFirst: true, withNames: true };
     for (const order of await readList(api.orders.listOrders, request, "orders")) {
-      const state = needsRefundAccount(order) ? orderWords.needsAccount : ORDER_STATES[Order_State[order.state]];
       rows.push([
         ...[shorten(parent), local(toMs(startTime)), shorten(order.name), order.bookingReference],
         ...[order.buyerName || order.buyerId, local(toMs(order.createTime)), nameChannel(order.channel)],
-        ...[state?.toLowerCase(), order.seats.length, order.seatsLeft.length],
+        ...[nameOrderState(order)?.toLowerCase(), order.seats.length, order.seatsLeft.length],
         ...[order.amountMinor, order.refundedMinor].map(minor => formatAmount(minor, order.currencyCode)),
         ...[order.currencyCode, order.reference],
       ]);

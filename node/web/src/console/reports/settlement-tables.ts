@@ -3,6 +3,7 @@
 import type { Timestamp } from "@bufbuild/protobuf/wkt";
 import type { SalesSums, Settlement } from "../../../api/earlybird/v1/payments_pb.js";
 import { api } from "../api/client";
+import { callForEach } from "../terms/batches";
 import { day } from "../text/format";
 import { words as common } from "../text/words";
 import { type Cell, NO_SUMS, type SheetRow, type SheetTable } from "./cells";
@@ -18,20 +19,14 @@ export interface SettledDate {
   isCancelled: boolean;
 }
 
-/** So many reads run at once, so that none of a long run waits for a connection until its deadline. */
-const READS_MAX = 4;
-
 /** The sheet has no attendance, because only a performance's owner node knows it. */
 async function addAttendance(dates: Settlement[], totals: Settlement[]): Promise<void> {
   const unread = dates.filter(date => date.lines.length);
-  async function readOn(): Promise<void> {
-    for (let date = unread.pop(); date; date = unread.pop()) {
-      const { inside, exited } = await api.checkIns.getDoorStatus({ performance: date.performance });
-      date.attendance = inside + exited;
-      for (const total of totals) if (total.currencyCode === date.currencyCode) total.attendance += date.attendance;
-    }
-  }
-  await Promise.all(Array.from({ length: READS_MAX }, readOn));
+  await callForEach(unread, async date => {
+    const { inside, exited } = await api.checkIns.getDoorStatus({ performance: date.performance });
+    date.attendance = inside + exited;
+    for (const total of totals) if (total.currencyCode === date.currencyCode) total.attendance += date.attendance;
+  });
 }
 
 function tabulateHouse(dates: SettledDate[], settlements: Settlement[], totals: Settlement[]): SheetTable {

@@ -8,7 +8,7 @@ import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { useDate } from "../api/queries";
 import { shorten } from "../text/format";
-import { nameStart } from "../ui/date-page";
+import { nameShowing } from "../ui/date-page";
 import { Choice, Field } from "../ui/fields";
 import type { Form } from "../ui/form";
 import { words } from "./words";
@@ -51,11 +51,7 @@ export const AccessFields = ({
 
 function ScannersLink({ name }: { name: string }): JSX.Element {
   const { data: date } = useDate(name);
-  return (
-    <a href={`#/${name}/door`}>
-      {words.scannersOf(date ? `${date.performance.displayName}, ${nameStart(date)}` : "…")}
-    </a>
-  );
+  return <a href={`#/${name}/door`}>{words.scannersOf(date ? nameShowing(date) : "…")}</a>;
 }
 
 export function Remaining({ access }: { access: RemainingAccess | undefined }): JSX.Element | null {

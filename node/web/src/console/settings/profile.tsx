@@ -10,7 +10,7 @@ import { useRead } from "../api/reads";
 import { navigate, type PageProps } from "../frame/route";
 import { language } from "../text/language";
 import { Action } from "../ui/action";
-import { Choice, Field, type Option } from "../ui/fields";
+import { Choice, EmailField, type Option } from "../ui/fields";
 import { Form, useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
 import { Page, Section } from "../ui/page";
@@ -52,15 +52,7 @@ function TestMail({ organiser }: { organiser: string }): JSX.Element {
       <Action label={words.sendTest} kind="plain" run={send} done={words.testSent} isRead>
         <p class="hint">{words.testHint}</p>
         <div class="fields">
-          <Field
-            form={form}
-            name="email"
-            label={words.sendTo}
-            refusals="email"
-            required
-            inputMode="email"
-            maxLength={254}
-          />
+          <EmailField form={form} name="email" label={words.sendTo} required />
         </div>
       </Action>
     </Section>

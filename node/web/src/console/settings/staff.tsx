@@ -10,7 +10,7 @@ import { shorten } from "../text/format";
 import { language } from "../text/language";
 import { words as common } from "../text/words";
 import { Action } from "../ui/action";
-import { Field } from "../ui/fields";
+import { EmailField, LineField } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { Item, LoadedList } from "../ui/list";
 import { Badge, Page } from "../ui/page";
@@ -37,16 +37,8 @@ function Invitation(): JSX.Element {
       done={({ email }) => words.invited(email)}
     >
       <div class="fields">
-        <Field form={form} name="name" label={words.name} refusals="display_name" maxLength={200} />
-        <Field
-          form={form}
-          name="email"
-          label={common.email}
-          refusals="email STAFF_EXISTS"
-          required
-          inputMode="email"
-          maxLength={254}
-        />
+        <LineField form={form} name="name" label={words.name} refusals="display_name" />
+        <EmailField form={form} name="email" label={common.email} refusals="email STAFF_EXISTS" required />
         <AccessFields form={form} roles={["cashier", "admin"]} />
       </div>
       <p class="hint">{words.rolesHint}</p>

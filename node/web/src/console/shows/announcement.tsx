@@ -4,7 +4,7 @@ import type { JSX } from "preact";
 import { api } from "../api/client";
 import type { ShowingDate } from "../api/queries";
 import { Action } from "../ui/action";
-import { Field, TextArea } from "../ui/fields";
+import { LineField, TextArea } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { nameSpan } from "./run";
 import { deriveId, keepBatchId } from "./step-ids";
@@ -51,14 +51,7 @@ export function Announcement({ subject, title, dates }: Props): JSX.Element {
       <p class="hint">
         {words.recipients(nameSpan(dates))} {dates.length > 1 && words.mailPerDate}
       </p>
-      <Field
-        form={form}
-        name="subject"
-        label={words.subject}
-        refusals="subject"
-        required
-        maxLength={SUBJECT_CHARS_MAX}
-      />
+      <LineField form={form} name="subject" label={words.subject} refusals="subject" required />
       <TextArea form={form} name="text" label={words.message} refusals="text" required maxLength={2000} rows={6} />
     </Action>
   );

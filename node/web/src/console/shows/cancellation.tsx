@@ -13,7 +13,7 @@ import { PAGE, type ShowingDate } from "../api/queries";
 import { JobList, refunds } from "../on-sale/jobs";
 import { clock, money, shorten } from "../text/format";
 import { Action } from "../ui/action";
-import { nameStart } from "../ui/date-page";
+import { nameShowing } from "../ui/date-page";
 import { FieldFrame } from "../ui/fields";
 import { Item } from "../ui/list";
 import { Loaded } from "../ui/loaded";
@@ -23,7 +23,7 @@ import { words } from "./words";
 const OWED_SHOWN = 20;
 
 export function CancelDate({ date }: { date: ShowingDate }): JSX.Element {
-  const { name, displayName, currencyCode } = date.performance;
+  const { name, currencyCode } = date.performance;
   // The field stands in the question and not in a form, so Enter cancels nothing.
   const reason = useRef("");
   return (
@@ -42,7 +42,7 @@ export function CancelDate({ date }: { date: ShowingDate }): JSX.Element {
       }
       confirm={([sold, reservations]) => (
         <>
-          <h3>{words.askCancel(`${displayName}, ${nameStart(date)}`)}</h3>
+          <h3>{words.askCancel(nameShowing(date))}</h3>
           <p>
             {sold ? words.loss(sold.paidTickets, money(sold.total?.keptMinor ?? 0, currencyCode)) : words.unknownLoss}
           </p>

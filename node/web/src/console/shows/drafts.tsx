@@ -7,10 +7,11 @@ import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
 import { createUuid } from "../../element/api";
 import { api } from "../api/client";
 import { Refusal, unless } from "../api/problem";
-import type { ShowingDate } from "../api/queries";
+import { findPerformance, type ShowingDate } from "../api/queries";
 import { freePromoCode } from "../codes/code-requests";
 import { listCampaigns, readCodes } from "../codes/show-codes";
 import { navigate } from "../frame/route";
+import { publishDate } from "../terms/creation";
 import { shorten } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
@@ -28,13 +29,7 @@ interface Props {
 
 /** With the etags, no terms go on sale that the person was not asked about. */
 export async function publish(requestId: string, drafts: Performance[]): Promise<void> {
-  for (const { name, etag } of drafts) {
-    await api.admin.updatePerformance({
-      performance: { name, etag, draft: false },
-      updateMask: { paths: ["draft"] },
-      requestId: deriveId(requestId, name),
-    });
-  }
+  for (const { name, etag } of drafts) await publishDate({ name, etag }, deriveId(requestId, name));
 }
 
 export function DeleteDrafts({ show, drafts }: Props): JSX.Element {
@@ -42,9 +37,7 @@ export function DeleteDrafts({ show, drafts }: Props): JSX.Element {
   const isWhole = !!show?.dates.every(date => names.includes(date.performance));
 
   async function remove(): Promise<void> {
-    const present = await Promise.all(
-      names.map(name => unless(api.catalog.getPerformance({ name }), "PERFORMANCE_NOT_FOUND")),
-    );
+    const present = await Promise.all(names.map(findPerformance));
     if (present.some(performance => performance && !performance.draft)) throw new Refusal(words.publishedMeanwhile);
     // The show goes first: the list finds drafts without a show, but no show whose dates are deleted.
     if (show && isWhole) {
@@ -96,6 +89,7 @@ export function DeleteDrafts({ show, drafts }: Props): JSX.Element {
 
 export function Drafts({ show, drafts }: Props): JSX.Element {
   const [isPreview, setPreview] = useState(false);
+  const performances = drafts.map(date => date.performance);
   return (
     <Section title={words.drafts}>
       <p>{words.draftsHint(drafts.length)}</p>
@@ -108,12 +102,7 @@ export function Drafts({ show, drafts }: Props): JSX.Element {
           kind="main"
           confirm={words.askPublish(nameSpan(drafts))}
           confirmLabel={words.publishNow}
-          run={requestId =>
-            publish(
-              requestId,
-              drafts.map(date => date.performance),
-            )
-          }
+          run={requestId => publish(requestId, performances)}
         />
         <DeleteDrafts show={show} drafts={drafts} />
       </div>

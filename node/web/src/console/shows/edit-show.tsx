@@ -9,23 +9,13 @@ import { toMs } from "../../time";
 import { api } from "../api/client";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
-import { Field, TextArea } from "../ui/fields";
-import { Form, useForm } from "../ui/form";
+import { Field, LineField, TextArea } from "../ui/fields";
+import { bindFields, Form, toApiName, useForm } from "../ui/form";
 import { PictureField } from "../ui/picture";
 import { isPlayed, readRun } from "./run";
 import { words } from "./words";
 
-const PATHS = {
-  title: "title",
-  artist: "artist",
-  genre: "genre",
-  runningTime: "running_time",
-  ageMin: "age_min",
-  description: "description",
-  poster: "poster",
-  posterUrl: "poster_url",
-};
-type Name = keyof typeof PATHS;
+type Name = "title" | "artist" | "genre" | "runningTime" | "ageMin" | "description" | "poster" | "posterUrl";
 type Values = Record<Name, string>;
 
 const toValues = ({ title, artist, genre, description, poster, posterUrl, runningTime, ageMin }: Show): Values => ({
@@ -86,22 +76,18 @@ export function EditShow({ show }: { show: Show }): JSX.Element {
     }
     await api.shows.updateShow({
       show: wanted,
-      updateMask: { paths: names.map(name => PATHS[name]) },
+      updateMask: { paths: names.map(toApiName) },
       requestId: createUuid(),
     });
   }
 
-  const bind = (name: Name): { form: Form<Values>; name: Name; refusals: string } => ({
-    form,
-    name,
-    refusals: `show.${PATHS[name]}`,
-  });
+  const bind = bindFields(form, "show");
   return (
     <Action opener={words.editShow} label={shared.save} form={draft} run={save} done={shared.saved}>
       <div class="fields">
-        <Field {...bind("title")} label={words.title} hint={words.titleHint} required maxLength={200} />
-        <Field {...bind("artist")} label={words.artist} maxLength={200} />
-        <Field {...bind("genre")} label={words.genre} maxLength={200} />
+        <LineField {...bind("title")} label={words.title} hint={words.titleHint} required />
+        <LineField {...bind("artist")} label={words.artist} />
+        <LineField {...bind("genre")} label={words.genre} />
         <Field {...bind("runningTime")} label={words.minutes} inputMode="numeric" />
         <Field {...bind("ageMin")} label={words.age} inputMode="numeric" />
         <TextArea {...bind("description")} label={words.description} maxLength={5000} />

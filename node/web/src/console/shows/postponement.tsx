@@ -1,6 +1,6 @@
 // Moves a date that has buyers.
 
-import { type Timestamp, timestampFromMs } from "@bufbuild/protobuf/wkt";
+import type { Timestamp } from "@bufbuild/protobuf/wkt";
 import type { JSX } from "preact";
 import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
 import { toMs } from "../../time";
@@ -9,7 +9,7 @@ import { listPerformances, type ShowingDate } from "../api/queries";
 import { day } from "../text/format";
 import { Action } from "../ui/action";
 import { nameStart } from "../ui/date-page";
-import { Field, TimeField } from "../ui/fields";
+import { LineField, TimeField } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { words } from "./words";
 
@@ -27,18 +27,17 @@ export function Postponement({ date }: { date: ShowingDate }): JSX.Element {
     timeZone,
   } = date;
   const form = useForm(`postpone ${name}`, { start: "", refunds: "", reason: "" });
-  const readTime = (field: "start" | "refunds"): Timestamp | undefined => {
-    const ms = form.time(field, timeZone);
-    return ms === null ? undefined : timestampFromMs(ms);
-  };
   return (
     <Action
       opener={words.postpone}
       label={words.next}
       form={form}
       review={async () => ({
-        times: { startTime: readTime("start"), fullRefundCloseTime: readTime("refunds") },
-        clash: await findClash(date.performance, readTime("start")),
+        times: {
+          startTime: form.timestamp("start", timeZone),
+          fullRefundCloseTime: form.timestamp("refunds", timeZone),
+        },
+        clash: await findClash(date.performance, form.timestamp("start", timeZone)),
         door: await api.checkIns.getDoorStatus({ performance: name }),
       })}
       confirm={({ times, clash, door: { inside, exited } }) => (
@@ -67,7 +66,7 @@ export function Postponement({ date }: { date: ShowingDate }): JSX.Element {
           refusals="full_refund_close_time"
         />
       </div>
-      <Field form={form} name="reason" label={words.why} refusals="reason" required maxLength={200} />
+      <LineField form={form} name="reason" label={words.why} refusals="reason" required />
     </Action>
   );
 }

@@ -1,5 +1,6 @@
 // A show with its dates as they are now, and how dates are put into words.
 
+import type { SalePhase } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
 import { toMs } from "../../time";
 import { api } from "../api/client";
@@ -50,12 +51,13 @@ export const nameHalls = (dates: ShowingDate[]): string =>
 
 export const isPlayed = ({ performance }: ShowingDate): boolean => !performance.cancellation;
 
+/** The phase that is open, or else the next one. */
+export const findNextPhase = (phases: SalePhase[]): SalePhase | undefined =>
+  phases.filter(each => toMs(each.closeTime) > Date.now()).sort((a, b) => toMs(a.openTime) - toMs(b.openTime))[0];
+
 /** Why a date is not being sold by its times; empty while it is. */
 export function nameClosedSale({ performance: { phases }, timeZone }: ShowingDate): string {
-  const phase = phases
-    .filter(each => toMs(each.closeTime) > Date.now())
-    .sort((a, b) => toMs(a.openTime) - toMs(b.openTime))
-    .at(0);
+  const phase = findNextPhase(phases);
   if (!phase) return words.saleClosed;
   return toMs(phase.openTime) > Date.now() ? words.opens(day(phase.openTime, timeZone)) : "";
 }

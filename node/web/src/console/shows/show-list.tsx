@@ -21,27 +21,19 @@ const PAST_SHOWN = 50;
 const COUNTED_MAX = 20;
 
 function Badges({ dates }: { dates: ShowingDate[] }): JSX.Element {
-  const badge = (label: string, some: ShowingDate[], tone?: "danger" | "amber"): JSX.Element | false =>
-    some.length > 0 && (
-      <Badge tone={tone}>{some.length < dates.length ? words.ofDates(label, some.length) : label}</Badge>
-    );
-  const played = dates.filter(isPlayed);
+  const badge = (
+    label: string,
+    isIn: (date: ShowingDate) => unknown,
+    tone?: "danger" | "amber",
+  ): JSX.Element | false => {
+    const some = dates.filter(isIn).length;
+    return some > 0 && <Badge tone={tone}>{some < dates.length ? words.ofDates(label, some) : label}</Badge>;
+  };
   return (
     <>
-      {badge(
-        shared.draft,
-        played.filter(date => date.performance.draft),
-      )}{" "}
-      {badge(
-        shared.paused,
-        played.filter(date => date.performance.pause),
-        "amber",
-      )}{" "}
-      {badge(
-        shared.cancelled,
-        dates.filter(date => !isPlayed(date)),
-        "danger",
-      )}
+      {badge(shared.draft, date => isPlayed(date) && date.performance.draft)}{" "}
+      {badge(shared.paused, date => isPlayed(date) && date.performance.pause, "amber")}{" "}
+      {badge(shared.cancelled, date => !isPlayed(date), "danger")}
     </>
   );
 }

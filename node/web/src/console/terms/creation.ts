@@ -1,12 +1,17 @@
 // Creates a checked show. Its dates are drafts until the last step, and each step can be repeated, also in another tab.
 
+import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
 import { createUuid } from "../../element/api";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
+import { findPerformance } from "../api/queries";
 import { createAccess, createPromo, freePromoCode } from "../codes/code-requests";
 import { shorten } from "../text/format";
 import { callForEach } from "./batches";
 import type { ShowPlan } from "./show-plan";
+
+export const publishDate = (date: { name: string; etag?: string }, requestId: string): Promise<Performance> =>
+  api.admin.updatePerformance({ performance: { ...date, draft: false }, updateMask: { paths: ["draft"] }, requestId });
 
 /** Stores the show without dates. This takes its id, so every date that later has this id in its own belongs to it. */
 export async function reserveShow({ show, origin }: ShowPlan, requestId: string): Promise<void> {
@@ -37,22 +42,12 @@ export async function completeShow(
   // These come last, because a code cannot leave its set again.
   for (const access of accesses) await createAccess(access);
   if (!isForSale) return;
-  await callForEach(dates, ({ name }) =>
-    api.admin
-      .updatePerformance({
-        performance: { name, draft: false },
-        updateMask: { paths: ["draft"] },
-        requestId: createUuid(),
-      })
-      .then(advance),
-  );
+  await callForEach(dates, ({ name }) => publishDate({ name }, createUuid()).then(advance));
 }
 
 /** Deletes what an interrupted creation has left. If a date is published, it deletes nothing and returns false. */
 export async function undoShow({ show, dates, promos }: ShowPlan): Promise<boolean> {
-  const found = await callForEach(dates, ({ name }) =>
-    unless(api.catalog.getPerformance({ name }), "PERFORMANCE_NOT_FOUND"),
-  );
+  const found = await callForEach(dates, ({ name }) => findPerformance(name));
   const stored = found.filter(date => date !== null);
   if (stored.some(date => !date.draft)) return false;
   for (const { campaign } of promos) await unless(freePromoCode(campaign.name), "CAMPAIGN_NOT_FOUND");

@@ -12,13 +12,13 @@ import { day } from "../text/format";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { findRefused } from "../ui/field-errors";
-import { Field, Tick, TimeField } from "../ui/fields";
+import { LineField, Tick, TimeField } from "../ui/fields";
 import { checkAllotments, readReleases } from "./allotment-check";
 import { callForEach } from "./batches";
 import { type DatePlan, type Finding, findUsualTerms, listOpenedPresales, planDate, type Warning } from "./edit-plan";
 import { EditReview } from "./edit-review";
 import { listDates } from "./edit-texts";
-import { rewordTerms } from "./node-refusals";
+import { validateTerms } from "./node-refusals";
 import { PhaseFields } from "./phase-fields";
 import { PriceFields } from "./price-fields";
 import { RuleFields } from "./rule-fields";
@@ -73,18 +73,12 @@ export function EditForm({ subject, dates, place, read }: Props): JSX.Element {
     if (!edits.length) throw new Refusal(words.untouched);
     const plans = (await read()).map(date => planDate(date, place, form.values, edits, stored.values.overwrites));
     const warnings = [...(await checkAllotments(plans, form, seen, place)), ...listOpenedPresales(plans)];
-    const { categories, capacity } = venue;
     await callForEach(
       plans.filter(plan => plan.paths.length),
       ({ performance, paths }) =>
-        api.catalog
-          .validatePerformance({
-            performance,
-            updateMask: { paths },
-            venue: { categories, capacity, timeZone: venue.timeZone },
-          })
-          .catch(error => Promise.reject(rewordTerms(error, performance)))
-          .catch(error => Promise.reject(isRun ? nameRefusedDate(error, performance, timeZone) : error)),
+        validateTerms(performance, venue, paths).catch(error =>
+          Promise.reject(isRun ? nameRefusedDate(error, performance, timeZone) : error),
+        ),
     );
     setHasOthers(plans.some(plan => plan.kept.length));
     return { plans, warnings };
@@ -128,14 +122,7 @@ export function EditForm({ subject, dates, place, read }: Props): JSX.Element {
       >
         {!isRun && (
           <div class="fields">
-            <Field
-              form={form}
-              name="name"
-              label={words.name}
-              required
-              maxLength={200}
-              refusals="performance.display_name"
-            />
+            <LineField form={form} name="name" label={words.name} required refusals="performance.display_name" />
             <TimeField
               form={form}
               name="start"

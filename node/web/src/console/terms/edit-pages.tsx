@@ -6,8 +6,7 @@ import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { Show, ShowDate } from "../../../api/earlybird/v1/shows_pb.js";
 import { toMs } from "../../time";
 import { api } from "../api/client";
-import { unless } from "../api/problem";
-import { readDate, type ShowingDate, useDate } from "../api/queries";
+import { findPerformance, readDate, type ShowingDate, useDate } from "../api/queries";
 import type { PageProps } from "../frame/route";
 import { useHall } from "../live/hall-data";
 import { shorten } from "../text/format";
@@ -38,7 +37,7 @@ async function readRun(name: string, asked: string | null): Promise<Run> {
   const part = asked && parts.has(asked) ? asked : [...parts.keys()][0];
   const found = await callForEach(
     upcoming.filter(date => namePart(date) === part),
-    date => unless(api.catalog.getPerformance({ name: date.performance }), "PERFORMANCE_NOT_FOUND"),
+    date => findPerformance(date.performance),
   );
   // The show's copy of its dates is some seconds old.
   const dates = found.filter(date => date !== null).filter(date => !date.cancellation);

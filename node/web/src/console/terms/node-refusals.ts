@@ -1,9 +1,10 @@
-// Says the node's commonest refusals of terms and codes in the form's words, and what to do.
+// Says the node's commonest refusals of terms in the form's words, and what to do.
 
 import { ConnectError } from "@connectrpc/connect";
-import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
+import type { Performance, Venue } from "../../../api/earlybird/v1/catalog_pb.js";
 import { BadRequestSchema } from "../../../api/google/rpc/error_details_pb.js";
 import { toMs } from "../../time";
+import { api } from "../api/client";
 import { Refusal, readProblem } from "../api/problem";
 import { findRefused } from "../ui/field-errors";
 import { MINUTE_MS } from "./moments";
@@ -23,16 +24,13 @@ function describe(field: string, cause: string, { phases, limits }: Performance)
   return words.overlap(words.closes(first), words.opens(second));
 }
 
-/** For an error of `ValidatePerformance`. Others than the known ones stay as they are. */
-export function rewordTerms(error: unknown, date: Performance): unknown {
-  const problem = readProblem(error);
-  const message = describe(problem.field, readCause(error), date);
-  return message ? new Refusal(message, findRefused(document.body, error, problem)) : error;
-}
-
-/** For the code whose field is at `path`. `CAMPAIGN_EXISTS` stays an error of the node, because another id cures it. */
-export function rewordCode(error: unknown, path: string): unknown {
-  const { message, reason, isUnknown } = readProblem(error);
-  if (isUnknown || reason === "CAMPAIGN_EXISTS") return error;
-  return new Refusal(reason === "CODE_EXISTS" ? words.codeTaken : message, path);
+/** Has the node check a new date, or the `paths` of a stored one. Other refusals than the known ones stay as they are. */
+export async function validateTerms(performance: Performance, venue: Venue, paths?: string[]): Promise<void> {
+  const { categories, capacity, timeZone } = venue;
+  const request = { performance, updateMask: paths && { paths }, venue: { categories, capacity, timeZone } };
+  await api.catalog.validatePerformance(request).catch(error => {
+    const problem = readProblem(error);
+    const message = describe(problem.field, readCause(error), performance);
+    throw message ? new Refusal(message, findRefused(document.body, error, problem)) : error;
+  });
 }

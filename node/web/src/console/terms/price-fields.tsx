@@ -2,7 +2,7 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { createUuid } from "../../element/api";
-import { Field, Rows, Tick } from "../ui/fields";
+import { DecimalField, Field, LineField, Rows, Tick } from "../ui/fields";
 import type { Form } from "../ui/form";
 import { Group } from "./groups";
 import type { Prices, Terms } from "./values";
@@ -18,12 +18,11 @@ interface Props {
 export function PriceFields({ form, categories, children }: Props): JSX.Element {
   const listPrices = (prices: Form<Prices>, list: string, required: boolean): JSX.Element[] =>
     categories.map((category, index) => (
-      <Field
+      <DecimalField
         key={category}
         form={prices}
         name={category}
         label={words.priceOf(category)}
-        inputMode="decimal"
         required={required}
         refusals={required ? `${list}[${index}]` : list}
       />
@@ -35,21 +34,9 @@ export function PriceFields({ form, categories, children }: Props): JSX.Element 
         <div class="fields">{listPrices(form.group("prices"), "performance.prices", true)}</div>
         <div class="fields">
           {children}
-          <Field
-            form={form}
-            name="fee"
-            label={words.fee}
-            inputMode="decimal"
-            refusals="performance.booking_fee_minor"
-          />
-          <Field form={form} name="tax" label={words.taxPercent} inputMode="decimal" refusals="performance.tax_rates" />
-          <Field
-            form={form}
-            name="taxName"
-            label={words.taxName}
-            maxLength={200}
-            refusals="performance.tax_rates[0].name"
-          />
+          <DecimalField form={form} name="fee" label={words.fee} refusals="performance.booking_fee_minor" />
+          <DecimalField form={form} name="tax" label={words.taxPercent} refusals="performance.tax_rates" />
+          <LineField form={form} name="taxName" label={words.taxName} refusals="performance.tax_rates[0].name" />
         </div>
       </Group>
       <Group title={words.types} hint={words.typesHint}>
@@ -58,7 +45,7 @@ export function PriceFields({ form, categories, children }: Props): JSX.Element 
             const path = `performance.ticket_types[${index}]`;
             return (
               <>
-                <Field form={row} name="name" label={words.type} required maxLength={200} refusals={path} />
+                <LineField form={row} name="name" label={words.type} required refusals={path} />
                 {listPrices(row.group("prices"), `${path}.prices`, false)}
                 <Field form={row} name="grades" label={words.grades} refusals={`${path}.grades`} />
                 <Tick form={row} name="isCounterOnly" label={words.counterOnly} />

@@ -5,7 +5,7 @@ import { createUuid } from "../../element/api";
 import { CodeField } from "../codes/code-fields";
 import type { HallData } from "../live/hall-data";
 import { words as shared } from "../text/words";
-import { Choice, Field, Rows, Tick } from "../ui/fields";
+import { Choice, DecimalField, Field, LineField, Rows, Tick } from "../ui/fields";
 import type { Form, NameOf } from "../ui/form";
 import { Fold } from "./groups";
 import { MomentField } from "./moment-field";
@@ -35,7 +35,7 @@ function AllotmentFields({ form, hall, hasCodes, noteRelease }: Props): JSX.Elem
           const path = `performance.allotments[${index}]`;
           return (
             <>
-              <Field form={row} name="name" label={words.allotment} required maxLength={200} refusals={path} />
+              <LineField form={row} name="name" label={words.allotment} required refusals={path} />
               <Field
                 form={row}
                 name="seats"
@@ -77,12 +77,11 @@ function OwnRefundFields({ form }: { form: Form<Refunds> }): JSX.Element {
         {(row, index) => (
           <>
             {(["daysBefore", "daysAfter", "hoursAfter", "percent", "perSeat"] as const).map(name => (
-              <Field
+              <DecimalField
                 key={name}
                 form={row}
                 name={name}
                 label={words.step[name]}
-                inputMode="decimal"
                 refusals={`${POLICY}.steps[${index}]`}
               />
             ))}
@@ -91,14 +90,8 @@ function OwnRefundFields({ form }: { form: Form<Refunds> }): JSX.Element {
         )}
       </Rows>
       <div class="fields">
-        <Field form={form} name="percent" label={words.otherPercent} inputMode="decimal" />
-        <Field
-          form={form}
-          name="perSeat"
-          label={words.otherPerSeat}
-          inputMode="decimal"
-          refusals={`${POLICY}.fee_per_seat_minor`}
-        />
+        <DecimalField form={form} name="percent" label={words.otherPercent} />
+        <DecimalField form={form} name="perSeat" label={words.otherPerSeat} refusals={`${POLICY}.fee_per_seat_minor`} />
       </div>
     </>
   );
@@ -108,14 +101,7 @@ export function RuleFields(props: Props): JSX.Element {
   const { form } = props;
   const { refunds, hasTransfer, hasResale } = form.values;
   const number = (name: NameOf<Terms, string> & keyof typeof words, field: string, hint?: string): JSX.Element => (
-    <Field
-      form={form}
-      name={name}
-      label={words[name]}
-      hint={hint}
-      inputMode="decimal"
-      refusals={`performance.${field}`}
-    />
+    <DecimalField form={form} name={name} label={words[name]} hint={hint} refusals={`performance.${field}`} />
   );
   return (
     <>

@@ -94,11 +94,11 @@ function writeDate(date: Performance, hall: Hall | undefined, timeZone: string |
 }
 
 /** Cancelled dates are left out, because another node would put them on sale. */
-export async function writeSaleFile(
+export async function downloadSaleFile(
   show: Show,
   performances: Performance[],
   { promos = [], accesses = [] }: Codes = {},
-): Promise<string> {
+): Promise<void> {
   const dates = performances.filter(date => !date.cancellation);
   const venue = await api.catalog.getVenue({ name: (dates[0] ?? performances[0]).venue });
   const seller = await api.catalog.getSeller({ organiser: findOrganiser(show.name), asShown: true });
@@ -129,9 +129,6 @@ export async function writeSaleFile(
       performances: campaign.performances.map(shorten),
     })),
   };
-  return stringify(Object.fromEntries(Object.entries(file).filter(([, part]) => Object.keys(part).length)));
-}
-
-export async function downloadSaleFile(show: Show, performances: Performance[], codes?: Codes): Promise<void> {
-  download(`${shorten(show.name)}.toml`, await writeSaleFile(show, performances, codes), "application/toml");
+  const text = stringify(Object.fromEntries(Object.entries(file).filter(([, part]) => Object.keys(part).length)));
+  download(`${shorten(show.name)}.toml`, text, "application/toml");
 }

@@ -13,11 +13,11 @@ import {
 } from "../api/ids";
 import { Refusal, unless } from "../api/problem";
 import { listPerformances } from "../api/queries";
-import { checkNotAccess, checkNotPromo } from "../codes/code-requests";
+import { checkNotAccess, checkNotPromo, refuseAt } from "../codes/code-requests";
 import type { Form } from "../ui/form";
 import { callForEach } from "./batches";
 import { MINUTE_MS } from "./moments";
-import { rewordCode, rewordTerms } from "./node-refusals";
+import { validateTerms } from "./node-refusals";
 import { type NewShow, planShow, type ShowPlan } from "./show-plan";
 import { nameLocal } from "./starts";
 import type { Place } from "./values";
@@ -42,11 +42,11 @@ async function checkCodes({ promos, accesses }: ShowPlan): Promise<void> {
   for (const [index, { creation, path }] of accesses.entries())
     await api.accessCodes
       .validateAccessCodes({ creation, plannedCodes: codes.slice(0, index) })
-      .catch(error => Promise.reject(rewordCode(error, path)));
+      .catch(refuseAt(path, words.codeTaken));
   for (const [index, { campaign, path }] of promos.entries()) {
     await api.coupons
       .validateCampaign({ campaign, plannedCampaigns: promos.slice(0, index).map(each => each.campaign) })
-      .catch(error => Promise.reject(rewordCode(error, path)));
+      .catch(refuseAt(path, words.codeTaken));
   }
   for (const access of accesses) await checkNotPromo(access);
   for (const promo of promos) await checkNotAccess(promo, accesses);
@@ -54,13 +54,8 @@ async function checkCodes({ promos, accesses }: ShowPlan): Promise<void> {
 
 async function validate(plan: ShowPlan, { venue }: Place): Promise<ShowPlan> {
   const { show, dates } = plan;
-  const { categories, capacity, timeZone } = venue;
   await api.shows.validateShow({ show, isNew: true, plannedPerformances: dates.map(date => date.name) });
-  await callForEach(dates, performance =>
-    api.catalog
-      .validatePerformance({ performance, venue: { categories, capacity, timeZone } })
-      .catch(error => Promise.reject(rewordTerms(error, performance))),
-  );
+  await callForEach(dates, performance => validateTerms(performance, venue));
   await checkCodes(plan);
   return plan;
 }

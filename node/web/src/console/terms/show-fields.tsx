@@ -10,8 +10,8 @@ import { BLANK_PROMO } from "../codes/code-requests";
 import type { HallData } from "../live/hall-data";
 import { shorten } from "../text/format";
 import { language } from "../text/language";
-import { Choice, Field, type Option, Rows, TextArea, Tick, TimeField } from "../ui/fields";
-import type { Form } from "../ui/form";
+import { Choice, Field, LineField, type Option, Rows, TextArea, Tick, TimeField } from "../ui/fields";
+import { bindFields, type Form } from "../ui/form";
 import { PictureField } from "../ui/picture";
 import { Fold, Group } from "./groups";
 import { PriceFields } from "./price-fields";
@@ -77,17 +77,17 @@ function DateFields({ form, timeZone }: Pick<Props, "form" | "timeZone">): JSX.E
 }
 
 export function ShowFields({ form, venues, venue, hall, timeZone }: Props): JSX.Element {
+  const bind = bindFields(form, "show");
   const halls = venues.map((each): Option => [each.name, nameHall(each)]);
   return (
     <>
       <Group title={words.show}>
         <div class="fields">
-          <Field
+          <LineField
             form={form}
             name="name"
             label={words.title}
             required
-            maxLength={200}
             refusals="show.title performance.display_name"
           />
           <Choice
@@ -103,15 +103,9 @@ export function ShowFields({ form, venues, venue, hall, timeZone }: Props): JSX.
         </div>
         <div class="halves">
           <div>
-            <TextArea
-              form={form}
-              name="description"
-              label={words.description}
-              maxLength={5000}
-              refusals="show.description"
-            />
+            <TextArea {...bind("description")} label={words.description} maxLength={5000} />
           </div>
-          <PictureField form={form} name="poster" label={words.poster} refusals="show.poster" />
+          <PictureField {...bind("poster")} label={words.poster} />
         </div>
       </Group>
       <DateFields form={form} timeZone={timeZone} />
@@ -141,8 +135,8 @@ export function ShowFields({ form, venues, venue, hall, timeZone }: Props): JSX.
       <RuleFields form={toTermsForm(form)} hall={hall} hasCodes />
       <Fold title={words.aboutShow}>
         <div class="fields">
-          <Field form={form} name="artist" label={words.artist} maxLength={200} refusals="show.artist" />
-          <Field form={form} name="genre" label={words.genre} maxLength={200} refusals="show.genre" />
+          <LineField {...bind("artist")} label={words.artist} />
+          <LineField {...bind("genre")} label={words.genre} />
           <Field form={form} name="minutes" label={words.minutes} inputMode="numeric" refusals="show.running_time" />
           <Field form={form} name="id" label={words.id} spellcheck={false} refusals="show.name" />
         </div>

@@ -1,7 +1,7 @@
 // Writes the form's values into a date. What the form does not show, or shows rounded and nobody has touched, stays as it was.
 
 import { clone, create } from "@bufbuild/protobuf";
-import { type Duration, durationFromMs, type Timestamp, timestampFromMs } from "@bufbuild/protobuf/wkt";
+import { type Duration, durationFromMs, type Timestamp } from "@bufbuild/protobuf/wkt";
 import {
   AllotmentSchema,
   LimitsSchema,
@@ -46,10 +46,7 @@ export function writeTerms(form: Form<Terms>, shown: Partial<Terms>, before: Per
   const isTouched: Writing["isTouched"] = (...names) => names.some(name => !isSame(form.values[name], shown[name]));
   const writing = { form, shown, before, place, date, isTouched };
   if (isTouched("name")) date.displayName = form.text("name");
-  if (isTouched("start")) {
-    const startMs = form.time("start", place.timeZone);
-    date.startTime = startMs === null ? undefined : timestampFromMs(startMs);
-  }
+  if (isTouched("start")) date.startTime = form.timestamp("start", place.timeZone);
   if (isTouched("prices")) date.prices = readPrices(form.group("prices"), place);
   if (isTouched("fee")) date.bookingFeeMinor = form.amount("fee", place.currency) ?? 0n;
   if (isTouched("types")) writeTypes(writing);

@@ -6,7 +6,7 @@ import { useState } from "preact/hooks";
 import { Job_State } from "../../../api/earlybird/v1/jobs_pb.js";
 import { caller, type Right } from "../api/caller";
 import { api } from "../api/client";
-import { PAGE, readDate, type ShowingDate } from "../api/queries";
+import { dateQuery, PAGE, type ShowingDate } from "../api/queries";
 import { useRead } from "../api/reads";
 import { customerPath } from "../customers/matches";
 import { groupBy } from "../groups";
@@ -16,7 +16,7 @@ import { joinFacts } from "../text/format";
 import { words } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
-import { nameStart } from "../ui/date-page";
+import { nameShowing } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
 import { Status } from "../ui/notices";
 import { Section } from "../ui/page";
@@ -144,18 +144,12 @@ function TaskGroup({ tasks }: { tasks: Task[] }): JSX.Element {
 
 function TaskRow({ task: { title, path, about, date = "", note, action } }: { task: Task }): JSX.Element {
   const name = performanceOf(date);
-  const { data } = useQuery({
-    queryKey: ["date", name],
-    queryFn: () => readDate(name),
-    enabled: name !== "",
-    staleTime: REFRESH_MS,
-  });
+  const { data } = useQuery({ ...dateQuery(name), enabled: name !== "", staleTime: REFRESH_MS });
   return (
     <li>
       <p>
         {path ? <a href={`#${path}`}>{title}</a> : <b>{title}</b>}{" "}
-        <span>{joinFacts([about, data && `${data.performance.displayName}, ${nameStart(data)}`])}</span>{" "}
-        <span>{note}</span>
+        <span>{joinFacts([about, data && nameShowing(data)])}</span> <span>{note}</span>
       </p>
       {action}
     </li>

@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import type { SeatCounts } from "../../../api/earlybird/v1/seating_pb.js";
 import { toMs } from "../../time";
 import { type ShowingDate, useSeatCounts } from "../api/queries";
+import { findNextPhase } from "../shows/run";
 import { clock, hour } from "../text/format";
 import { words } from "../text/words";
 import { LinkButton } from "../ui/button";
@@ -60,9 +61,7 @@ function DateRow({
 }
 
 function nameSale({ performance, timeZone }: ShowingDate, { free, held, paying }: SeatCounts): string {
-  const [phase] = performance.phases
-    .filter(each => toMs(each.closeTime) > Date.now())
-    .sort((a, b) => toMs(a.openTime) - toMs(b.openTime));
+  const phase = findNextPhase(performance.phases);
   if (!phase) return text.saleClosed;
   if (toMs(phase.openTime) > Date.now()) return text.opens(clock(phase.openTime, timeZone));
   return free + held + paying ? text.left(free) : text.soldOut;

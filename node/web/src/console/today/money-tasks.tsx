@@ -20,7 +20,7 @@ import { ALL_DATES } from "../customers/matches";
 import { findOwedRefund, needsRefundAccount, performanceOf } from "../orders/order-state";
 import { money } from "../text/format";
 import { Action } from "../ui/action";
-import { Field } from "../ui/fields";
+import { LineField } from "../ui/fields";
 import { useForm } from "../ui/form";
 import type { Task } from "./task";
 import { todayWords as text } from "./words";
@@ -118,15 +118,7 @@ function CloseDifference({ difference: { paymentKey, kind } }: { difference: Pay
     unless(api.payments.closeDifference({ paymentKey, reason: form.text("reason") }), "DIFFERENCE_NOT_FOUND");
   return (
     <Action opener={text.closeDifference} label={text.closeDifference} form={form} run={close}>
-      <Field
-        form={form}
-        name="reason"
-        label={text.closeReason}
-        hint={hint}
-        refusals="reason"
-        required
-        maxLength={200}
-      />
+      <LineField form={form} name="reason" label={text.closeReason} hint={hint} refusals="reason" required />
     </Action>
   );
 }

@@ -7,7 +7,8 @@ import { toLocal } from "../../time";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { useTimeZones } from "../api/queries";
-import { money, nameChannel } from "../text/format";
+import { nameLine } from "../reports/cash-up";
+import { money } from "../text/format";
 import { Loaded } from "../ui/loaded";
 import { Figure, Section } from "../ui/page";
 import { REFRESH_MS } from "./task";
@@ -31,9 +32,7 @@ export function Takings(): JSX.Element {
           channelTotals.length ? (
             <dl class="figures">
               {channelTotals.length > totals.length && totals.map(line => describe(text.total, line))}
-              {channelTotals.map(line =>
-                describe(line.paidOutside ? text.paidOutside : nameChannel(line.channel), line),
-              )}
+              {channelTotals.map(line => describe(nameLine(line), line))}
             </dl>
           ) : (
             <p class="empty">{caller.isAdmin ? text.nothingSold : text.nothingAtCounter}</p>

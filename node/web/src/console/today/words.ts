@@ -29,7 +29,6 @@ export const todayWords = {
   takings: t("Takings", "매출"),
   cashUp: t("Cash-up", "시재 마감"),
   total: t("Total", "합계"),
-  paidOutside: t("Online, refunded by hand", "온라인 예매 직접 환불"),
   nothingSold: t("Nothing has been sold today.", "오늘 판매 내역이 없습니다."),
   nothingAtCounter: t("The box office has sold nothing today.", "오늘 매표소 판매 내역이 없습니다."),
 

@@ -12,6 +12,8 @@ import { Badge, Page, Tabs } from "./page";
 export const nameStart = ({ performance, timeZone }: ShowingDate): string =>
   day(performance.startTime, timeZone) || words.noStart;
 
+export const nameShowing = (date: ShowingDate): string => `${date.performance.displayName}, ${nameStart(date)}`;
+
 export function DateBadge({ performance }: { performance: Performance }): JSX.Element | null {
   if (performance.cancellation) return <Badge tone="danger">{words.cancelled}</Badge>;
   if (performance.draft) return <Badge>{words.draft}</Badge>;

@@ -58,85 +58,68 @@ export function FieldFrame({ path, label, hint, refusals, class: kind = "", chil
   );
 }
 
-export function Field<Values>({
-  form,
-  name,
-  label,
-  hint,
-  refusals,
-  ...own
-}: Props<Values, string> & Own<"input">): JSX.Element {
+type ControlProps<Values> = Props<Values, string> & {
+  Tag: "input" | "select" | "textarea";
+  frame?: string;
+  children?: ComponentChildren;
+};
+
+/** A control in its frame. It shows and stores the form's value, and gets all further properties as attributes. */
+function Control<Values>({ Tag, frame, form, name, label, hint, refusals, ...own }: ControlProps<Values>): JSX.Element {
+  const store = (event: { currentTarget: { value: string } }): void => form.put(name, event.currentTarget.value);
+  const bound = { value: String(form.values[name] ?? ""), [Tag === "select" ? "onChange" : "onInput"]: store };
   return (
-    <FieldFrame path={form.pathOf(name)} {...{ label, hint, refusals }}>
-      {attributes => (
-        <input
-          autocomplete="off"
-          {...attributes}
-          {...(own as object)}
-          value={String(form.values[name] ?? "")}
-          onInput={event => form.put(name, event.currentTarget.value)}
-        />
-      )}
+    <FieldFrame path={form.pathOf(name)} class={frame} {...{ label, hint, refusals }}>
+      {attributes => <Tag {...attributes} {...own} {...bound} />}
     </FieldFrame>
   );
+}
+
+type InputProps<Values> = Props<Values, string> & Own<"input">;
+
+export function Field<Values>(props: InputProps<Values>): JSX.Element {
+  return <Control Tag="input" autocomplete="off" {...props} />;
+}
+
+/** For a name, a reason or a reference, which the API limits to 200 characters. */
+export function LineField<Values>(props: InputProps<Values>): JSX.Element {
+  return <Field maxLength={200} {...props} />;
+}
+
+/** For an amount, a percentage or a span of time. */
+export function DecimalField<Values>(props: InputProps<Values>): JSX.Element {
+  return <Field inputMode="decimal" {...props} />;
+}
+
+export function EmailField<Values>(props: InputProps<Values>): JSX.Element {
+  return <Field inputMode="email" maxLength={254} refusals="email" {...props} />;
 }
 
 /** `Form.time` reads it. */
-export function TimeField<Values>(props: Props<Values, string> & Own<"input">): JSX.Element {
+export function TimeField<Values>(props: InputProps<Values>): JSX.Element {
   return <Field type="datetime-local" min="1970-01-02T00:00" max="2199-12-31T23:59" {...props} />;
 }
 
-export function TextArea<Values>({
-  form,
-  name,
-  label,
-  hint,
-  refusals,
-  ...own
-}: Props<Values, string> & Own<"textarea">): JSX.Element {
-  return (
-    <FieldFrame path={form.pathOf(name)} class="whole" {...{ label, hint, refusals }}>
-      {attributes => (
-        <textarea
-          rows={4}
-          {...attributes}
-          {...own}
-          value={String(form.values[name] ?? "")}
-          onInput={event => form.put(name, event.currentTarget.value)}
-        />
-      )}
-    </FieldFrame>
-  );
+export function TextArea<Values>(props: Props<Values, string> & Own<"textarea">): JSX.Element {
+  return <Control Tag="textarea" frame="whole" rows={4} {...props} />;
 }
 
 export type Option = [value: string, label: string];
 
-export function Choice<Values>({
-  form,
-  name,
-  label,
-  hint,
-  refusals,
-  options,
-  ...own
-}: Props<Values, string> & Own<"select"> & { options: Option[] }): JSX.Element {
+export const Options = ({ options }: { options: Option[] }): JSX.Element[] =>
+  options.map(([value, text]) => (
+    <option key={value} value={value}>
+      {text}
+    </option>
+  ));
+
+type ChoiceProps<Values> = Props<Values, string> & Own<"select"> & { options: Option[] };
+
+export function Choice<Values>({ options, ...props }: ChoiceProps<Values>): JSX.Element {
   return (
-    <FieldFrame path={form.pathOf(name)} {...{ label, hint, refusals }}>
-      {attributes => (
-        <select
-          {...attributes}
-          {...own}
-          value={String(form.values[name] ?? "")}
-          onChange={event => form.put(name, event.currentTarget.value)}
-        >
-          {options.map(([value, text]) => (
-            <option key={value} value={value}>
-              {text}
-            </option>
-          ))}
-        </select>
-      )}
-    </FieldFrame>
+    <Control Tag="select" {...props}>
+      <Options options={options} />
+    </Control>
   );
 }
 

@@ -1,5 +1,6 @@
 // The state of a form, and its typed values. Values are what the fields show: texts, booleans, and lists and groups of them.
 
+import { type Timestamp, timestampFromMs } from "@bufbuild/protobuf/wkt";
 import { useMemo, useReducer } from "preact/hooks";
 import { formatAmount, parseAmount, parsePercent } from "../../money.mjs";
 import { fromLocal } from "../../time";
@@ -86,6 +87,11 @@ export class Form<Values> {
     );
   }
 
+  timestamp(name: NameOf<Values, string>, timeZone: string): Timestamp | undefined {
+    const ms = this.time(name, timeZone);
+    return ms === null ? undefined : timestampFromMs(ms);
+  }
+
   refuse(name: keyof Values & string, cause: string): never {
     throw new Refusal(cause, this.pathOf(name));
   }
@@ -98,6 +104,19 @@ export class Form<Values> {
     const text = this.text(name);
     return text ? (parse(text) ?? this.refuse(name, explain(text))) : null;
   }
+}
+
+/** The API's name for a value: `display_name` for `displayName`. */
+export const toApiName = (name: string): string => name.replace(/[A-Z]/g, letter => `_${letter.toLowerCase()}`);
+
+type Bind<Values> = <Name extends keyof Values & string>(
+  name: Name,
+  ...reasons: string[]
+) => { form: Form<Values>; name: Name; refusals: string };
+
+/** For values that are named after the fields of `message` in the request. Each field then shows its refusals, and those of `reasons`. */
+export function bindFields<Values>(form: Form<Values>, message: string): Bind<Values> {
+  return (name, ...reasons) => ({ form, name, refusals: [`${message}.${toApiName(name)}`, ...reasons].join(" ") });
 }
 
 /** What `Action` needs of a form. */

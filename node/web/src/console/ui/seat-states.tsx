@@ -17,14 +17,14 @@ export const STATES: { state: number; name: string; color: string }[] = [
   { state: SeatState.BLOCKED, name: t("Blocked", "판매 보류"), color: "taken" },
 ];
 
+/** Shows the shares of a whole, each in its colour. */
+export const Bar = ({ shares }: { shares: [color: string | undefined, share: number][] }): JSX.Element => (
+  <span class="split" aria-hidden="true">
+    {shares.map(([color, share]) => share > 0 && <i key={color} style={{ "--color": color, "--share": `${share}` }} />)}
+  </span>
+);
+
 /** One bar for all seats. `counts` has the number of each state at that state's index. */
 export const SeatBar = ({ counts }: { counts: number[] }): JSX.Element => (
-  <span class="split" aria-hidden="true">
-    {STATES.map(
-      ({ state, color }) =>
-        counts[state] > 0 && (
-          <i key={color} style={{ "--color": `var(--${color})`, "--share": String(counts[state]) }} />
-        ),
-    )}
-  </span>
+  <Bar shares={STATES.map(({ state, color }) => [`var(--${color})`, counts[state]])} />
 );

@@ -6,13 +6,13 @@ import type { JSX } from "preact";
 import type { Ballot, BallotSchema } from "../../../../api/earlybird/v1/ballots_pb.js";
 import { toMs } from "../../../time";
 import { type ShowingDate, startOf } from "../../api/queries";
+import { HOUR_MS } from "../../terms/moments";
+import { readGrades } from "../../terms/write-terms";
 import { nameStart } from "../../ui/date-page";
-import { Field, TimeField } from "../../ui/fields";
-import type { Form } from "../../ui/form";
-import { readTime, splitGrades, writeTime } from "../settings";
+import { Field, LineField, TimeField } from "../../ui/fields";
+import { bindFields, type Form } from "../../ui/form";
+import { writeTime } from "../settings";
 import { words } from "./words";
-
-const HOUR_MS = 3_600_000;
 
 export const BLANK = {
   displayName: "",
@@ -42,10 +42,10 @@ export const writeSettings = (ballot: Ballot, timeZone: string): Values => ({
 
 export const readSettings = (form: Form<Values>, timeZone: string): MessageInitShape<typeof BallotSchema> => ({
   displayName: form.text("displayName"),
-  openTime: readTime(form, "openTime", timeZone),
-  closeTime: readTime(form, "closeTime", timeZone),
-  drawTime: readTime(form, "drawTime", timeZone),
-  grades: splitGrades(form.text("grades")),
+  openTime: form.timestamp("openTime", timeZone),
+  closeTime: form.timestamp("closeTime", timeZone),
+  drawTime: form.timestamp("drawTime", timeZone),
+  grades: readGrades(form.text("grades")),
   seatsMax: form.integer("seatsMax") ?? 0,
   choicesMax: form.integer("choicesMax") ?? 0,
   payWithin: durationFromMs(Math.round(Number(form.text("payWithin")) * HOUR_MS)),
@@ -72,49 +72,20 @@ interface Props {
 }
 
 export function BallotFields({ form, timeZone, isOpen }: Props): JSX.Element {
-  const number = { form, type: "number", required: true, min: 1 } as const;
+  const bind = bindFields(form, "ballot");
+  const number = { type: "number", required: true, min: 1 } as const;
   return (
     <>
       <div class="fields">
-        <Field
-          form={form}
-          name="displayName"
-          label={words.name}
-          hint={words.nameHint}
-          refusals="ballot.display_name BALLOT_EXISTS"
-          required
-          maxLength={200}
-        />
-        <TimeField
-          form={form}
-          name="openTime"
-          label={words.opens}
-          hint={words.opensHint}
-          refusals="ballot.open_time"
-          disabled={isOpen}
-        />
-        <TimeField form={form} name="closeTime" label={words.closes} refusals="ballot.close_time" required />
-        <TimeField form={form} name="drawTime" label={words.draw} hint={words.drawHint} refusals="ballot.draw_time" />
-        <Field {...number} name="seatsMax" label={words.seatsMax} refusals="ballot.seats_max" disabled={isOpen} />
-        <Field {...number} name="choicesMax" label={words.choicesMax} refusals="ballot.choices_max" disabled={isOpen} />
-        <Field
-          {...number}
-          name="payWithin"
-          label={words.payWithin}
-          refusals="ballot.pay_within"
-          min={0}
-          max={100_000}
-          step="any"
-        />
-        <Field {...number} name="rounds" label={words.rounds} refusals="ballot.rounds" />
-        <Field
-          form={form}
-          name="grades"
-          label={words.grades}
-          hint={words.gradesHint}
-          refusals="ballot.grades"
-          disabled={isOpen}
-        />
+        <LineField {...bind("displayName", "BALLOT_EXISTS")} label={words.name} hint={words.nameHint} required />
+        <TimeField {...bind("openTime")} label={words.opens} hint={words.opensHint} disabled={isOpen} />
+        <TimeField {...bind("closeTime")} label={words.closes} required />
+        <TimeField {...bind("drawTime")} label={words.draw} hint={words.drawHint} />
+        <Field {...bind("seatsMax")} {...number} label={words.seatsMax} disabled={isOpen} />
+        <Field {...bind("choicesMax")} {...number} label={words.choicesMax} disabled={isOpen} />
+        <Field {...bind("payWithin")} {...number} label={words.payWithin} min={0} max={100_000} step="any" />
+        <Field {...bind("rounds")} {...number} label={words.rounds} />
+        <Field {...bind("grades")} label={words.grades} hint={words.gradesHint} disabled={isOpen} />
       </div>
       <p class="hint">{words.timesIn(timeZone)}</p>
     </>

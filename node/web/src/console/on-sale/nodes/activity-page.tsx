@@ -12,10 +12,11 @@ import { nameSubject, useStaff } from "../../settings/access";
 import { clock, shorten } from "../../text/format";
 import { REASONS } from "../../text/reasons";
 import { Button } from "../../ui/button";
+import { nameShowing } from "../../ui/date-page";
 import { Loaded } from "../../ui/loaded";
 import { Page, Section } from "../../ui/page";
 import { Table } from "../../ui/table";
-import { nameShowing, useDatesByName } from "../date-link";
+import { useDatesByName } from "../date-link";
 import { isOver, JobList } from "../jobs";
 import { words } from "./words";
 

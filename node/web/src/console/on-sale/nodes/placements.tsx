@@ -9,10 +9,12 @@ import { readList } from "../../api/reads";
 import { count, shorten } from "../../text/format";
 import { Action } from "../../ui/action";
 import { Button } from "../../ui/button";
+import { nameShowing } from "../../ui/date-page";
+import { Options } from "../../ui/fields";
 import { Loaded } from "../../ui/loaded";
 import { Section } from "../../ui/page";
 import { Table } from "../../ui/table";
-import { DateLink, nameShowing, useDatesByName } from "../date-link";
+import { DateLink, useDatesByName } from "../date-link";
 import { words } from "./words";
 
 export const REFRESH_MS = 2_000;
@@ -39,11 +41,7 @@ function Move({
         value={target}
         onChange={event => setChosen(event.currentTarget.value)}
       >
-        {others.map(name => (
-          <option key={name} value={name}>
-            {shorten(name)}
-          </option>
-        ))}
+        <Options options={others.map(name => [name, shorten(name)])} />
       </select>
       <Action
         label={words.move}

@@ -8,7 +8,7 @@ import {
   type WaitingRoomStatus,
 } from "../../../../api/earlybird/v1/waiting_rooms_pb.js";
 import { formatSpan } from "../../../element/words";
-import { type Strip, Strips } from "../../live/strips";
+import { type Strip, Strips, toCountStrip } from "../../live/strips";
 import { count, day } from "../../text/format";
 import { language } from "../../text/language";
 import { Figure } from "../../ui/page";
@@ -81,18 +81,11 @@ const Dates = ({ dates, timeZone }: { dates: WaitingRoomDate[]; timeZone: string
 );
 
 function listStrips(status: WaitingRoomStatus): Strip[] {
-  const strip = (name: string, value: number, unit?: string): Strip => ({
-    name,
-    values: [value],
-    text: count(value),
-    unit,
-    isFilled: true,
-  });
   return [
-    strip(words.queue, countWaiting(status)),
-    strip(words.calls, status.callsPerMinute, words.perMinute),
-    strip(words.admissions, status.admissionsPerMinute, words.perMinute),
-    strip(words.freeSeats, countFree(status)),
+    toCountStrip(words.queue, countWaiting(status)),
+    toCountStrip(words.calls, status.callsPerMinute, words.perMinute),
+    toCountStrip(words.admissions, status.admissionsPerMinute, words.perMinute),
+    toCountStrip(words.freeSeats, countFree(status)),
   ];
 }
 

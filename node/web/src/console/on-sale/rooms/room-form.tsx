@@ -9,13 +9,14 @@ import { caller } from "../../api/caller";
 import { api } from "../../api/client";
 import { addOrganiser, findOrganiser, suggestId } from "../../api/ids";
 import { useDates, useTimeZones } from "../../api/queries";
+import { MINUTE_MS } from "../../terms/moments";
+import { readGrades } from "../../terms/write-terms";
 import { Action } from "../../ui/action";
-import { Choice, Field, type Option, TimeField } from "../../ui/fields";
-import { type Form, useForm } from "../../ui/form";
-import { createNumbered, listChanged, openFrom, readTime, splitGrades, writeTime } from "../settings";
+import { Choice, Field, LineField, type Option, TimeField } from "../../ui/fields";
+import { bindFields, type Form, useForm } from "../../ui/form";
+import { createNumbered, listChanged, openFrom, writeTime } from "../settings";
 import { words } from "./words";
 
-const MINUTE_MS = 60_000;
 const BLANK = { displayName: "", openTime: "", drawTime: "", grades: "", admissionTtl: "10", organiser: "" };
 
 type Values = typeof BLANK;
@@ -28,9 +29,9 @@ export async function changeRoom(name: string, waitingRoom: Settings, paths: str
 
 const readSettings = (form: Form<Values>, timeZone: string): Settings => ({
   displayName: form.text("displayName"),
-  openTime: readTime(form, "openTime", timeZone),
-  drawTime: readTime(form, "drawTime", timeZone),
-  grades: splitGrades(form.text("grades")),
+  openTime: form.timestamp("openTime", timeZone),
+  drawTime: form.timestamp("drawTime", timeZone),
+  grades: readGrades(form.text("grades")),
   admissionTtl: durationFromMs(Math.round(Number(form.text("admissionTtl")) * MINUTE_MS)),
 });
 
@@ -41,57 +42,43 @@ interface FieldsProps {
   organisers?: string[];
 }
 
-const RoomFields = ({ form, timeZone, organisers }: FieldsProps): JSX.Element => (
-  <>
-    <div class="fields">
-      <Field
-        form={form}
-        name="displayName"
-        label={words.name}
-        hint={words.nameHint}
-        refusals="waiting_room.display_name WAITING_ROOM_EXISTS"
-        required={!!organisers}
-        maxLength={200}
-      />
-      {!!organisers?.length && (
-        <Choice
-          form={form}
-          name="organiser"
-          label={words.organiser}
-          hint={words.organiserHint}
-          options={[["", words.house], ...organisers.map((id): Option => [id, id])]}
+function RoomFields({ form, timeZone, organisers }: FieldsProps): JSX.Element {
+  const bind = bindFields(form, "waiting_room");
+  return (
+    <>
+      <div class="fields">
+        <LineField
+          {...bind("displayName", "WAITING_ROOM_EXISTS")}
+          label={words.name}
+          hint={words.nameHint}
+          required={!!organisers}
         />
-      )}
-      <TimeField
-        form={form}
-        name="openTime"
-        label={words.opens}
-        hint={words.opensHint}
-        refusals="waiting_room.open_time"
-      />
-      <TimeField
-        form={form}
-        name="drawTime"
-        label={words.draw}
-        hint={words.drawHint}
-        refusals="waiting_room.draw_time"
-      />
-      <Field form={form} name="grades" label={words.grades} hint={words.gradesHint} refusals="waiting_room.grades" />
-      <Field
-        form={form}
-        name="admissionTtl"
-        label={words.admissionMinutes}
-        refusals="waiting_room.admission_ttl"
-        type="number"
-        required
-        min={0.01}
-        max={1_440}
-        step="any"
-      />
-    </div>
-    <p class="hint">{words.timesIn(timeZone)}</p>
-  </>
-);
+        {!!organisers?.length && (
+          <Choice
+            form={form}
+            name="organiser"
+            label={words.organiser}
+            hint={words.organiserHint}
+            options={[["", words.house], ...organisers.map((id): Option => [id, id])]}
+          />
+        )}
+        <TimeField {...bind("openTime")} label={words.opens} hint={words.opensHint} />
+        <TimeField {...bind("drawTime")} label={words.draw} hint={words.drawHint} />
+        <Field {...bind("grades")} label={words.grades} hint={words.gradesHint} />
+        <Field
+          {...bind("admissionTtl")}
+          label={words.admissionMinutes}
+          type="number"
+          required
+          min={0.01}
+          max={1_440}
+          step="any"
+        />
+      </div>
+      <p class="hint">{words.timesIn(timeZone)}</p>
+    </>
+  );
+}
 
 export function NewRoom(): JSX.Element | null {
   const form = useForm("new room", BLANK);
