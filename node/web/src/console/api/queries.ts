@@ -155,5 +155,7 @@ const readCounts = async (performance: string): Promise<SeatCounts | null> =>
   (await api.seating.getSeatMap({ performance })).counts ?? null;
 
 /** Counting the seats of a date loads it on the node. */
-export const useSeatCounts = (performance: string, enabled: boolean): SeatCounts | null | undefined =>
-  useRead(readCounts, performance, { enabled, refetchInterval: 10_000 }).data;
+export function useSeatCounts(performance: string, enabled: boolean): SeatCounts | null {
+  const { data = null } = useRead(readCounts, performance, { enabled, refetchInterval: 10_000 });
+  return enabled ? data : null;
+}

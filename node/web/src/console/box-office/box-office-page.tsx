@@ -14,7 +14,6 @@ import { OrderList } from "../orders/order-list";
 import { OrderPanel } from "../orders/order-panel";
 import { isPaid } from "../orders/order-state";
 import { shorten } from "../text/format";
-import { words as shared } from "../text/words";
 import { Button, CloseButton } from "../ui/button";
 import { DatePage } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
@@ -44,7 +43,7 @@ function OpenOrder({ counter, number }: { counter: Counter; number: string }): J
     );
   return (
     <section class="counter-order" aria-label={words.order} tabIndex={-1} ref={root}>
-      <CloseButton aria-label={shared.close} onPress={close} />
+      <CloseButton aria-label={words.close} onPress={close} />
       <OrderPanel name={`${date.performance.name}/orders/${number}`} date={date} extra={offerExchange} />
     </section>
   );

@@ -2,7 +2,6 @@
 
 import type { JSX } from "preact";
 import { shorten } from "../text/format";
-import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { askForSeats, readWanted } from "./choice";
@@ -34,7 +33,7 @@ export function Exchange({ counter, step: { order, seats } }: { counter: Counter
         label={words.exchangeNow(oldSeats.length)}
         review={review}
         run={askForSeats(counter)}
-        extra={<Button onPress={counter.startOver}>{shared.back}</Button>}
+        extra={<Button onPress={counter.startOver}>{words.back}</Button>}
       >
         <fieldset class="counter-old">
           <legend>{words.giveBack}</legend>

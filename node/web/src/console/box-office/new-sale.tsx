@@ -4,7 +4,6 @@ import type { JSX } from "preact";
 import { toLocal, toMs } from "../../time";
 import { caller } from "../api/caller";
 import { DAY_MS, type ShowingDate } from "../api/queries";
-import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { LineField, TimeField } from "../ui/fields";
@@ -49,7 +48,7 @@ export function NewSale({ counter, purpose }: { counter: Counter; purpose: Purpo
         {caller.isAdmin && <Button onPress={turnTo("give")}>{words.complimentary}</Button>}
       </>
     ) : (
-      <Button onPress={turnTo("choose")}>{shared.back}</Button>
+      <Button onPress={turnTo("choose")}>{words.back}</Button>
     );
   return (
     <div class="stack" ref={root}>

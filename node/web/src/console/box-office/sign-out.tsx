@@ -4,7 +4,6 @@ import type { JSX } from "preact";
 import { createUuid, sleep } from "../../element/api";
 import { api } from "../api/client";
 import { signOut } from "../api/token";
-import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { listCounterHolds } from "./counter-state";
 import { describeRequest } from "./requests";
@@ -39,5 +38,5 @@ async function leave(): Promise<void> {
 }
 
 export const SignOut = (): JSX.Element => (
-  <Action label={shared.signOut} kind="quiet" confirm={ask} confirmLabel={words.signOutAnyway} run={leave} isRead />
+  <Action label={words.signOut} kind="quiet" confirm={ask} confirmLabel={words.signOutAnyway} run={leave} isRead />
 );

@@ -4,7 +4,6 @@ import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { caller } from "../api/caller";
 import { shorten } from "../text/format";
-import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Alert } from "../ui/notices";
@@ -35,7 +34,7 @@ export function Unanswered({ counter: { till, startOver } }: { counter: Counter 
           <Button onPress={dismiss}>{words.dismiss}</Button>
         </>
       ) : isOwn ? (
-        <Action label={shared.retry} kind="main" run={till.resend} />
+        <Action label={words.retry} kind="main" run={till.resend} />
       ) : (
         <>
           <p>{words.askAdopt}</p>

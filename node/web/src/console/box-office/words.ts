@@ -1,10 +1,12 @@
 // The words of the box office.
 
 import { t } from "../text/language";
+import { words as shared } from "../text/words";
 
 const seats = (count: number): string => (count === 1 ? "1 seat" : `${count} seats`);
 
 export const words = {
+  ...shared,
   isDraft: t(
     "This date is a draft. Tickets can be sold once it is published.",
     "초안 회차입니다. 공개한 뒤에 판매할 수 있습니다.",
@@ -24,8 +26,6 @@ export const words = {
   where: t("Category or area", "좌석 등급 또는 구역"),
   anySeat: t("Any seats", "전체 좌석"),
   standingArea: (name: string): string => t(`${name} (standing)`, `${name} (스탠딩)`),
-  source: t("Seats from", "좌석 구분"),
-  publicSale: t("Public sale", "일반 판매"),
   sourceWith: (name: string, free: string): string => t(`${name} (${free} available)`, `${name} (잔여 ${free}석)`),
   seatNames: t("Add seats by name", "좌석 이름으로 추가"),
   add: t("Add", "추가"),
@@ -50,10 +50,8 @@ export const words = {
   knownCustomer: t("Known customer (optional)", "기존 고객(선택)"),
   knownHint: t("Name, e-mail or phone", "이름, 이메일, 전화번호"),
   noCustomers: t("No customer matches.", "일치하는 고객이 없습니다."),
-  customer: t("Customer", "고객"),
   otherCustomer: t("Another customer", "다른 고객"),
   member: (id: string): string => t(`Member ${id}`, `회원 ${id}`),
-  name: t("Name", "이름"),
   phone: t("Phone (optional)", "전화번호(선택)"),
   email: t("E-mail for the tickets (optional)", "티켓을 받을 이메일(선택)"),
 
@@ -71,14 +69,11 @@ export const words = {
   ),
   ticketType: (seat: string): string => t(`Ticket type of ${seat}`, `${seat} 권종`),
   allTypes: t("Ticket type for all", "전체 권종"),
-  standard: t("Standard", "일반"),
   variousTypes: t("Various", "개별 선택"),
   fees: t("Booking fees", "예매 수수료"),
   discount: t("Discount", "할인"),
-  total: t("Total", "합계"),
   noTotal: t("The total is not known yet.", "합계가 아직 계산되지 않았습니다."),
   addCode: t("Use a promo code", "할인 코드 사용"),
-  promoCode: t("Promo code", "할인 코드"),
   applyCode: t("Apply code", "코드 적용"),
   noSuchCode: t(
     "This code is not valid for this date. Check its spelling.",
@@ -94,7 +89,6 @@ export const words = {
   bookedAs: (reference: string): string => t(`Booking reference ${reference}`, `예매번호 ${reference}`),
   openOrder: t("Open the order", "주문 열기"),
 
-  complimentary: t("Complimentary", "초대권"),
   note: t("Reason, such as press (no personal data)", "사유(예: 언론, 개인정보 입력 금지)"),
   issue: (count: number): string =>
     t(`Issue ${count} complimentary ${count === 1 ? "ticket" : "tickets"}`, `초대권 ${count}매 발권`),
@@ -165,7 +159,6 @@ export const words = {
 
   order: t("Order", "주문"),
   orders: t("Orders", "주문 목록"),
-  allotments: t("Allotments", "할당 좌석"),
   allotmentFacts: (free: string, all: string): string => t(`${free} of ${all} available`, `${all}석 중 잔여 ${free}석`),
   releasedAt: (time: string): string => t(`Release: ${time || "by hand"}`, `일반 전환: ${time || "수동"}`),
   released: t("Released", "전환 완료"),
@@ -176,6 +169,5 @@ export const words = {
       `Release ${name}? Its available seats (${free}) go on public sale at once. This cannot be undone.`,
       `${name}의 잔여 ${free}석을 지금 일반 판매로 전환하시겠습니까? 이 작업은 되돌릴 수 없습니다.`,
     ),
-  takings: t("Takings of this date", "이 회차의 매출"),
   nothingSold: t("Nothing has been sold yet.", "아직 판매 내역이 없습니다."),
 };

@@ -2,16 +2,16 @@
 
 import { count } from "../text/format";
 import { t } from "../text/language";
+import { words as shared } from "../text/words";
 
 export const words = {
-  promoCode: t("Promo code", "할인 코드"),
+  ...shared,
   discountKind: t("Kind of discount", "할인 방식"),
   percentOff: t("Percent off", "할인율(%)"),
   amountOff: (currency: string): string => t(`Amount off the order (${currency})`, `주문당 할인 금액(${currency})`),
   percent: t("A percentage", "정률"),
   amount: t("An amount", "정액"),
   ordersMax: t("Most orders (optional)", "최대 주문 수(선택)"),
-  waivesFee: t("No booking fee", "예매 수수료 면제"),
   noDiscount: t("Enter a discount above zero.", "0보다 큰 할인을 입력하세요."),
   accessCode: t("Access code", "인증 코드"),
   accessTaken: t(
@@ -29,12 +29,10 @@ export const words = {
   ticketsMax: t("Most tickets (optional)", "최대 매수(선택)"),
 
   codes: t("Codes", "코드"),
-  addPromo: t("Add a promo code", "할인 코드 추가"),
   addAccess: t("Add an access code", "인증 코드 추가"),
   addCode: t("Add code", "코드 추가"),
   added: t("The code is added.", "코드를 추가했습니다."),
   opens: t("What it opens", "이용 대상"),
-  presale: t("Presale", "선예매"),
   nothingToOpen: t(
     "An access code needs a presale or an allotment that it opens.",
     "인증 코드를 추가하려면 선예매나 할당분이 필요합니다.",

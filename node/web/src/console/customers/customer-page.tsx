@@ -12,7 +12,6 @@ import { ContactFields, pickDetails, readDetails } from "../orders/order-contact
 import { isErased } from "../orders/order-state";
 import { words as orderWords } from "../orders/words";
 import { joinFacts } from "../text/format";
-import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { download } from "../ui/download";
 import { useForm } from "../ui/form";
@@ -34,7 +33,7 @@ function EditContact({ person: { buyerId, details } }: { person: Person }): JSX.
       updateMask: { paths: ["name", "email", "phone"] },
     });
   return (
-    <Action opener={words.editContact} label={shared.save} form={form} run={run} done={shared.saved}>
+    <Action opener={words.editContact} label={words.save} form={form} run={run} done={words.saved}>
       <ContactFields form={form} />
       <p class="hint">{words.contactNote}</p>
     </Action>
@@ -56,7 +55,7 @@ function Account({ person }: { person: Person }): JSX.Element {
         {!isNamedByOrder && <EditContact person={person} />}
         {caller.isOperator && <ChangeGrade buyerId={buyerId} />}
         {contact?.email && !caller.organiser && (
-          <Action label={words.separate} confirm={words.askSeparate} run={separate} done={shared.saved} />
+          <Action label={words.separate} confirm={words.askSeparate} run={separate} done={words.saved} />
         )}
       </div>
     </Section>

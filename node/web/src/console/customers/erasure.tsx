@@ -11,7 +11,6 @@ import { fetchDate, useTimeZones } from "../api/queries";
 import { useRead } from "../api/reads";
 import { navigate } from "../frame/route";
 import { date } from "../text/format";
-import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { nameShowing } from "../ui/date-page";
@@ -30,7 +29,7 @@ const PAGE_SIZE = 10;
 export async function explainFailure(error: string): Promise<string> {
   if (error.startsWith("ballots/")) return words.blockedByBallot;
   const ids = /^(.+): the buyer has a ticket/.exec(error)?.[1].split(", ");
-  if (!ids) return error ? shared.refused(toSentence(error)) : words.erasureStopped;
+  if (!ids) return error ? words.refused(toSentence(error)) : words.erasureStopped;
   const dates = await Promise.all(ids.map(id => fetchDate(`performances/${id}`)));
   return words.blockedByDates(dates.map(nameShowing).join("; "));
 }
@@ -107,7 +106,7 @@ export function ErasureRequests(): JSX.Element {
       <LoadedList query={query} empty={words.noRequests}>
         {request => <RequestLine key={request.buyerId} request={request} />}
       </LoadedList>
-      {query.hasNextPage && <Button onPress={() => void query.fetchNextPage()}>{shared.more}</Button>}
+      {query.hasNextPage && <Button onPress={() => void query.fetchNextPage()}>{words.more}</Button>}
     </Section>
   );
 }

@@ -13,7 +13,6 @@ import { caller } from "../api/caller";
 import { api, transport } from "../api/client";
 import { toSentence, unless } from "../api/problem";
 import { useRead } from "../api/reads";
-import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Field } from "../ui/fields";
 import { useForm } from "../ui/form";
@@ -48,10 +47,10 @@ export function ChangeGrade({ buyerId }: { buyerId: string }): JSX.Element {
   const form = useForm(`grade ${buyerId}`, { grade: useMember(buyerId).data?.grade ?? "" });
   const run = async (): Promise<void> => {
     const fault = await storeGrade(buyerId, form.text("grade"));
-    if (fault) form.refuse("grade", shared.refused(toSentence(fault)));
+    if (fault) form.refuse("grade", words.refused(toSentence(fault)));
   };
   return (
-    <Action opener={words.changeGrade} label={shared.save} form={form} run={run} done={shared.saved}>
+    <Action opener={words.changeGrade} label={words.save} form={form} run={run} done={words.saved}>
       <Field form={form} name="grade" label={words.grade} hint={words.gradeNote} />
     </Action>
   );

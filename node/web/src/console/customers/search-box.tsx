@@ -5,7 +5,6 @@ import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { readProblem } from "../api/problem";
 import { navigate } from "../frame/route";
 import { TEXT_CHARS_MAX, useSearchText } from "../orders/search-text";
-import { words as shared } from "../text/words";
 import { Status } from "../ui/notices";
 import { useMatches } from "./matches";
 import { words } from "./words";
@@ -58,7 +57,7 @@ export function SearchBox(): JSX.Element {
   };
   const describeResult = (): string => {
     if (error) return readProblem(error).message;
-    if (!people.length) return data && !isPlaceholderData ? words.notFound : shared.loading;
+    if (!people.length) return data && !isPlaceholderData ? words.notFound : words.loading;
     return data?.isPartial || people.length !== data?.people.length ? words.moreMatches : "";
   };
 

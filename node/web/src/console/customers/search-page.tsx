@@ -6,7 +6,6 @@ import { caller } from "../api/caller";
 import { unless } from "../api/problem";
 import { navigate, type PageProps } from "../frame/route";
 import { words as orderWords } from "../orders/words";
-import { words as shared } from "../text/words";
 import { Button } from "../ui/button";
 import { Item } from "../ui/list";
 import { Loaded } from "../ui/loaded";
@@ -64,7 +63,7 @@ export function SearchPage({ query }: PageProps): JSX.Element {
   const text = query.get("text")?.trim() ?? "";
   const find = (wanted: string): void => navigate(searchPath(wanted));
   return (
-    <Page title={shared.customers} subtitle={words.searchNote}>
+    <Page title={words.customers} subtitle={words.searchNote}>
       {query.has("erased") && <Status class="result">{words.erased}</Status>}
       <SearchForm formClass="search-form" class="filter" label={orderWords.search} text={text} onFind={find}>
         <Button type="submit" kind="main">

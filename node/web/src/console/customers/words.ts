@@ -1,10 +1,11 @@
 // The words of the search and of a customer's page.
 
 import { t } from "../text/language";
+import { words as shared } from "../text/words";
 
 export const words = {
+  ...shared,
   find: t("Find a customer", "고객 찾기"),
-  search: t("Search", "검색"),
   searchNote: t("The search covers all dates.", "모든 회차에서 검색합니다."),
   found: t("Customers found", "검색된 고객"),
   notFound: t("No matching customer or order.", "일치하는 고객이나 주문이 없습니다."),
@@ -13,7 +14,6 @@ export const words = {
     "결과가 더 있을 수 있습니다. 검색어를 더 자세히 입력하세요.",
   ),
   unnamed: t("Customer without a name", "이름 없는 고객"),
-  customer: t("Customer", "고객"),
   customerId: (id: string): string => t(`Customer ID ${id}`, `고객 ID ${id}`),
 
   newestOnly: (count: number): string =>

@@ -11,7 +11,6 @@ import { Refusal } from "../api/problem";
 import { queryClient, readDate, type ShowingDate } from "../api/queries";
 import { hallQuery } from "../live/hall-data";
 import { day, joinFacts, money } from "../text/format";
-import { words } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Figure } from "../ui/page";
@@ -81,7 +80,7 @@ function openSheet(sheet: Sheet): void {
           {text.print}
         </Button>
         <Button data-focus onPress={close}>
-          {words.close}
+          {text.close}
         </Button>
       </div>
       {sheet.tickets.map(ticket => (

@@ -2,8 +2,10 @@
 
 import { IssuedTicket_Presence as Presence } from "../../../api/earlybird/v1/tickets_pb.js";
 import { t } from "../text/language";
+import { words as shared } from "../text/words";
 
 export const doorWords = {
+  ...shared,
   insideOf: (tickets: string): string =>
     t(`inside, of ${tickets} ${tickets === "1" ? "ticket" : "tickets"}`, `명 입장 중, 전체 ${tickets}매`),
   presence: {
@@ -24,7 +26,6 @@ export const doorWords = {
 
   byHand: t("Check in by hand", "수동 입장 처리"),
   find: t("Name, booking reference, phone, e-mail, order or seat", "이름, 예매번호, 전화번호, 이메일, 주문 번호, 좌석"),
-  search: t("Search", "검색"),
   notFound: (seat: string): string =>
     t(
       `No valid ticket matches. Refunded and unpaid orders have none. To find a seat, enter its block, row and number, such as “${seat}”.`,
@@ -127,7 +128,6 @@ export const doorWords = {
     "No scanners yet. An administrator can pair one.",
     "스캐너가 없습니다. 관리자가 연결할 수 있습니다.",
   ),
-  until: (time: string): string => t(`until ${time}`, `${time}까지`),
   allBlocks: t("All blocks", "전체 구역"),
   onlineOnly: t("Online only", "온라인 전용"),
   countScans: (count: string): string => t(`${count} ${count === "1" ? "scan" : "scans"}`, `검표 ${count}건`),
@@ -145,7 +145,6 @@ export const doorWords = {
       `${name} 스캐너를 해제하시겠습니까? 온라인이 되는 즉시 사용할 수 없습니다. 아직 전송되지 않은 검표는 반영되지 않고, 통과시킨 건은 판정 불일치로 기록됩니다.`,
     ),
   pair: t("Pair a scanner", "스캐너 연결"),
-  name: t("Name", "이름"),
   nameExample: t("North door 2", "북문 2"),
   blocks: t("Blocks (none selected: all)", "구역(선택하지 않으면 전체)"),
   validFor: t("Valid for", "유효 기간"),
@@ -167,7 +166,6 @@ export const doorWords = {
   pairingCode: t("Pairing QR code", "연결용 QR 코드"),
   link: t("Pairing link", "연결 링크"),
   paired: t("The scanner is connected.", "스캐너가 연결되었습니다."),
-  done: t("Done", "완료"),
   pairHint: t(
     "Scan this code with the phone's camera, or open the link on the device. It is shown only once. Keep it private: any device that opens it can check tickets in.",
     "휴대전화 카메라로 이 코드를 찍거나 기기에서 링크를 여세요. 한 번만 표시됩니다. 링크를 연 기기는 모두 검표할 수 있으니 외부에 공유하지 마세요.",
@@ -182,12 +180,9 @@ export const doorWords = {
     "휴대전화의 카메라와 오프라인 새로고침은 HTTPS에서만 동작합니다. browsers.public_url을 휴대전화에서 접속할 수 있는 HTTPS 주소로 설정하세요.",
   ),
 
-  tickets: t("Tickets", "티켓"),
   showTicket: t("Show ticket", "티켓 보기"),
   printTickets: t("Print tickets", "티켓 인쇄"),
-  print: t("Print", "인쇄"),
   noTickets: t("There is no valid ticket to print.", "인쇄할 유효 티켓이 없습니다."),
-  block: t("Block", "구역"),
   row: t("Row", "열"),
   seat: t("Seat", "좌석"),
   entryNumber: t("Entry number", "입장 번호"),

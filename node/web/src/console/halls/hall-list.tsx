@@ -8,7 +8,6 @@ import { findOrganiser } from "../api/ids";
 import { useVenues } from "../api/queries";
 import { useEtag } from "../settings/etag";
 import { count, joinFacts } from "../text/format";
-import { words as common } from "../text/words";
 import { Action } from "../ui/action";
 import { LinkButton } from "../ui/button";
 import { Choice, Field, LineField, type Option, Tick } from "../ui/fields";
@@ -66,7 +65,7 @@ function EditHall({ venue }: { venue: Venue }): JSX.Element {
   }
 
   return (
-    <Action label={common.save} opener={words.edit} form={form} run={save} done={common.saved}>
+    <Action label={words.save} opener={words.edit} form={form} run={save} done={words.saved}>
       <div class="fields">
         <LineField form={form} name="name" label={words.hallName} refusals="venue.display_name" required />
         <Choice

@@ -12,7 +12,6 @@ import { Refusal, readProblem, unless } from "../api/problem";
 import { queryClient, useSeller } from "../api/queries";
 import { navigate } from "../frame/route";
 import { BROWSER_ZONE } from "../text/format";
-import { words as common } from "../text/words";
 import { Action } from "../ui/action";
 import { downloadCsv } from "../ui/download";
 import { Choice, Field, FieldFrame, LineField } from "../ui/fields";
@@ -161,7 +160,7 @@ function HallForm({ usualZone }: { usualZone: string }): JSX.Element {
           <HallPreview {...preview.data} />
         ) : (
           <p class={preview.error && !(preview.error instanceof Incomplete) ? "danger" : "empty"} role="status">
-            {preview.error ? readProblem(preview.error).message : common.loading}
+            {preview.error ? readProblem(preview.error).message : words.loading}
           </p>
         )}
         {preview.data && source === "blocks" && (

@@ -1,13 +1,13 @@
 // The words of the pages about halls.
 
 import { t } from "../text/language";
+import { words as shared } from "../text/words";
 
 export const words = {
+  ...shared,
   halls: t("Halls", "공연장"),
   noHalls: t("No halls yet. A show needs one.", "등록된 공연장이 없습니다. 작품을 만들려면 공연장이 필요합니다."),
-  newHall: t("New hall", "공연장 등록"),
   hallName: t("Name of the hall", "공연장 이름"),
-  timeZone: t("Time zone", "시간대"),
   sellersZone: t("As in the profile", "판매자 정보와 동일"),
   places: (count: string): string => t(`${count} ${count === "1" ? "place" : "places"}`, `총 ${count}석`),
   organiser: (organiser: string): string => t(`Organiser: ${organiser}`, `기획사: ${organiser}`),
@@ -27,7 +27,6 @@ export const words = {
 
   createHall: t("Create hall", "공연장 만들기"),
   hallIsFinal: t("The seats of a hall cannot be changed later.", "공연장의 좌석은 나중에 바꿀 수 없습니다."),
-  id: t("ID in addresses (optional)", "주소에 쓸 ID(선택)"),
   noId: t(
     "Use small letters, digits and hyphens, such as main-hall.",
     "영문 소문자, 숫자, 하이픈으로 입력하세요. 예: main-hall",
@@ -54,8 +53,6 @@ export const words = {
     "List the blocks from the stage backwards. A line with the same block name continues its rows, for example in another category.",
     "무대에서 가까운 구역부터 입력하세요. 구역 이름이 같으면 열이 이어지므로, 한 구역에 여러 등급을 둘 수 있습니다.",
   ),
-  block: t("Block", "구역"),
-  category: t("Category", "좌석 등급"),
   rows: t("Rows", "열 수"),
   seatsPerRow: t("Seats per row", "열당 좌석 수"),
   firstRow: t("First row (optional)", "첫 열(선택)"),
@@ -69,7 +66,6 @@ export const words = {
   ),
   /** The node knows wheelchair places by this name of their category. */
   wheelchairCategory: t("Wheelchair", "휠체어석"),
-  capacity: t("Capacity", "정원"),
   addBlock: t("Add a block", "구역 추가"),
   addStanding: t("Add a standing area", "스탠딩 구역 추가"),
   downloadSeats: t("Download seat list", "좌석 목록 내려받기"),

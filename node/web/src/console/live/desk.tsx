@@ -7,7 +7,6 @@ import { navigate } from "../frame/route";
 import { OrderList } from "../orders/order-list";
 import { OrderPanel } from "../orders/order-panel";
 import { shorten } from "../text/format";
-import { words } from "../text/words";
 import { CloseButton } from "../ui/button";
 import { SearchForm } from "../ui/search";
 import { addressOf } from "./address";
@@ -56,7 +55,7 @@ export function Desk(props: Props): JSX.Element {
     <section class="part live-desk" aria-label={title} tabIndex={-1} ref={root}>
       <div class="part-head">
         <h2>{title}</h2>
-        <CloseButton aria-label={words.close} onPress={close} />
+        <CloseButton aria-label={text.close} onPress={close} />
       </div>
       {content}
     </section>

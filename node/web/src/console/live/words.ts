@@ -1,12 +1,14 @@
 // The words of the live view, the hall's map and histories.
 
 import { t } from "../text/language";
+import { words as shared } from "../text/words";
 
 /** Names `some` of `all` selected seats. */
 const nameSome = (some: number, all: number): string =>
   all === 1 ? "seat" : some === 1 ? "1 seat" : `${some.toLocaleString("en")} seats`;
 
 export const text = {
+  ...shared,
   place: (block: string, row: string, numbers: string, seats: number): string =>
     t(`${block}, row ${row}, ${seats === 1 ? "seat" : "seats"} ${numbers}`, `${block} ${row}열 ${numbers}번`),
   entries: (area: string, numbers: string, places: number): string =>
@@ -21,9 +23,7 @@ export const text = {
 
   unnamed: t("A buyer without a name", "이름 없는 구매자"),
   countSeats: (count: string): string => t(`${count} seats`, `${count}석`),
-  order: (number: string): string => t(`Order ${number}`, `주문 ${number}`),
   openOrder: (number: string): string => t(`Open order ${number}`, `주문 ${number} 열기`),
-  until: (time: string): string => t(`until ${time}`, `${time}까지`),
   by: (name: string): string => t(`by ${name}`, `처리자: ${name}`),
   scannedBy: (scanner: number, isOffline: boolean): string =>
     (scanner ? t(`Scanner ${scanner}`, `스캐너 ${scanner}`) : t("By hand", "수동 처리")) +
@@ -39,7 +39,6 @@ export const text = {
   pause: t("Pause sales", "판매 일시 중지"),
   pauseNow: t("Pause now", "지금 중지"),
   resume: t("Resume sales", "판매 재개"),
-  why: t("Reason (visible to buyers)", "사유(구매자에게 표시)"),
   holdsWait: t("Freeze hold timers until sales resume", "판매 재개까지 선점 시간 정지"),
   pausedFor: (time: string): string => t(`Paused for ${time}`, `${time}째 일시 중지 중`),
   pauseNote: (holdsWait: boolean): string =>
@@ -55,19 +54,10 @@ export const text = {
   people: (count: number): string => t(count === 1 ? "person" : "people", "명"),
   latency: t("Median latency", "응답 시간(중앙값)"),
   moneyKept: t("Sales after refunds", "순매출(환불 차감)"),
-  presale: t("Presale", "선예매"),
   generalSale: t("General sale", "일반 예매"),
   categories: t("Sales by category", "좌석 등급별 판매"),
-  category: t("Category", "좌석 등급"),
-  available: t("Available", "잔여"),
   netSales: t("Net sales", "순매출"),
-  takings: t("Takings of this date", "이 회차의 매출"),
-  source: t("Seats from", "좌석 구분"),
-  publicSale: t("Public sale", "일반 판매"),
-  channel: t("Channel", "판매 경로"),
   tickets: t("Tickets", "매수"),
-  returned: t("Returned", "반환"),
-  total: t("Total", "합계"),
   technical: (isShown: boolean, hasNodes: boolean): string =>
     t(
       `${isShown ? "Hide" : "Show"} ${hasNodes ? "latency, rejections and nodes" : "latency and rejections"}`,
@@ -75,17 +65,10 @@ export const text = {
     ),
   refusedBecause: t("Rejection reason", "거절 사유"),
   nobodyRefused: t("No rejections", "거절 없음"),
-  nodes: t("Nodes", "노드"),
-  node: t("Node", "노드"),
   owner: t("(owner)", "(담당 노드)"),
-  silent: t("Not responding", "응답 없음"),
-  commands: t("Commands/s", "초당 명령 수"),
-  inMemory: t("Loaded dates", "로드된 회차"),
-  leaseLeft: t("Lease remaining", "리스 잔여 시간"),
   seconds: (count: string): string => t(`${count} s`, `${count}초`),
 
   find: t("Seat, row, order or buyer of this date", "이 회차의 좌석, 열, 주문, 구매자"),
-  orders: t("Orders", "주문 내역"),
   results: (typed: string): string => t(`Results for “${typed}”`, `‘${typed}’ 검색 결과`),
   moreMatches: t(
     "More orders may match. Narrow the search to see them.",

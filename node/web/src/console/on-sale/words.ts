@@ -1,20 +1,18 @@
 // The words that the pages of this section share.
 
 import { t } from "../text/language";
+import { words as shared } from "../text/words";
 
 export const words = {
+  ...shared,
   liveView: t("Live view", "실시간 현황"),
   liveNote: t("Choose a date to watch its seats and sales.", "좌석과 판매 현황을 볼 회차를 선택하세요."),
   waitingRooms: t("Waiting rooms", "대기실"),
   ballots: t("Ballots", "추첨"),
-  nodes: t("Nodes", "노드"),
   activity: t("Activity", "작업 이력"),
-  date: t("Date", "회차"),
   state: t("Status", "상태"),
-  settings: t("Settings", "설정"),
   edit: t("Edit settings", "설정 수정"),
   save: t("Save changes", "저장"),
-  name: t("Name", "이름"),
   nameHint: t("Visible to buyers.", "구매자에게 표시됩니다."),
   opens: t("Opens", "오픈 일시"),
   opensHint: t("Empty for at once.", "비우면 즉시 오픈합니다."),
@@ -25,6 +23,5 @@ export const words = {
     grades.length
       ? t(`For members only: ${grades.join(", ")}.`, `회원 전용: ${grades.join(", ")}.`)
       : t("Open to everyone.", "누구나 참여할 수 있습니다."),
-  timesIn: (timeZone: string): string => t(`Times are in ${timeZone}.`, `시각은 ${timeZone} 기준입니다.`),
   id: (id: string): string => t(`ID in sale files and commands: ${id}`, `판매 파일과 명령어에 쓰는 ID: ${id}`),
 };

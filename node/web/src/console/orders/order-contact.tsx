@@ -6,7 +6,6 @@ import type { OrderContact } from "../../../api/earlybird/v1/contact_details_pb.
 import { api } from "../api/client";
 import { useRead } from "../api/reads";
 import { joinFacts } from "../text/format";
-import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Field, Tick } from "../ui/fields";
 import { bindFields, type Form, useForm } from "../ui/form";
@@ -66,10 +65,10 @@ export function OrderAddress({ name, contact }: { name: string; contact: OrderCo
       </p>
       <Action
         opener={words.correct}
-        label={contact.mailOff ? shared.save : words.saveAndResend}
+        label={contact.mailOff ? words.save : words.saveAndResend}
         form={form}
         run={run}
-        done={contact.mailOff || !form.values.details.email ? shared.saved : words.resent}
+        done={contact.mailOff || !form.values.details.email ? words.saved : words.resent}
       >
         <ContactFields form={form.group("details")} />
         <Tick form={form} name="reissueTickets" label={words.reissue} />

@@ -1,12 +1,12 @@
 // The words of orders, their refunds and their mail.
 
 import { t } from "../text/language";
+import { words as shared } from "../text/words";
 
 export const words = {
-  orders: t("Orders", "주문 내역"),
+  ...shared,
   order: (reference: string): string => t(`Order ${reference}`, `주문 ${reference}`),
   search: t("Name, phone, e-mail or reference", "이름, 전화번호, 이메일, 예매번호"),
-  channel: t("Channel", "판매 경로"),
   allChannels: t("All channels", "전체 경로"),
   noOrders: t("No orders yet.", "주문 내역이 없습니다."),
   noMatches: t("No matching orders.", "일치하는 주문이 없습니다."),
@@ -17,7 +17,6 @@ export const words = {
   erased: t("The customer's data was erased.", "개인정보가 삭제된 고객입니다."),
   history: t("Order history", "주문 이력"),
 
-  total: t("Total", "합계"),
   discounted: (sum: string): string => t(`${sum} off`, `${sum} 할인`),
   withFee: (sum: string): string => t(`with ${sum} booking fee`, `예매 수수료 ${sum} 포함`),
   refunded: t("Refunded", "환불 완료"),
@@ -79,8 +78,6 @@ export const words = {
   askWithdraw: t("The seller gets new tickets for the listed seats.", "판매자에게 새 티켓이 발급됩니다."),
   withdrawNow: t("Return the seats to the seller", "판매자에게 좌석 반환"),
 
-  name: t("Name", "이름"),
-  email: t("E-mail address", "이메일 주소"),
   phone: t("Phone", "전화번호"),
   noAddress: t("No e-mail address", "이메일 주소 없음"),
   undeliverable: t("Mail does not arrive", "메일 수신 불가"),

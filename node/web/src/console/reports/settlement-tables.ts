@@ -5,7 +5,6 @@ import type { SalesSums, Settlement } from "../../../api/earlybird/v1/payments_p
 import { api } from "../api/client";
 import { callForEach } from "../terms/batches";
 import { day } from "../text/format";
-import { words as common } from "../text/words";
 import { type Cell, NO_SUMS, type SheetRow, type SheetTable } from "./cells";
 import type { Report } from "./sheet";
 import { listKept, nameRate } from "./tax";
@@ -35,7 +34,7 @@ function tabulateHouse(dates: SettledDate[], settlements: Settlement[], totals: 
     cells: [name, capacity, paidTickets, complimentaryTickets, attendance],
   });
   const nameDate = ({ startTime, timeZone, isCancelled }: SettledDate): string =>
-    (day(startTime, timeZone) || common.noStart) + (isCancelled ? ` (${common.cancelled})` : "");
+    (day(startTime, timeZone) || words.noStart) + (isCancelled ? ` (${words.cancelled})` : "");
   const nameTotal = ({ currencyCode }: Settlement): string =>
     totals.length > 1 ? `${words.total} (${currencyCode})` : words.total;
   return {

@@ -10,7 +10,6 @@ import { type ShowingDate, useSeller, useShowOf, useVenues } from "../api/querie
 import { readList, useRead } from "../api/reads";
 import type { PageProps } from "../frame/route";
 import { BROWSER_ZONE, date, joinFacts, shorten } from "../text/format";
-import { words as common } from "../text/words";
 import { Action } from "../ui/action";
 import { LinkButton } from "../ui/button";
 import { DateChooser } from "../ui/date-chooser";
@@ -61,7 +60,7 @@ export const DateSettlement = ({ params }: PageProps): JSX.Element => (
   <DatePage id={params.id} tab="/settlement">
     {date => (
       <>
-        <h2 class="report-paper">{common.settlement}</h2>
+        <h2 class="report-paper">{words.settlement}</h2>
         <OneDate {...date} />
       </>
     )}
@@ -92,8 +91,8 @@ export function ShowSettlement({ params }: PageProps): JSX.Element {
       .sort((a, b) => toMs(a.startTime) - toMs(b.startTime));
   return (
     <Page
-      title={show ? words.settlementOf(show.title) : common.settlement}
-      tools={show && <a href={`#/${name}`}>{common.allDates}</a>}
+      title={show ? words.settlementOf(show.title) : words.settlement}
+      tools={show && <a href={`#/${name}`}>{words.allDates}</a>}
     >
       <Loaded query={{ data: dates, error: error ?? zoneError }}>
         {dates => <SettlementSheet name={name} dates={dates} link={null} />}
@@ -130,7 +129,7 @@ export function SettlementChooser(): JSX.Element {
     queryFn: () => readList(api.shows.searchShows, request, "shows"),
   });
   return (
-    <Page title={common.settlement}>
+    <Page title={words.settlement}>
       <Loaded query={shows}>{all => <ShowChoice shows={all} />}</Loaded>
       <DateChooser suffix="/settlement" />
     </Page>

@@ -1,29 +1,25 @@
 // The words of the reports. Those of columns are also in CSV files, which other programs read.
 
 import { t } from "../text/language";
+import { words as shared } from "../text/words";
 
 export const words = {
-  print: t("Print", "인쇄"),
+  ...shared,
   csv: t("Download CSV", "CSV 내려받기"),
   refresh: t("Refresh", "새로고침"),
-  total: t("Total", "합계"),
-  currency: t("Currency", "통화"),
   nothingSold: t("Nothing was sold.", "판매 내역이 없습니다."),
   damaged: t(
     "The sums lack these orders, whose records are damaged:",
     "기록이 손상된 다음 주문은 합계에서 빠졌습니다:",
   ),
-  order: (number: string): string => t(`Order ${number}`, `주문 ${number}`),
 
   firstDay: t("First day", "시작일"),
   lastDay: t("Last day", "종료일"),
-  timeZone: t("Time zone", "시간대"),
   period: (first: string, last: string): string => t(`${first} to ${last}`, `${first}~${last}`),
   noPeriod: t(
     "Choose a first day that is not after the last day, and at most a year before it.",
     "시작일은 종료일보다 늦을 수 없으며, 기간은 최대 1년입니다.",
   ),
-  today: t("Today", "오늘"),
   yesterday: t("Yesterday", "어제"),
   lastMonth: t("Last month", "지난달"),
   thisMonth: t("This month", "이번 달"),
@@ -32,7 +28,6 @@ export const words = {
   lastYear: t("Last year", "작년"),
   thisYear: t("This year", "올해"),
 
-  cashUp: t("Cash-up", "시재 마감"),
   cashUpHint: t(
     "All performances count. A refund at the counter counts when the money is handed back.",
     "모든 공연의 합계입니다. 현장 환불은 환불금을 지급한 때에 반영됩니다.",
@@ -40,11 +35,9 @@ export const words = {
   byChannel: t("By channel", "판매 경로별"),
   byCashier: t("By day and cashier", "일자·매표원별"),
   paidOutside: t("Online, refunded by hand", "온라인 예매 직접 환불"),
-  channel: t("Channel", "판매 경로"),
   day: t("Day", "일자"),
   cashier: t("Cashier", "매표원"),
   ticketsSold: t("Sold", "판매"),
-  returned: t("Returned", "반환"),
   taken: t("Taken", "수납액"),
   refunded: t("Refunded", "환불액"),
   net: t("Net", "순매출"),
@@ -61,14 +54,9 @@ export const words = {
   ordersCsv: t("Download orders", "주문 내역 내려받기"),
   house: t("House", "객석 현황"),
   date: t("Date", "공연 일시"),
-  capacity: t("Capacity", "정원"),
   paidTickets: t("Paid tickets", "유료 티켓"),
-  complimentary: t("Complimentary", "초대권"),
   attendance: t("Attendance", "입장 인원"),
-  tickets: t("Tickets", "티켓"),
-  category: t("Category", "좌석 등급"),
   ticketType: t("Ticket type", "권종"),
-  standard: t("Standard", "일반"),
   price: t("Price", "단가"),
   faceValue: t("Face value", "티켓 금액"),
   bookingFees: t("Booking fees", "예매 수수료"),
@@ -79,7 +67,6 @@ export const words = {
     "공연,공연 일시,주문 번호,예매번호,구매자,주문 일시,판매 경로,상태,매수,남은 매수,금액,환불액,통화,영수증 번호",
   ).split(","),
 
-  tax: t("Tax", "세금"),
   taxHint: t(
     "All performances count. A sale or a refund counts on the day that the money moves, not on that of the performance.",
     "모든 공연의 합계입니다. 판매와 환불은 공연일이 아니라 돈이 오간 날에 반영됩니다.",

@@ -5,7 +5,6 @@ import type { Seller } from "../../../api/earlybird/v1/sellers_pb.js";
 import { api } from "../api/client";
 import { listZones } from "../halls/time-zones";
 import { showTax } from "../terms/values";
-import { words as common } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Choice, DecimalField, FieldFrame, LineField, type Option, TextArea, Tick } from "../ui/fields";
@@ -54,7 +53,7 @@ export function ProfileForm({ organiser, seller }: { organiser: string; seller: 
     const paths = [...new Set(Object.keys(form.edits).map(toPath))].filter(path => path !== "etag");
     if (!paths.length) return;
     const [name, thousandths] = [form.text("taxName"), form.percent("tax", 3)];
-    if (!name !== (thousandths === null)) form.refuse(name ? "tax" : "taxName", common.required);
+    if (!name !== (thousandths === null)) form.refuse(name ? "tax" : "taxName", words.required);
     const changed = {
       ...form.values,
       organiser,
@@ -70,10 +69,10 @@ export function ProfileForm({ organiser, seller }: { organiser: string; seller: 
 
   return (
     <Action
-      label={common.save}
+      label={words.save}
       form={form}
       run={save}
-      done={common.saved}
+      done={words.saved}
       extra={form.isChanged && <Button onPress={form.reset}>{words.discard}</Button>}
     >
       <div class="halves">

@@ -8,7 +8,6 @@ import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { shorten } from "../text/format";
 import { language } from "../text/language";
-import { words as common } from "../text/words";
 import { Action } from "../ui/action";
 import { EmailField, LineField } from "../ui/fields";
 import { useForm } from "../ui/form";
@@ -38,7 +37,7 @@ function Invitation(): JSX.Element {
     >
       <div class="fields">
         <LineField form={form} name="name" label={words.name} refusals="display_name" />
-        <EmailField form={form} name="email" label={common.email} refusals="email STAFF_EXISTS" required />
+        <EmailField form={form} name="email" label={words.email} refusals="email STAFF_EXISTS" required />
         <AccessFields form={form} roles={["cashier", "admin"]} />
       </div>
       <p class="hint">{words.rolesHint}</p>

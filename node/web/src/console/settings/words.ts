@@ -1,8 +1,10 @@
 // The words of the profile, staff and keys.
 
 import { t } from "../text/language";
+import { words as shared } from "../text/words";
 
 export const words = {
+  ...shared,
   profile: t("Profile", "판매자 정보"),
   profileHint: t("Buyers see this in the shop, in mail and on tickets.", "예매 사이트, 메일, 티켓에 표시됩니다."),
   organiserHint: t(
@@ -11,7 +13,6 @@ export const words = {
   ),
   profileOf: t("Profile of", "대상"),
   house: t("The house", "공연장 운영자"),
-  name: t("Name", "이름"),
   address: t("Postal address", "주소"),
   contact: t("Contact for buyers", "구매자용 연락처"),
   contactHint: t("For example an e-mail address and a phone number.", "이메일 주소, 전화번호 등을 입력하세요."),
@@ -19,13 +20,10 @@ export const words = {
   logo: t("Logo", "로고"),
   colour: t("Colour", "색상"),
   pickColour: t("Choose from a palette", "팔레트에서 선택"),
-  timeZone: t("Time zone", "시간대"),
   zoneHint: t("The days of reports begin in this zone.", "보고서의 날짜 기준입니다."),
   notSet: t("Not set", "설정 안 함"),
   forNewShows: t("For new shows", "새 작품의 기본값"),
   currency: t("Usual currency", "기본 통화"),
-  taxName: t("Name of the tax", "세금 이름"),
-  taxPercent: t("Tax included, in percent", "가격에 포함된 세율(%)"),
   forBuyers: t("Terms and mail", "약관과 메일"),
   terms: t("Terms", "약관"),
   termsHint: t(

@@ -7,7 +7,6 @@ import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
 import { createUuid } from "../../element/api";
 import { toMs } from "../../time";
 import { api } from "../api/client";
-import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Field, LineField, TextArea } from "../ui/fields";
 import { bindFields, Form, toApiName, useForm } from "../ui/form";
@@ -83,7 +82,7 @@ export function EditShow({ show }: { show: Show }): JSX.Element {
 
   const bind = bindFields(form, "show");
   return (
-    <Action opener={words.editShow} label={shared.save} form={draft} run={save} done={shared.saved}>
+    <Action opener={words.editShow} label={words.save} form={draft} run={save} done={words.saved}>
       <div class="fields">
         <LineField {...bind("title")} label={words.title} hint={words.titleHint} required />
         <LineField {...bind("artist")} label={words.artist} />

@@ -8,7 +8,6 @@ import { CodeList } from "../codes/code-list";
 import type { PageProps } from "../frame/route";
 import { downloadSaleFile } from "../terms/sale-file";
 import { joinFacts } from "../text/format";
-import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { LinkButton } from "../ui/button";
 import { Loaded } from "../ui/loaded";
@@ -61,7 +60,7 @@ function ShowParts({ run }: { run: Run }): JSX.Element {
       </Section>
       {dates.length > 0 && <CodeList show={show.name} dates={dates} />}
       {isPublished && (
-        <Section title={words.sales} tools={<a href={`#/${show.name}/settlement`}>{shared.settlement}</a>}>
+        <Section title={words.sales} tools={<a href={`#/${show.name}/settlement`}>{words.settlement}</a>}>
           <Loaded query={sheet}>{({ totals }) => <SalesByDay run={run} totals={totals} />}</Loaded>
         </Section>
       )}

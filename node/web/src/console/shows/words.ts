@@ -2,12 +2,13 @@
 
 import { count } from "../text/format";
 import { t } from "../text/language";
+import { words as shared } from "../text/words";
 
 const plural = (number: number | bigint, noun: string): string =>
   `${count(number)} ${noun}${Number(number) === 1 ? "" : "s"}`;
 
 export const words = {
-  newShow: t("New show", "작품 등록"),
+  ...shared,
   filter: t("Find a show by title or hall", "제목 또는 공연장으로 작품 찾기"),
   noShows: t("No shows are coming up.", "예정된 작품이 없습니다."),
   noMatches: t("No shows match your search.", "검색 결과가 없습니다."),
@@ -16,20 +17,14 @@ export const words = {
   ofDates: (state: string, dates: number): string => `${state}: ${count(dates)}`,
   free: (free: number, all: number): string =>
     t(`${count(free)} of ${count(all)} available`, `${count(all)}석 중 ${count(free)}석 잔여`),
-  soldOut: t("Sold out", "매진"),
-  saleClosed: t("Sales closed", "판매 종료"),
   opens: (time: string): string => t(`On sale from ${time}`, `${time} 오픈`),
   onSale: t("On sale", "판매 중"),
   inPresale: t("Presale", "선예매 중"),
   opensToAll: (time: string): string => t(`General sale from ${time}`, `${time} 일반 예매 오픈`),
 
-  show: t("Show", "작품"),
   editShow: t("Edit show", "작품 정보 수정"),
   title: t("Title", "제목"),
   titleHint: t("Dates with the old title get the new one.", "이전 제목을 쓰는 회차의 이름도 함께 바뀝니다."),
-  artist: t("Artist (optional)", "출연(선택)"),
-  genre: t("Genre (optional)", "장르(선택)"),
-  minutes: t("Running time in minutes (optional)", "공연 시간(분, 선택)"),
   age: t("Minimum age (optional)", "관람 연령(선택)"),
   description: t("Description (optional)", "작품 소개(선택)"),
   poster: t("Poster", "포스터"),
@@ -42,12 +37,9 @@ export const words = {
   runs: (minutes: number): string => t(plural(minutes, "minute"), `${minutes}분`),
   fromAge: (age: number): string => t(`Ages ${age} and up`, `${age}세 이상`),
 
-  dates: t("Dates", "회차"),
-  editAll: t("Edit all dates", "모든 회차 수정"),
   editDate: t("Edit this date", "이 회차 수정"),
   state: t("Sale", "판매 상태"),
   sold: t("Sold", "판매"),
-  available: t("Available", "잔여"),
   showAll: (dates: number): string => t(`Show all ${dates} dates`, `${dates}개 회차 모두 보기`),
   downloadSaleFile: t("Download the sale file", "판매 파일 내려받기"),
   notInFile: t(
@@ -99,7 +91,6 @@ export const words = {
       `가격, 권종, 할당 좌석, 티켓 오픈 시각이 복사되고 같은 작품에 추가됩니다. 작품 전체에 적용되는 코드는 새 회차에도 적용됩니다. 판매 보류 좌석은 복사되지 않습니다. 시각은 ${timeZone} 기준입니다.`,
     ),
   original: t("Copy of", "복사할 회차"),
-  start: t("Start time", "공연 일시"),
   publishAtOnce: t("Publish at once, without a draft", "초안 없이 바로 공개"),
   notInFuture: t("Choose a time in the future.", "미래 시각을 선택하세요."),
   startsTooEarly: t(
@@ -131,7 +122,6 @@ export const words = {
 
   sales: t("Sales by day", "일별 판매"),
   tickets: t("Tickets sold", "판매 매수"),
-  complimentary: t("Complimentary", "초대권"),
   takings: t("Takings after refunds", "환불 후 매출"),
   ticketsOfDays: (span: string): string =>
     t(`Tickets bought and not refunded, ${span}`, `구매 후 환불되지 않은 티켓, ${span}`),
@@ -156,7 +146,6 @@ export const words = {
   newStart: t("New start", "새 공연 일시"),
   refundsUntil: t("Full refunds until (optional)", "전액 환불 기한(선택)"),
   usualRefunds: t("The default is 14 days from today.", "기본값은 오늘부터 14일입니다."),
-  why: t("Reason (visible to buyers)", "사유(구매자에게 표시)"),
   postponeHint: (timeZone: string): string =>
     t(
       `Tickets stay valid. The end of the sale, allotment releases and refund deadlines move with the start. Buyers get a mail, and may ask for a full refund. Times are in ${timeZone}.`,

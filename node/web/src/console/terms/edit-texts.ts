@@ -4,7 +4,6 @@ import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { WaitingRoom } from "../../../api/earlybird/v1/waiting_rooms_pb.js";
 import { parseAmount } from "../../money.mjs";
 import { day, money } from "../text/format";
-import { words as shared } from "../text/words";
 import { readAt } from "./edits";
 import type { Moment } from "./moments";
 import { nameRoom } from "./phase-fields";
@@ -16,14 +15,13 @@ import { words } from "./words";
 const NAMED_MAX = 12;
 
 export function listDates(dates: Performance[], timeZone: string): string {
-  const named = dates.slice(0, NAMED_MAX).map(date => day(date.startTime, timeZone) || shared.noStart);
+  const named = dates.slice(0, NAMED_MAX).map(date => day(date.startTime, timeZone) || words.noStart);
   return named.join(" · ") + (dates.length > NAMED_MAX ? ` ${words.andMore(dates.length - NAMED_MAX)}` : "");
 }
 
 const LABELS: Record<string, unknown> = {
   ...words,
   tax: words.taxPercent,
-  seats: shared.seats,
   isCounterOnly: words.counterOnly,
   types: words.type,
   allotments: words.allotment,

@@ -10,7 +10,6 @@ import {
 import KOREAN_USUAL from "../../../../../venues/refunds-korea.json" with { type: "json" };
 import KOREAN_STANDARD from "../../../../../venues/refunds-korea-standard.json" with { type: "json" };
 import { formatAmount } from "../../money.mjs";
-import { words as shared } from "../text/words";
 import type { Form } from "../ui/form";
 import { AT_START, showMoment, writeMoment } from "./moments";
 import { words } from "./words";
@@ -104,7 +103,7 @@ export function writeRefunds(form: Form<Refunds>, date: Performance, currency: s
     fee: perSeat ? { case: "feePerSeatMinor", value: perSeat } : { case: "feeBasisPoints", value: points ?? 0 },
     timeZone: isByDay || steps.length ? timeZone : "",
     closeBeforeStart: isByDay
-      ? { days: end.integer("value") ?? end.refuse("value", shared.required), time: endsAt }
+      ? { days: end.integer("value") ?? end.refuse("value", words.required), time: endsAt }
       : undefined,
     closeTime: isByDay || ends.unit === "start" ? undefined : writeMoment(end, date, REFUND_CLOSE, timeZone),
   });

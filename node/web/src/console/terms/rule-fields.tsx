@@ -4,7 +4,6 @@ import type { JSX } from "preact";
 import { createUuid } from "../../element/api";
 import { CodeField } from "../codes/code-fields";
 import type { HallData } from "../live/hall-data";
-import { words as shared } from "../text/words";
 import { Choice, DecimalField, Field, LineField, Rows, Tick } from "../ui/fields";
 import type { Form, NameOf } from "../ui/form";
 import { Fold } from "./groups";
@@ -39,7 +38,7 @@ function AllotmentFields({ form, hall, hasCodes, noteRelease }: Props): JSX.Elem
               <Field
                 form={row}
                 name="seats"
-                label={shared.seats}
+                label={words.seats}
                 required
                 spellcheck={false}
                 refusals={`${path}.seats`}

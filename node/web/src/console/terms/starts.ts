@@ -4,7 +4,6 @@ import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import { fromLocal } from "../../time";
 import { DAY_MS } from "../api/queries";
 import { day } from "../text/format";
-import { words as shared } from "../text/words";
 import type { Form } from "../ui/form";
 import { words } from "./words";
 
@@ -54,8 +53,7 @@ export function readStarts(rows: Form<DateRow>[], timeZone: string, earliestMs: 
     if (!locals.length) row.refuse("lastDay", words.noRepeats);
     if (starts.size + locals.length > DATES_MAX) row.refuse("lastDay", words.tooManyDates(DATES_MAX));
     for (const local of locals) {
-      const ms =
-        fromLocal(local, timeZone) ?? row.refuse("start", shared.noSuchTime(local.replace("T", " "), timeZone));
+      const ms = fromLocal(local, timeZone) ?? row.refuse("start", words.noSuchTime(local.replace("T", " "), timeZone));
       if (ms <= earliestMs) row.refuse("start", words.notAfterOpening);
       if (starts.has(local)) row.refuse("start", words.dateTwice(nameLocal(local)));
       starts.set(local, { local, ms, path: row.pathOf("start") });

@@ -1,22 +1,17 @@
 // The words of the pages that create a show and edit its terms.
 
 import { t } from "../text/language";
+import { words as shared } from "../text/words";
 
 const dates = (count: number): string => t(count === 1 ? "1 date" : `${count} dates`, `${count}회차`);
 
 export const words = {
-  newShow: t("New show", "작품 등록"),
-  show: t("Show", "작품"),
+  ...shared,
   title: t("Title", "제목"),
   hall: t("Hall", "공연장"),
-  newHall: t("New hall", "공연장 등록"),
   description: t("Description (optional)", "소개(선택)"),
   poster: t("Poster (optional)", "포스터(선택)"),
   aboutShow: t("More about the show", "작품 추가 정보"),
-  artist: t("Artist (optional)", "출연(선택)"),
-  genre: t("Genre (optional)", "장르(선택)"),
-  minutes: t("Running time in minutes (optional)", "공연 시간(분, 선택)"),
-  id: t("ID in addresses (optional)", "주소에 쓸 ID(선택)"),
   noId: (most: number): string =>
     t(
       `Use up to ${most} small letters, digits and hyphens, such as carmen-2027.`,
@@ -24,10 +19,7 @@ export const words = {
     ),
   idTaken: t("This ID is taken. Choose another.", "이미 사용된 ID입니다. 다른 ID를 입력하세요."),
 
-  dates: t("Dates", "회차"),
   countDates: dates,
-  timesIn: (timeZone: string): string => t(`Times are in ${timeZone}.`, `시각은 ${timeZone} 기준입니다.`),
-  start: t("Start time", "공연 일시"),
   lastDay: t("Repeat until (optional)", "반복 종료일(선택)"),
   weekdays: t("On these days", "반복 요일"),
   addDate: t("Add a date", "회차 추가"),
@@ -47,12 +39,8 @@ export const words = {
   notAfterOpening: t("Choose a time in the future, after the sale opens.", "티켓 오픈 이후의 미래 시각을 선택하세요."),
 
   prices: t("Prices", "가격"),
-  currency: t("Currency", "통화"),
   priceOf: (category: string): string => t(`${category} price`, `${category} 가격`),
   fee: t("Booking fee per ticket", "장당 예매 수수료"),
-  tax: t("Tax", "세금"),
-  taxName: t("Name of the tax", "세금 이름"),
-  taxPercent: t("Tax included, in percent", "가격에 포함된 세율(%)"),
   types: t("Ticket types", "권종"),
   type: t("Ticket type", "권종"),
   typesHint: t(
@@ -62,7 +50,6 @@ export const words = {
   addType: t("Add a ticket type", "권종 추가"),
   grades: t("Only for member grades", "회원 등급 제한"),
   counterOnly: t("Box office only", "현장 판매 전용"),
-  waivesFee: t("No booking fee", "예매 수수료 면제"),
   typeWithoutPrice: t("Enter a price for at least one category.", "좌석 등급 하나 이상에 가격을 입력하세요."),
 
   sale: t("Sale", "판매"),
@@ -98,7 +85,6 @@ export const words = {
     "The presale opens to everyone: buyers need no member grade or access code.",
     "선예매가 모든 구매자에게 열립니다. 회원 등급이나 인증 코드 없이 예매할 수 있습니다.",
   ),
-  room: t("Waiting room", "대기실"),
   hasWaitlist: t("Buyers can join waitlists", "예매 대기 허용"),
   addPhase: t("Add a sale phase", "판매 단계 추가"),
   units: {
@@ -121,7 +107,6 @@ export const words = {
   distanceOf: (label: string, unit: string): string =>
     t(`${label}, in ${unit.split(" ")[0].toLowerCase()}`, `${label}(${unit})`),
 
-  allotments: t("Allotments", "할당 좌석"),
   allotment: t("Allotment", "할당분"),
   allotmentsHint: (seat: string): string =>
     t(
@@ -155,7 +140,6 @@ export const words = {
     ),
   codeTaken: t("This code is in use. Choose another.", "이미 사용 중인 코드입니다. 다른 코드를 입력하세요."),
   promoCodes: t("Promo codes", "할인 코드"),
-  addPromo: t("Add a promo code", "할인 코드 추가"),
 
   afterPurchase: t("Refunds, transfer and resale", "환불, 선물, 재판매"),
   refunds: t("Refunds by buyers", "구매자 환불"),
@@ -238,7 +222,6 @@ export const words = {
   unsaved: t("This form has entries that are not saved.", "저장하지 않은 입력 내용이 있습니다."),
   discard: t("Discard them", "입력 내용 버리기"),
 
-  editAll: t("Edit all dates", "모든 회차 수정"),
   editOne: t("Edit this date", "이 회차 수정"),
   name: t("Name", "공연명"),
   startHint: t(

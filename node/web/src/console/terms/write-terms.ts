@@ -18,7 +18,6 @@ import {
 } from "../../../api/earlybird/v1/catalog_pb.js";
 import { TaxRateSchema } from "../../../api/earlybird/v1/tax_pb.js";
 import { suggestId } from "../api/ids";
-import { words as shared } from "../text/words";
 import type { Form, NameOf } from "../ui/form";
 import { isSame } from "./edits";
 import { HOUR_MS, MINUTE_MS, writeMoment } from "./moments";
@@ -115,7 +114,7 @@ function writeTypes({ form, shown, before, place, date }: Writing): void {
 
 function writeTax({ form, date }: Writing): void {
   const [old, points] = [findTaxRate(date), form.percent("tax", 3)];
-  if (points === null && (form.text("taxName") || date.taxRates.length > 1)) form.refuse("tax", shared.noPercent(3));
+  if (points === null && (form.text("taxName") || date.taxRates.length > 1)) form.refuse("tax", words.noPercent(3));
   const name = points === null ? "" : form.text("taxName") || words.tax;
   const rates =
     points === null

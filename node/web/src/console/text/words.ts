@@ -1,4 +1,4 @@
-// The words of the frame, and those that many pages share.
+// The words of the frame, and those that several folders share. The words of each folder include them.
 
 import { t } from "./language";
 
@@ -91,4 +91,62 @@ export const words = {
   draft: t("Draft", "초안"),
   cancelled: t("Cancelled", "취소됨"),
   paused: t("Sales paused", "판매 일시 중지"),
+
+  name: t("Name", "이름"),
+  search: t("Search", "검색"),
+  print: t("Print", "인쇄"),
+  done: t("Done", "완료"),
+  until: (time: string): string => t(`until ${time}`, `${time}까지`),
+  timeZone: t("Time zone", "시간대"),
+  timesIn: (timeZone: string): string => t(`Times are in ${timeZone}.`, `시각은 ${timeZone} 기준입니다.`),
+  id: t("ID in addresses (optional)", "주소에 쓸 ID(선택)"),
+  why: t("Reason (visible to buyers)", "사유(구매자에게 표시)"),
+
+  show: t("Show", "작품"),
+  newShow: t("New show", "작품 등록"),
+  dates: t("Dates", "회차"),
+  start: t("Start time", "공연 일시"),
+  editAll: t("Edit all dates", "모든 회차 수정"),
+  artist: t("Artist (optional)", "출연(선택)"),
+  genre: t("Genre (optional)", "장르(선택)"),
+  minutes: t("Running time in minutes (optional)", "공연 시간(분, 선택)"),
+  newHall: t("New hall", "공연장 등록"),
+  block: t("Block", "구역"),
+  category: t("Category", "좌석 등급"),
+  capacity: t("Capacity", "정원"),
+  allotments: t("Allotments", "할당 좌석"),
+  room: t("Waiting room", "대기실"),
+  presale: t("Presale", "선예매"),
+  soldOut: t("Sold out", "매진"),
+  saleClosed: t("Sales closed", "판매 종료"),
+  available: t("Available", "잔여"),
+
+  customer: t("Customer", "고객"),
+  order: (number: string): string => t(`Order ${number}`, `주문 ${number}`),
+  orders: t("Orders", "주문 내역"),
+  tickets: t("Tickets", "티켓"),
+  standard: t("Standard", "일반"),
+  complimentary: t("Complimentary", "초대권"),
+  promoCode: t("Promo code", "할인 코드"),
+  addPromo: t("Add a promo code", "할인 코드 추가"),
+  waivesFee: t("No booking fee", "예매 수수료 면제"),
+
+  takings: t("Takings of this date", "이 회차의 매출"),
+  cashUp: t("Cash-up", "시재 마감"),
+  source: t("Seats from", "좌석 구분"),
+  publicSale: t("Public sale", "일반 판매"),
+  channel: t("Channel", "판매 경로"),
+  returned: t("Returned", "반환"),
+  total: t("Total", "합계"),
+  currency: t("Currency", "통화"),
+  tax: t("Tax", "세금"),
+  taxName: t("Name of the tax", "세금 이름"),
+  taxPercent: t("Tax included, in percent", "가격에 포함된 세율(%)"),
+
+  nodes: t("Nodes", "노드"),
+  node: t("Node", "노드"),
+  silent: t("Not responding", "응답 없음"),
+  commands: t("Commands/s", "초당 명령 수"),
+  inMemory: t("Loaded dates", "로드된 회차"),
+  leaseLeft: t("Lease remaining", "리스 잔여 시간"),
 };

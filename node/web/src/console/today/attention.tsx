@@ -13,7 +13,6 @@ import { groupBy } from "../groups";
 import { buyerOf, JobName } from "../on-sale/jobs";
 import { performanceOf } from "../orders/order-state";
 import { joinFacts } from "../text/format";
-import { words } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { nameShowing } from "../ui/date-page";
@@ -74,7 +73,7 @@ function useDateTasks(dates: ShowingDate[]): Task[][] {
   return [
     open
       .filter(each => each.pause && !each.draft)
-      .map(({ name }) => ({ key: name, title: words.paused, path: `/${name}`, date: name })),
+      .map(({ name }) => ({ key: name, title: text.paused, path: `/${name}`, date: name })),
     groupBy(drafts, each => each.displayName).map(([{ name, displayName }, ...others]) => ({
       key: name,
       title: text.draft(displayName),

@@ -6,7 +6,6 @@ import { toMs } from "../../time";
 import { type ShowingDate, useSeatCounts } from "../api/queries";
 import { findNextPhase } from "../shows/run";
 import { clock, hour } from "../text/format";
-import { words } from "../text/words";
 import { LinkButton } from "../ui/button";
 import { DateBadge, nameStart } from "../ui/date-page";
 import { SeatBar } from "../ui/seat-states";
@@ -52,8 +51,8 @@ function DateRow({
       )}
       {isToday && (
         <div class="acts">
-          <LinkButton href={`#/${name}/box-office`}>{words.boxOffice}</LinkButton>
-          <LinkButton href={`#/${name}/door`}>{words.door}</LinkButton>
+          <LinkButton href={`#/${name}/box-office`}>{text.boxOffice}</LinkButton>
+          <LinkButton href={`#/${name}/door`}>{text.door}</LinkButton>
         </div>
       )}
     </li>

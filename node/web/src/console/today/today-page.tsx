@@ -7,7 +7,6 @@ import { api } from "../api/client";
 import { type ShowingDate, useDates, useSeller, useTimeZones, useVenues } from "../api/queries";
 import { useRead } from "../api/reads";
 import { date as nameDay } from "../text/format";
-import { words } from "../text/words";
 import { LinkButton } from "../ui/button";
 import { findPeriod } from "../ui/date-chooser";
 import { Loaded } from "../ui/loaded";
@@ -27,7 +26,7 @@ export function TodayPage(): JSX.Element {
   const [timeZone] = useTimeZones();
   const tools = caller.isAdmin && <LinkButton href="#/new-show">{text.newShow}</LinkButton>;
   return (
-    <Page title={words.today} subtitle={timeZone && nameDay(timestampNow(), timeZone)} tools={tools}>
+    <Page title={text.today} subtitle={timeZone && nameDay(timestampNow(), timeZone)} tools={tools}>
       <Loaded query={query}>{dates => <Overview dates={dates.filter(date => findPeriod(date) !== "past")} />}</Loaded>
     </Page>
   );
@@ -51,7 +50,7 @@ function Overview({ dates }: { dates: ShowingDate[] }): JSX.Element {
       {next.length > 0 && (
         <Section
           title={text.nextDates}
-          tools={<a href={caller.isAdmin ? "#/shows" : "#/box-office"}>{words.allDates}</a>}
+          tools={<a href={caller.isAdmin ? "#/shows" : "#/box-office"}>{text.allDates}</a>}
         >
           <DateRows dates={next} />
         </Section>

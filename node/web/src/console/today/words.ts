@@ -3,9 +3,10 @@
 import { PaymentDifference_Kind as Kind } from "../../../api/earlybird/v1/payments_pb.js";
 import { count } from "../text/format";
 import { t } from "../text/language";
+import { words as shared } from "../text/words";
 
 export const todayWords = {
-  newShow: t("New show", "작품 등록"),
+  ...shared,
   firstSteps: t("First steps", "시작하기"),
   profile: t("Fill in your profile", "판매자 정보 입력"),
   profileHint: t(
@@ -16,19 +17,14 @@ export const todayWords = {
   hallHint: t("Describe its blocks, or upload a seating plan.", "구역을 입력하거나 좌석 배치도를 올리세요."),
   show: t("Create a show", "작품 만들기"),
   showHint: t("Give it dates and prices.", "회차와 가격을 정하세요."),
-  done: t("Done", "완료"),
 
   datesToday: t("On stage", "공연"),
   noDatesToday: t("No date takes place today.", "오늘은 공연이 없습니다."),
   nextDates: t("Next dates", "다음 회차"),
   sold: (seats: number | bigint): string => t(`${count(seats)} sold`, `${count(seats)}석 판매`),
   left: (seats: number): string => t(`${count(seats)} available`, `잔여 ${count(seats)}석`),
-  soldOut: t("Sold out", "매진"),
-  saleClosed: t("Sales closed", "판매 종료"),
   opens: (time: string): string => t(`On sale from ${time}`, `${time} 판매 시작`),
   takings: t("Takings", "매출"),
-  cashUp: t("Cash-up", "시재 마감"),
-  total: t("Total", "합계"),
   nothingSold: t("Nothing has been sold today.", "오늘 판매 내역이 없습니다."),
   nothingAtCounter: t("The box office has sold nothing today.", "오늘 매표소 판매 내역이 없습니다."),
 

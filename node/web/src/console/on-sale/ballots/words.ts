@@ -54,7 +54,6 @@ export const words = {
   create: t("New ballot", "새 추첨"),
   createNow: t("Create ballot", "추첨 만들기"),
   allotment: t("Allotment", "할당 좌석"),
-  dates: t("Dates", "회차"),
   noDates: t("Choose at least one date.", "회차를 하나 이상 선택해 주세요."),
   noAllotments: t(
     "A ballot sells an allotment without a release time, and no coming date has one. Edit a show to add one.",

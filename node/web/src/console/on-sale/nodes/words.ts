@@ -6,16 +6,11 @@ import { words as shared } from "../words";
 export const words = {
   ...shared,
   countNodes: (count: number): string => t(count === 1 ? "1 node" : `${count} nodes`, `노드 ${count}개`),
-  node: t("Node", "노드"),
   states: { ACTIVE: t("Active", "활성"), DRAINING: t("Draining", "드레인 중"), DEAD: t("Down", "다운") } as Record<
     string,
     string
   >,
-  silent: t("Not responding", "응답 없음"),
-  commands: t("Commands/s", "초당 명령 수"),
-  inMemory: t("Loaded dates", "로드된 회차"),
   share: t("Bucket share", "버킷 비율"),
-  leaseLeft: t("Lease remaining", "리스 잔여 시간"),
   seconds: (count: bigint): string => t(`${count} s`, `${count}초`),
   drain: t("Drain", "드레인"),
   drainNow: (node: string): string => t(`Drain ${node}`, `${node} 드레인`),

@@ -23,7 +23,6 @@ export const nameRoom = ({ name, displayName }: WaitingRoom): string => displayN
 
 export const words = {
   ...shared,
-  room: t("Waiting room", "대기실"),
   allRooms: t("All waiting rooms", "모든 대기실"),
   noRooms: t(
     "No waiting rooms yet. A room gives buyers queue numbers, and admits them as fast as the free seats allow.",
@@ -50,7 +49,6 @@ export const words = {
   unlikely: t("A seat is unlikely from", "예매가 어려운 번호"),
   fromNumber: (number: string): string => t(`number ${number}`, `${number}번부터`),
   affected: (buyers: string): string => t(`Waiting buyers affected: ${buyers}`, `해당 대기 인원 ${buyers}명`),
-  dates: t("Dates", "회차"),
   ready: t("Ready", "입장 대기"),
   choosing: t("Choosing", "좌석 선택 중"),
   free: t("Available", "잔여"),
