@@ -6,6 +6,9 @@ type Camel<Key extends string> = Key extends Uppercase<Key> ? Key : Key extends 
 export type Group<Key extends string, Prefix extends string> = { [Each in Key as Each extends `${Prefix}${infer Rest}` ? Camel<Rest> : never]: string };
 
 type Filler = (...values: (string | number)[]) => string;
+/** One value for each of the names, which spaces separate. */
+type Values<Names> = Names extends `${infer First} ${infer Rest}` ? [...Values<First>, ...Values<Rest>] : [Names extends "count" ? number : string | number];
+export type Fillers<Names> = { [Key in keyof Names & string as Camel<Key>]: (...values: Values<Names[Key]>) => string };
 
 const toCamel = (key: string): string => key.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
 
@@ -42,8 +45,9 @@ export class Texts<Key extends string> {
   }
 
   /** A filler for each key, under the key in camel case. Spaces separate the names. */
-  fillers<Some extends Key>(names: Record<Some, string>): Record<Camel<Some>, Filler> {
-    return Object.fromEntries(Object.entries<string>(names).map(([key, list]) => [toCamel(key), this.filler(key as Key, ...list.split(" "))])) as Record<Camel<Some>, Filler>;
+  fillers<Names extends Partial<Record<Key, string>>>(names: Names): Fillers<Names> {
+    const entries = Object.entries(names as Record<Key, string>).map(([key, list]) => [toCamel(key), this.filler(key as Key, ...String(list).split(" "))]);
+    return Object.fromEntries(entries) as Fillers<Names>;
   }
 
   private chooseForm(forms: string[], count: number): string {

@@ -204,6 +204,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     try {
       const sale = await Sale.load(api, performance, server, signal, ({ reason }) => {
         const isShown = this.message.textContent === delayText;
+        // A browser does not tell a page whether the network or CORS made a call fail.
         delayText = reason ? words.stillLoading : words.unreachable;
         if (isShown) this.message.textContent = delayText;
       });
