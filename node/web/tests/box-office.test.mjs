@@ -264,12 +264,12 @@ test("house seats and complimentary tickets have their own takings, and an allot
   await press(page, "A critic");
   await page.getByRole("heading", { name: "A critic" }).waitFor();
 
-  await row("House seats1 of 4 available · Release: by hand");
+  await row("House seats 1 of 4 available · Release: by hand");
   await button("Release House seats").dblclick();
   await shows("This cannot be undone.");
   await review(page, "counter-lists");
   await press(page, "Release to the public");
-  await row("House seatsReleased");
+  await row("House seats Released");
   const sold = (await listOrders()).flatMap(order => order.seats);
   await holdOnline(range(10, 4).filter(seat => !sold.includes(seat)));
 });
@@ -290,7 +290,7 @@ test("a seat is exchanged for a house seat, and the order is refunded by handing
   await press(page, "Exchange 1 seat");
   await shows("Order 1 has new seats");
   assert.deepEqual((await listOrders())[0].seatsLeft, [0, 11]);
-  await row("House seats3 of 4");
+  await row("House seats 3 of 4");
 
   await follow(page, "Open the order");
   await press(page, "Refund order");
@@ -298,7 +298,7 @@ test("a seat is exchanged for a house seat, and the order is refunded by handing
   await shows("Hand back ₩102,000 in cash.");
   await press(page, "Money handed back");
   await eventually("a refunded order", async () => (await listOrders())[0].state === REFUNDED);
-  await row("House seats4 of 4");
+  await row("House seats 4 of 4");
 });
 
 test("wrong seats and quantities are refused with their cause", async () => {
