@@ -130,7 +130,16 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
     if cutoff::may_apply(state, &command.action) {
         cutoff::bound_deadlines(state, now, &command.action, events);
     }
-    let extension = write_extension(state, now, true_time, &command.action, events, withholds_offers);
+    // Nearly all entries are of this kind. They are spared building an empty extension and comparing it.
+    let is_plain = matches!(
+        command.action,
+        Action::Hold { .. } | Action::HoldBestAvailable { .. } | Action::ReleaseHold { .. }
+    ) && !withholds_offers
+        && true_time == now
+        && state.pause.is_none();
+    let extension = || write_extension(state, now, true_time, &command.action, events, withholds_offers);
+    debug_assert!(!is_plain || extension().is_none());
+    let extension = if is_plain { None } else { extension() };
     let store_away_since = match &command.action {
         Action::RenewOffer { hold } => state.hold(*hold).map(|offer| offer.created_at),
         _ => None,
@@ -200,6 +209,7 @@ pub fn lacks_admission(state: &State, now: Timestamp, true_time: Timestamp, acti
 }
 
 /// The fields that format 9 adds to an entry. None if all have their defaults.
+#[inline(never)]
 fn write_extension(
     state: &State,
     now: Timestamp,
