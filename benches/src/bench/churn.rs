@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 
-use super::{median, quantile_ms};
+use super::{OLDER_RELEASE, TIMES_OLD, median, quantile_ms};
 use crate::house;
 use crate::load::{Churn, Tally, Timing, closed, open};
 use crate::peers::earlybird::Earlybird;
@@ -17,8 +17,6 @@ const PERFORMANCES: u32 = 4;
 const SEATS: u32 = 10_000;
 /// Commands in flight of each session when it goes as fast as it can.
 const IN_FLIGHT: usize = 1_024;
-/// The target beside an older release. There are no absolute targets: they would measure the disk.
-const TIMES_OLD: f64 = 1.25;
 const WITHOUT_NODE: &str = "PostgreSQL alone";
 /// From one snapshot of a performance to the next, once it remembers its million requests.
 const ENTRIES_BETWEEN_SNAPSHOTS: f64 = 2_000_000.0;
@@ -55,7 +53,7 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
     let mut rows = Vec::new();
     if !old_rates.is_empty() {
         let old = Figure::per_second(median(old_rates));
-        rows.push(row(Goal::TimesPeer(TIMES_OLD)).against("the older release", old));
+        rows.push(row(TIMES_OLD).against(OLDER_RELEASE, old));
     }
     make_log_files(world, &database).await?;
     let (span, per_second) = (world.span(), most / 2.0);

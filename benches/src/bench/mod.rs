@@ -5,6 +5,7 @@ mod churn;
 mod claims;
 mod drain;
 pub(crate) mod engine;
+mod engine_beside_older;
 mod expiry;
 mod failover;
 mod forward;
@@ -35,8 +36,9 @@ use crate::world::World;
 
 /// Longest that one benchmark may take.
 const TIMEOUT: Duration = Duration::from_secs(900);
-/// What must be left of an older release's rate: two runs of one program differ by as much.
-const TIMES_OLD: f64 = 0.95;
+/// No rate may be lower than an older release's.
+const TIMES_OLD: Goal = Goal::TimesPeer(1.0);
+const OLDER_RELEASE: &str = "the older release";
 const TURNS_PER_ROUND: usize = 8;
 const TURN: Span = Span { warm_up: Duration::from_millis(150), measured: Duration::from_millis(500) };
 
@@ -44,7 +46,7 @@ type Run = for<'w> fn(&'w World) -> LocalBoxFuture<'w, anyhow::Result<Vec<Row>>>
 
 /// All benchmarks by name.
 const ALL: [(&str, Run); 26] = [
-    ("engine", |world| Box::pin(engine::run(world))),
+    ("engine", |world| Box::pin(engine_beside_older::run(world))),
     ("memory", |world| Box::pin(memory::run(world))),
     ("session", |world| Box::pin(session::run(world))),
     ("unary", |world| Box::pin(unary::run(world))),
@@ -128,23 +130,35 @@ async fn beside_older<N>(
     measure: impl AsyncFn(&mut N, Span) -> anyhow::Result<f64>,
 ) -> anyhow::Result<Row> {
     let [ours, old] = take_turns(world, async |which| measure(&mut nodes[which], TURN).await).await?;
-    Ok(Row::new(what, ours, Goal::TimesPeer(TIMES_OLD)).against("the older release", old))
+    Ok(Row::new(what, ours, TIMES_OLD).against(OLDER_RELEASE, old))
 }
 
-/// The mean rates of two, which `measure` knows as 0 and 1. A machine changes its speed within seconds, and whoever comes second finds it warmer.
-/// So the two take many short turns, each first in every other one.
+/// [`take_turns_of`] two.
 async fn take_turns(
     world: &World,
-    mut measure: impl AsyncFnMut(usize) -> anyhow::Result<f64>,
+    measure: impl AsyncFnMut(usize) -> anyhow::Result<f64>,
 ) -> anyhow::Result<[Figure; 2]> {
+    let rates = take_turns_of(world, 2, measure).await?;
+    Ok([rates[0], rates[1]])
+}
+
+/// The mean rates of `count` parties, which `measure` knows by their positions. A machine changes its speed within seconds, and a later
+/// party finds it warmer. So the parties take many short turns, and every other turn is in reverse order.
+async fn take_turns_of(
+    world: &World,
+    count: usize,
+    mut measure: impl AsyncFnMut(usize) -> anyhow::Result<f64>,
+) -> anyhow::Result<Vec<Figure>> {
     let turns = world.rounds() * TURNS_PER_ROUND;
-    let mut rates = [0.0; 2];
-    for turn in 0..turns {
-        for which in [turn % 2, 1 - turn % 2] {
+    let mut rates = vec![0.0; count];
+    let mut order: Vec<usize> = (0..count).collect();
+    for _ in 0..turns {
+        for &which in &order {
             rates[which] += measure(which).await? / turns as f64;
         }
+        order.reverse();
     }
-    Ok(rates.map(Figure::per_second))
+    Ok(rates.into_iter().map(Figure::per_second).collect())
 }
 
 /// The middle one; of two, the better.

@@ -42,7 +42,7 @@ pub async fn closed<S: Script>(
 }
 
 /// The streaming method that carries the commands.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Method {
     Session,
     BatchSession,

@@ -33,7 +33,7 @@ pub struct Redis {
 }
 
 /// How its client sends.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pipeline {
     pub connections: usize,
     /// Commands in flight on each.
@@ -64,7 +64,7 @@ impl Redis {
         command.args(["--bind", "127.0.0.1", "--port", &port, "--save", "", "--appendonly", "no", "--dir"]);
         command.arg(directory).args(["--io-threads", &io_threads.to_string()]);
         let mut process = Process::start(family, &mut command, directory.join("redis.log"))
-            .context("`make bench` installs Redis where it is missing")?;
+            .context("`make bench` installs Valkey or Redis where it is missing")?;
         let ping = || run_cli(family, &port, &["PING"]).ok().filter(|answer| answer.trim() == "PONG");
         process.wait_until(ping).await?;
         let fields = run_cli(
