@@ -88,21 +88,27 @@ shop: ## Open a shop on this machine, with concerts and a play to sell and payme
 clean-demo: ## Remove what the demo left
 	rm -rf target/demo
 
+# All benchmarks select the same packages, so that they share one build. With the variable CARGO, side-by-side would build the server alone.
+BENCHMARKS = --locked --release -p earlybird -p earlybird-benches -p earlybird-shop -p earlybirdctl -p rush -p stripe-sim -p toss-sim
+SIDE_BY_SIDE = env -u CARGO "$(TARGET)/release/side-by-side"
+
 .PHONY: bench
-bench: ## Measure earlybird beside PostgreSQL and Valkey or Redis (installed if missing); OLD=557500f adds that release, RECORD=1 updates the page
+bench: ## Measure earlybird beside PostgreSQL and Valkey (installed if missing); OLD=03a1bfe4 adds that release, RECORD=1 updates the page
 	$(if $(OLD),[[ -e $(OLD_WORKTREE) ]] || git worktree add --force --detach $(OLD_WORKTREE) $(OLD))
-	$(if $(OLD),cd $(OLD_WORKTREE) && $(CARGO) build --locked --release --target-dir target --bin earlybird)
+	$(if $(OLD),cd $(OLD_WORKTREE) && $(CARGO) build --locked --release --target-dir target -p earlybird -p earlybird-benches --bin earlybird --bin side-by-side)
+	$(CARGO) build $(BENCHMARKS) --bin earlybird --bin side-by-side --bin toss-sim
+	$(CARGO) build --locked --release -p earlybird-engine --example memory
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; cd sdk/typescript && npm ci --silent && npm run --silent build
 	@scripts/ensure-program.sh wrk
 	redis=$$(scripts/ensure-redis.sh) && postgres=$$(scripts/ensure-postgres.sh) && node=$$(scripts/ensure-node.sh) && \
-	PATH="$$node:$$PATH:$$redis:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side \
-	-- $(addprefix --only ,$(ONLY)) $(if $(OLD),--old $(OLD_WORKTREE)/target/release/earlybird) $(if $(RECORD),--page docs/reference/benchmarks.md)
+	PATH="$$node:$$PATH:$$redis:$$postgres" $(SIDE_BY_SIDE) \
+	$(addprefix --only ,$(ONLY)) $(if $(OLD),--old $(OLD_WORKTREE)/target/release/earlybird) $(if $(RECORD),--page docs/reference/benchmarks.md)
 
 .PHONY: website-programs
 website-programs:
 	$(if $(OLD),[[ -e $(OLD_WORKTREE) ]] || git worktree add --force --detach $(OLD_WORKTREE) $(OLD))
 	$(if $(OLD),cd $(OLD_WORKTREE) && $(CARGO) build --locked --release --target-dir target -p earlybird -p earlybird-shop -p earlybirdctl)
-	$(CARGO) build --locked --release $(addprefix -p ,$(ALL_PROGRAMS) earlybird-benches) $(addprefix --bin ,$(ALL_PROGRAMS) temp-postgres)
+	$(CARGO) build $(BENCHMARKS) $(addprefix --bin ,$(ALL_PROGRAMS) temp-postgres)
 
 .PHONY: bench-shop
 bench-shop: website-programs ## Play on-sales through nginx, shop and node; ONLY="buyers orders" picks runs, OLD=5f07d615 adds that release, PROXY=caddy uses Caddy
@@ -121,8 +127,8 @@ bench-history: website-programs ## Measure everyday reads after one year and aft
 .PHONY: bench-instructions
 bench-instructions: ## Count the instructions of a rejected hold, and of a hold and its release; they repeat, unlike times
 	@scripts/ensure-program.sh valgrind
-	postgres=$$(scripts/ensure-postgres.sh) && \
-	PATH="$$PATH:$$postgres" $(CARGO) run --locked --release -p earlybird-benches --bin side-by-side -- instructions
+	$(CARGO) build $(BENCHMARKS) --bin earlybird --bin side-by-side
+	postgres=$$(scripts/ensure-postgres.sh) && PATH="$$PATH:$$postgres" $(SIDE_BY_SIDE) instructions
 
 # The stages and their order are in scripts/suite/stages.py.
 .PHONY: test

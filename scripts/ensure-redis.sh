@@ -1,36 +1,33 @@
 #!/usr/bin/env bash
-# Prints the folder of valkey-server or redis-server, after installing Redis when both are missing. Only the benchmarks need it.
-#
-#   scripts/ensure-redis.sh              find or install
-#   scripts/ensure-redis.sh --find-only  find; exit 1 without a word when there is none
+# Prints the folder of valkey-server, after installing it if it is missing. Where there is no package of Valkey, Redis stands in.
+# Only the benchmarks need it.
 set -euo pipefail
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 # shellcheck source=scripts/lib/packages.sh
-. "$(dirname "${BASH_SOURCE[0]}")/lib/packages.sh"
+. "$root/scripts/lib/packages.sh"
+environment=${CARGO_TARGET_DIR:-$root/target}/valkey
 
-# Prints the first folder that has a server: PATH, then Homebrew's.
-find_server() {
-  local found bin
-  if found=$(command -v valkey-server || command -v redis-server); then
-    dirname "$found"
-    return 0
-  fi
-  for bin in /usr/bin /opt/homebrew/bin /usr/local/bin /home/linuxbrew/.linuxbrew/bin; do
-    if [ -x "$bin/redis-server" ]; then
-      printf '%s\n' "$bin"
-      return 0
-    fi
-  done
-  return 1
+# Prints the folder of a program, and ends the script if there is one.
+exit_if_found() {
+  local found
+  found=$(PATH="$PATH:$environment/bin:/opt/homebrew/bin:/usr/local/bin:/home/linuxbrew/.linuxbrew/bin" command -v "$1") || return 0
+  dirname "$found"
+  exit 0
 }
 
-if find_server; then exit 0; fi
-if [ "${1:-}" = --find-only ]; then exit 1; fi
+exit_if_found valkey-server
+say "Valkey is not installed; installing it."
+if command -v micromamba >/dev/null; then
+  micromamba create --quiet --yes --prefix "$environment" --channel conda-forge valkey-server >&2 || true
+  exit_if_found valkey-server
+fi
+install_package valkey-server valkey valkey || true
+exit_if_found valkey-server
 
-say "Redis is not installed; installing it."
-if install_package redis-server redis redis && find_server; then exit 0; fi
+say "Valkey cannot be installed here, so Redis stands in."
+exit_if_found redis-server
+install_package redis-server redis redis || true
+exit_if_found redis-server
 
-say "Could not install Redis. Install redis-server (7 or later) and run this again:"
-say "  Debian, Ubuntu   apt-get install redis-server"
-say "  Fedora           dnf install redis"
-say "  macOS            brew install redis"
+say "Could not install Valkey or Redis. Put valkey-server or redis-server (7 or later) on the PATH, and run this again."
 exit 1
