@@ -96,7 +96,7 @@ SIDE_BY_SIDE = env -u CARGO "$(TARGET)/release/side-by-side"
 bench: ## Measure earlybird beside PostgreSQL and Valkey (installed if missing); OLD=03a1bfe4 adds that release, RECORD=1 updates the page
 	$(if $(OLD),[[ -e $(OLD_WORKTREE) ]] || git worktree add --force --detach $(OLD_WORKTREE) $(OLD))
 	$(if $(OLD),cd $(OLD_WORKTREE) && $(CARGO) build --locked --release --target-dir target -p earlybird -p earlybird-benches --bin earlybird --bin side-by-side)
-	$(CARGO) build $(BENCHMARKS) --bin earlybird --bin side-by-side --bin toss-sim
+	$(CARGO) build $(BENCHMARKS) --bin earlybird --bin side-by-side --bin counted-node --bin toss-sim
 	$(CARGO) build --locked --release -p earlybird-engine --example memory
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; cd sdk/typescript && npm ci --silent && npm run --silent build
 	@scripts/ensure-program.sh wrk

@@ -11,14 +11,15 @@ use futures::{StreamExt as _, TryStreamExt as _};
 use crate::house;
 use crate::load::{Commands, send_all};
 use crate::peers::cluster::Cluster;
+use crate::peers::earlybird::build_program;
 use crate::row::{Figure, Goal, Row};
 use crate::usage;
 use crate::world::World;
 
 /// Seats of each: what a performance costs while it is active.
 const SEATS: u32 = 500;
-/// Performances that are sold from at a time. As few as these are active at once, so that what the allocator keeps for
-/// later does not grow with the number of all.
+/// Performances that are sold from at a time. As few as these are active at once, so that the node's tables do not grow with
+/// the number of all.
 const BATCH: usize = 500;
 /// Batches before the count begins: what a node has once, it has then.
 const BATCHES_BEFORE: usize = 6;
@@ -27,7 +28,7 @@ const MADE_AT_ONCE: usize = 32;
 const RESTS_SOON: [(&str, &str); 1] = [("EARLYBIRD_SHARD__PASSIVATE_AFTER", "1s")];
 const REST_TIMEOUT: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(200);
-/// The allocator gives memory back, and connections end, after a while.
+/// Closed performances are dropped, and connections end, after a while.
 const SETTLE: Duration = Duration::from_secs(5);
 const IDLE: Duration = Duration::from_secs(10);
 const MEMORY_BYTES_MAX: f64 = 200.0;
@@ -36,7 +37,8 @@ const BUSY_MS_A_SECOND_MAX: f64 = 20.0;
 
 pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
     let batches = if world.quick { 4 } else { 20 };
-    let cluster = world.cluster(3, &RESTS_SOON).await?;
+    let program = tokio::task::spawn_blocking(|| build_program("earlybird-benches", "--bin", "counted-node"));
+    let cluster = world.cluster_of(&program.await??, 3, &RESTS_SOON).await?;
     cluster.wait_until_shared_out().await?;
     let venue = house::import(&cluster.node(0).dialer, "hall", SEATS).await?;
     for batch in 0..BATCHES_BEFORE {
@@ -105,10 +107,12 @@ async fn at_rest(cluster: &Cluster) -> anyhow::Result<()> {
     }
 }
 
-/// What all nodes have together, a while after everything has come to rest.
+/// The live allocations of all nodes together, a while after everything has come to rest.
 async fn memory_bytes(cluster: &Cluster) -> anyhow::Result<u64> {
     tokio::time::sleep(SETTLE).await;
-    cluster.nodes().map(|node| usage::memory_bytes(node.id())).sum()
+    let read =
+        |node: u32| Ok(std::fs::read_to_string(format!("/proc/{node}/cwd/heap-bytes"))?.parse::<u64>()?);
+    cluster.nodes().map(|node| read(node.id())).sum()
 }
 
 /// What the busiest node takes of a core, while nobody asks for anything.
