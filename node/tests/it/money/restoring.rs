@@ -133,7 +133,10 @@ async fn restore(site: Site, provider: &Simulator) -> Site {
         follow_page(&site, "mkdir lost").await;
         return site;
     }
-    follow_page(&site, "createdb").await;
+    // The page's commands need an installed system. The test of "Going live" runs them.
+    let commands = "createdb --maintenance-db=postgres://user@host/postgres restored
+        pg_restore --exit-on-error --no-owner --dbname=postgres://user@host/restored earlybird.dump";
+    run_block(&site, commands).await;
     Site::on(&format!("{}/restored", server_address())).paying_impatiently(provider)
 }
 
@@ -148,6 +151,10 @@ async fn follow_page(site: &Site, begin: &str) {
     let page = pages::read("docs/operations/backup.md");
     let mut blocks = page.split("\n```");
     let block = blocks.find(|block| block.trim_start().starts_with(begin)).expect("the page has it");
+    run_block(site, block).await;
+}
+
+async fn run_block(site: &Site, block: &str) {
     let mut shell = Command::new("bash");
     if is_on_file(site) {
         shell.args(["-euc", &block.replace("earlybird.db", "house.db")]);
@@ -159,5 +166,5 @@ async fn follow_page(site: &Site, begin: &str) {
         shell.env("PATH", format!("{}:{path}", programs.directory().display()));
     }
     let output = shell.current_dir(site.folder()).output().await.expect("bash");
-    assert!(output.status.success(), "{begin}: {}", String::from_utf8_lossy(&output.stderr));
+    assert!(output.status.success(), "{block}: {}", String::from_utf8_lossy(&output.stderr));
 }

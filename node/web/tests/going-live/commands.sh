@@ -16,13 +16,18 @@ apt() {
   pg_createcluster --start --datadir /run/database/main "$(find /usr/lib/postgresql -maxdepth 1 -printf '%P\n' | sort -V | tail -1)" main
 }
 
-# Starts each named unit's command as the unit's user.
+# Starts each named unit's command as the unit's user, or stops it. The command locks its process id's file while it runs.
 systemctl() {
   local name unit command
   for name in "$@"; do
     unit=/lib/systemd/system/$name.service
     [[ -e $unit ]] || continue
+    if [[ $1 == stop ]]; then
+      kill "$(<"/run/$name.pid")"
+      flock "/run/$name.pid" true
+      continue
+    fi
     read -ra command < <(sed -n 's/^ExecStart=//p' "$unit")
-    (cd / && exec runuser -u "$(sed -n 's/^User=//p' "$unit")" -- "${command[@]}") >"/var/log/$name.log" 2>&1 &
+    (cd / && exec 9>"/run/$name.pid" && flock 9 && echo "$BASHPID" >&9 && exec runuser -u "$(sed -n 's/^User=//p' "$unit")" -- "${command[@]}") >"/var/log/$name.log" 2>&1 &
   done
 }

@@ -97,6 +97,21 @@ async function buyTicket(browser, inbox) {
   return execFileSync("zbarimg", ["--quiet", "--raw", "-Sdisable", "-Sqrcode.enable", "ticket.png"], { encoding: "utf8" }).trim();
 }
 
+/** Runs the commands of backup.md. The next daily backup must be of the restored database. */
+async function restore() {
+  const page = readFileSync(new URL("../../../../docs/operations/backup.md", import.meta.url), "utf8");
+  const anHourAgo = new Date(Date.now() - 3_600_000).toISOString();
+  const findBlock = text => page.split(/^```(?:sh)?\n/m).find(block => block.includes(text)).replace("earlybird-1.dump", "earlybird-?.dump").replace("2026-12-17T20:00:00Z", anHourAgo);
+  run(findBlock("pg_restore"));
+  run(findBlock("first_number ="));
+  await eventually("reconciliation", () => /0 repaired, 0 left/.test(attempt(findBlock("earlybird reconcile")).text));
+  assert.match(run(findBlock("psql lost")), /ctoken_.* REFUNDED .* buyer@example.com/);
+  run("earlybirdctl --token-file operator.key contacts update after-the-restore --name Ann");
+  run(backUp);
+  run("cat /var/backups/earlybird-?.dump | pg_restore --file restored.sql");
+  assert.match(readFileSync("restored.sql", "utf8"), /after-the-restore/);
+}
+
 async function followPage() {
   assert.equal(blocks.length, 8);
   const { inbox, provider } = await setUp();
@@ -122,8 +137,7 @@ async function followPage() {
   assert.deepEqual([totals.captured_amount, totals.refunded_amount], [90_000, 90_000]);
 
   run(backUp);
-  run("sudo -u postgres createdb restored; cat /var/backups/earlybird-?.dump | sudo -u postgres pg_restore --exit-on-error --dbname restored");
-  assert.match(run("sudo -u postgres psql --no-align --tuples-only restored -c 'SELECT state FROM orders'"), /^refunded$/im);
+  await restore();
 }
 
 try {
