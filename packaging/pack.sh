@@ -26,9 +26,15 @@ stage_shared_files() {
   install -D -m 644 -t "$prefix/share/earlybird/mail" node/mail/texts/*
   install -D -m 644 -t "$prefix/share/earlybird/proto/earlybird/v1" proto/earlybird/v1/*.proto
   install -D -m 644 -t "$prefix/share/earlybird/proto/google/rpc" proto/google/rpc/*.proto
-  install -D -m 644 -t "$prefix/share/earlybird/venues" venues/{arena.json,club.json,carmen.toml,refunds-korea.json}
+  install -D -m 644 -t "$prefix/share/earlybird/venues" venues/{{arena,club,theatre,pop-hall}.json,*.toml,refunds-korea*.json}
   install -D -m 644 -t "$prefix/share/doc/earlybird" README.md "$work"/notices/*
+  install -D -m 644 -t "$prefix/share/earlybird/additions" persistence/migrations/postgres/additions/*
   cp -R --no-preserve=mode docs "$prefix/share/doc/earlybird"
+  # The manual's links to the files above lead to their installed places.
+  local link='s#\]\(((\.\./)+)' shared='#](\1../../earlybird/'
+  find "$prefix/share/doc/earlybird/docs" -name '*.md' -exec sed -E -i \
+    -e "$link(proto|node|node/shop|persistence/migrations/postgres)/(openapi\.json|\w+\.example\.toml|additions)$shared\4#g" \
+    -e "${link}node/(shop|mail)/(texts/|templates)$shared\3/#g" -e "$link(proto/earlybird|venues)/$shared\3/#g" {} +
 }
 
 pack_tarball() {

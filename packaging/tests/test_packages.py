@@ -157,6 +157,11 @@ class PackageChecks:
         self.assertEqual(re.findall(r"(?m)^(?:--- )?(proptest|cc|windows-sys|playwright-core) \d", notices), [])
         self.assertIn("Rust Standard Library", (documents / "THIRD-PARTY-NOTICES-rust.html").read_text())
 
+    def test_manual_links_to_the_installed_files(self):
+        for page in (self.prefix / "share/doc/earlybird/docs").glob("[ao]*/*.md"):
+            for link in re.findall(r"\]\((\.\./[^)#]*(?:\.proto|\.toml|openapi\.json|additions))\)", page.read_text()):
+                self.assertTrue((page.parent / link).exists(), f"{page.name}: {link}")
+
     def test_protos_come_with_their_imports(self):
         protos = self.prefix / "share/earlybird/proto"
         lines = [line for path in protos.rglob("*.proto") for line in path.read_text().splitlines()]
