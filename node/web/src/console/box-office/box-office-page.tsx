@@ -3,7 +3,7 @@
 import "./box-office.css";
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { type Order, Order_State } from "../../../api/earlybird/v1/orders_pb.js";
+import type { Order } from "../../../api/earlybird/v1/orders_pb.js";
 import { caller } from "../api/caller";
 import type { ShowingDate } from "../api/queries";
 import { navigate, type PageProps } from "../frame/route";
@@ -12,13 +12,11 @@ import { type LiveSale, useLiveSale } from "../live/live-sale";
 import { byPrice } from "../live/looks";
 import { OrderList } from "../orders/order-list";
 import { OrderPanel } from "../orders/order-panel";
+import { isPaid } from "../orders/order-state";
 import { shorten } from "../text/format";
-import { words as shared } from "../text/words";
-import { Button } from "../ui/button";
-import { DateChooser } from "../ui/date-chooser";
+import { Button, CloseButton } from "../ui/button";
 import { DatePage } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
-import { Page } from "../ui/page";
 import { Allotments } from "./allotments";
 import { pressSeat, readAllotment } from "./choice";
 import { CounterPanel } from "./counter";
@@ -39,15 +37,13 @@ function OpenOrder({ counter, number }: { counter: Counter; number: string }): J
     focusMain();
   };
   const offerExchange = (order: Order): JSX.Element | false =>
-    [Order_State.PAID, Order_State.PARTIALLY_REFUNDED].includes(order.state) &&
+    isPaid(order) &&
     !date.performance.cancellation && (
       <Button onPress={() => counter.beginExchange(order) && navigate(addressOf(date))}>{words.exchange}</Button>
     );
   return (
     <section class="counter-order" aria-label={words.order} tabIndex={-1} ref={root}>
-      <Button kind="close" aria-label={shared.close} onPress={close}>
-        ×
-      </Button>
+      <CloseButton aria-label={words.close} onPress={close} />
       <OrderPanel name={`${date.performance.name}/orders/${number}`} date={date} extra={offerExchange} />
     </section>
   );
@@ -98,9 +94,3 @@ export function BoxOfficePage({ params: { id }, query }: PageProps): JSX.Element
     </DatePage>
   );
 }
-
-export const BoxOfficeDates = (): JSX.Element => (
-  <Page title={shared.boxOffice}>
-    <DateChooser suffix="/box-office" />
-  </Page>
-);

@@ -3,14 +3,18 @@
 import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
-import { readPages } from "../../element/api";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
+import { findContact } from "../api/queries";
+import { readList } from "../api/reads";
+import { groupBy } from "../groups";
+import { joinFacts } from "../text/format";
 import { Button } from "../ui/button";
-import { Field } from "../ui/fields";
-import type { Form } from "../ui/form";
+import { EmailField, Field, LineField } from "../ui/fields";
+import { bindFields, type Form } from "../ui/form";
 import { Loaded } from "../ui/loaded";
+import { Status } from "../ui/notices";
 import { BLANK, type Values } from "./counter-state";
 import { focusMain, onEnter } from "./focus";
 import type { Contact } from "./requests";
@@ -21,23 +25,17 @@ const TYPED_CHARS_MIN = 2;
 
 type Customer = Contact & { buyerId: string };
 
-const describe = ({ name, email, phone }: Contact): string => [name, email, phone].filter(Boolean).join(" · ");
+const describe = ({ name, email, phone }: Contact): string => joinFacts([name, email, phone]);
 
 async function findCustomers(text: string, signal: AbortSignal): Promise<Customer[]> {
-  const contacts = await readPages(
-    pageToken => api.contacts.searchContacts({ text, pageToken }, { signal }),
-    page => page.contacts,
-    MATCHES_MAX,
-  );
-  const keyOf = ({ buyerId, email }: Customer): string => `${buyerId} ${email}`;
-  const people = [...new Set(contacts.map(keyOf))].slice(0, MATCHES_MAX);
+  const contacts = await readList(api.contacts.searchContacts, { text }, "contacts", { wanted: MATCHES_MAX, signal });
+  const people = groupBy(contacts, ({ buyerId, email }) => `${buyerId} ${email}`).slice(0, MATCHES_MAX);
   const customers = await Promise.all(
-    people.map(async key => {
-      const rows = contacts.filter(row => keyOf(row) === key);
+    people.map(async rows => {
       const own = rows.find(row => !row.orderContact);
       const { buyerId, name, phone, email } = own?.name ? own : (rows.find(row => row.name) ?? rows[0]);
       // An order may be a gift. Its recipient must not join the account of the payer.
-      const account = own ?? (await unless(api.contacts.getContact({ buyerId }, { signal }), "CONTACT_NOT_FOUND"));
+      const account = own ?? (await findContact(buyerId, signal));
       return { name, phone, email, buyerId: account?.email === email ? buyerId : "" };
     }),
   );
@@ -83,11 +81,10 @@ export function KnownCustomer({ form }: { form: Form<Values> }): JSX.Element {
   const toMatches = onEnter(() => root.current?.querySelector("button")?.focus());
   return (
     <div class="stack" ref={root}>
-      <Field
+      <LineField
         form={form}
         name="search"
         type="search"
-        maxLength={200}
         label={words.knownCustomer}
         placeholder={words.knownHint}
         onKeyDown={text ? toMatches : undefined}
@@ -101,11 +98,7 @@ export function KnownCustomer({ form }: { form: Form<Values> }): JSX.Element {
                   {nameOf(customer)}
                 </Button>
               ))}
-              {!customers.length && (
-                <p class="hint" role="status">
-                  {words.noCustomers}
-                </p>
-              )}
+              {!customers.length && <Status class="hint">{words.noCustomers}</Status>}
             </div>
           )}
         </Loaded>
@@ -115,27 +108,12 @@ export function KnownCustomer({ form }: { form: Form<Values> }): JSX.Element {
 }
 
 export function ContactFields({ form, needsName }: { form: Form<Values>; needsName?: boolean }): JSX.Element {
+  const bind = bindFields(form, "contact");
   return (
     <>
-      <Field
-        form={form}
-        name="name"
-        label={words.name}
-        dir="auto"
-        maxLength={200}
-        required={needsName}
-        refusals="contact.name"
-      />
-      <Field form={form} name="phone" label={words.phone} type="tel" maxLength={40} refusals="contact.phone" />
-      <Field
-        form={form}
-        name="email"
-        label={words.email}
-        inputMode="email"
-        maxLength={254}
-        spellcheck={false}
-        refusals="contact.email"
-      />
+      <LineField {...bind("name")} label={words.name} dir="auto" required={needsName} />
+      <Field {...bind("phone")} label={words.phone} type="tel" maxLength={40} />
+      <EmailField {...bind("email")} label={words.email} spellcheck={false} />
     </>
   );
 }

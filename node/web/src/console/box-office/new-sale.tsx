@@ -4,10 +4,9 @@ import type { JSX } from "preact";
 import { toLocal, toMs } from "../../time";
 import { caller } from "../api/caller";
 import { DAY_MS, type ShowingDate } from "../api/queries";
-import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
-import { Field, TimeField } from "../ui/fields";
+import { LineField, TimeField } from "../ui/fields";
 import { askForSeats, readWanted } from "./choice";
 import { type Counter, readCustomer } from "./counter-state";
 import { ContactFields, KnownCustomer } from "./customer-fields";
@@ -49,7 +48,7 @@ export function NewSale({ counter, purpose }: { counter: Counter; purpose: Purpo
         {caller.isAdmin && <Button onPress={turnTo("give")}>{words.complimentary}</Button>}
       </>
     ) : (
-      <Button onPress={turnTo("choose")}>{shared.back}</Button>
+      <Button onPress={turnTo("choose")}>{words.back}</Button>
     );
   return (
     <div class="stack" ref={root}>
@@ -70,7 +69,7 @@ export function NewSale({ counter, purpose }: { counter: Counter; purpose: Purpo
             {purpose === "reserve" ? (
               <TimeField form={form} name="until" label={words.reserveUntil} required refusals="expire_time" />
             ) : (
-              <Field form={form} name="note" label={words.note} maxLength={200} refusals="note" />
+              <LineField form={form} name="note" label={words.note} refusals="note" />
             )}
           </div>
         )}

@@ -1,18 +1,18 @@
 // The telephone reservations of a date.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { LongHold } from "../../../api/earlybird/v1/box_office_pb.js";
-import { readPages } from "../../element/api";
 import { toSearchKey } from "../../names";
 import { api } from "../api/client";
 import { PAGE } from "../api/queries";
-import { clock, count } from "../text/format";
+import { useList } from "../api/reads";
+import { clock, count, joinFacts } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Loaded } from "../ui/loaded";
 import { Section } from "../ui/page";
+import { FilterField } from "../ui/search";
 import type { Counter } from "./counter-state";
 import { words } from "./words";
 
@@ -30,9 +30,7 @@ function Reservation({ counter, reservation }: { counter: Counter; reservation: 
       <p>
         <b dir="auto">{customer}</b>
         <span>{counter.live.hallData.nameSeats(hold?.seats ?? [])}</span>
-        <span>
-          {[buyerPhone, words.reserved(clock(hold?.expireTime, counter.date.timeZone))].filter(Boolean).join(" · ")}
-        </span>
+        <span>{joinFacts([buyerPhone, words.reserved(clock(hold?.expireTime, counter.date.timeZone))])}</span>
       </p>
       <div class="acts">
         <Button aria-label={`${words.takePayment}: ${customer}`} onPress={() => counter.beginPayment(reservation)}>
@@ -52,13 +50,7 @@ function Reservation({ counter, reservation }: { counter: Counter; reservation: 
 export function Reservations({ counter }: { counter: Counter }): JSX.Element | null {
   const parent = counter.date.performance.name;
   const [text, setText] = useState("");
-  const query = useQuery({
-    queryKey: ["till-reservations", parent],
-    queryFn: () =>
-      readPages(
-        pageToken => api.boxOffice.listLongHolds({ parent, pageSize: PAGE, pageToken }),
-        page => page.longHolds,
-      ),
+  const query = useList(api.boxOffice.listLongHolds, { parent, pageSize: PAGE }, "longHolds", {
     refetchInterval: REFRESH_MS,
   });
   const all = query.data ?? [];
@@ -68,13 +60,7 @@ export function Reservations({ counter }: { counter: Counter }): JSX.Element | n
   if (!all.length && !query.error) return null;
   return (
     <Section title={words.reservations(count(all.length))}>
-      <input
-        type="search"
-        aria-label={words.findReservation}
-        placeholder={words.findReservation}
-        value={text}
-        onInput={event => setText(event.currentTarget.value)}
-      />
+      <FilterField label={words.findReservation} value={text} onText={setText} />
       <Loaded query={query}>
         {() => (
           <ul class="rows">

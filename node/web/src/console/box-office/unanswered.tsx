@@ -4,9 +4,9 @@ import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { caller } from "../api/caller";
 import { shorten } from "../text/format";
-import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
+import { Alert } from "../ui/notices";
 import type { Counter } from "./counter-state";
 import { describeRequest } from "./requests";
 import { words } from "./words";
@@ -30,13 +30,11 @@ export function Unanswered({ counter: { till, startOver } }: { counter: Counter 
       {!isOwn && <p>{words.begunBy(shorten(sender))}</p>}
       {isTooOld ? (
         <>
-          <p class="danger" role="alert">
-            {words.tooOld}
-          </p>
+          <Alert>{words.tooOld}</Alert>
           <Button onPress={dismiss}>{words.dismiss}</Button>
         </>
       ) : isOwn ? (
-        <Action label={shared.retry} kind="main" run={till.resend} />
+        <Action label={words.retry} kind="main" run={till.resend} />
       ) : (
         <>
           <p>{words.askAdopt}</p>

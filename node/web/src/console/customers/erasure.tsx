@@ -1,21 +1,23 @@
 // Erases a customer, and lists the customers who have asked for it.
 
-import { useInfiniteQuery, useQuery } from "@tanstack/preact-query";
+import { useInfiniteQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { ErasureRequest } from "../../../api/earlybird/v1/contacts_pb.js";
 import { Job_State } from "../../../api/earlybird/v1/jobs_pb.js";
 import { sleep } from "../../element/api";
 import { api } from "../api/client";
 import { Refusal, toSentence } from "../api/problem";
-import { useTimeZones } from "../api/queries";
+import { fetchDate, useTimeZones } from "../api/queries";
+import { useRead } from "../api/reads";
 import { navigate } from "../frame/route";
 import { date } from "../text/format";
-import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
+import { nameShowing } from "../ui/date-page";
+import { LoadedList } from "../ui/list";
 import { Loaded } from "../ui/loaded";
 import { Section } from "../ui/page";
-import { fetchDate, nameDate, type Person, readPerson } from "./customer";
+import { type Person, readPerson } from "./customer";
 import { customerPath } from "./matches";
 import { words } from "./words";
 
@@ -27,9 +29,9 @@ const PAGE_SIZE = 10;
 export async function explainFailure(error: string): Promise<string> {
   if (error.startsWith("ballots/")) return words.blockedByBallot;
   const ids = /^(.+): the buyer has a ticket/.exec(error)?.[1].split(", ");
-  if (!ids) return error ? shared.refused(toSentence(error)) : words.erasureStopped;
+  if (!ids) return error ? words.refused(toSentence(error)) : words.erasureStopped;
   const dates = await Promise.all(ids.map(id => fetchDate(`performances/${id}`)));
-  return words.blockedByDates(dates.map(nameDate).join("; "));
+  return words.blockedByDates(dates.map(nameShowing).join("; "));
 }
 
 /** Resolves to false if the job takes longer than a person waits. */
@@ -65,7 +67,7 @@ export function Erase({ person: { buyerId, title } }: { person: Person }): JSX.E
 }
 
 function RequestLine({ request: { buyerId, createTime } }: { request: ErasureRequest }): JSX.Element {
-  const query = useQuery({ queryKey: ["person", buyerId], queryFn: () => readPerson(buyerId) });
+  const query = useRead(readPerson, buyerId);
   const [timeZone = ""] = useTimeZones();
   return (
     <li>
@@ -101,20 +103,10 @@ export function ErasureRequests(): JSX.Element {
   });
   return (
     <Section title={words.requests}>
-      <Loaded query={query}>
-        {requests =>
-          requests.length ? (
-            <ul class="rows">
-              {requests.map(request => (
-                <RequestLine key={request.buyerId} request={request} />
-              ))}
-            </ul>
-          ) : (
-            <p class="empty">{words.noRequests}</p>
-          )
-        }
-      </Loaded>
-      {query.hasNextPage && <Button onPress={() => void query.fetchNextPage()}>{shared.more}</Button>}
+      <LoadedList query={query} empty={words.noRequests}>
+        {request => <RequestLine key={request.buyerId} request={request} />}
+      </LoadedList>
+      {query.hasNextPage && <Button onPress={() => void query.fetchNextPage()}>{words.more}</Button>}
     </Section>
   );
 }

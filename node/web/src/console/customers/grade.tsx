@@ -1,7 +1,7 @@
 // A member's grade. The API changes it only by an import, so the console imports one member.
 
 import type { DescMethodServerStreaming } from "@bufbuild/protobuf";
-import { type UseQueryResult, useQuery } from "@tanstack/preact-query";
+import type { UseQueryResult } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import {
   type ImportMembersRequestSchema,
@@ -12,7 +12,7 @@ import {
 import { caller } from "../api/caller";
 import { api, transport } from "../api/client";
 import { toSentence, unless } from "../api/problem";
-import { words as shared } from "../text/words";
+import { useRead } from "../api/reads";
 import { Action } from "../ui/action";
 import { Field } from "../ui/fields";
 import { useForm } from "../ui/form";
@@ -28,7 +28,7 @@ const readMember = (memberId: string): Promise<Member | null> =>
   unless(api.members.getMember({ memberId }), "MEMBER_NOT_FOUND");
 
 export const useMember = (memberId: string): UseQueryResult<Member | null> =>
-  useQuery({ queryKey: ["member", memberId], queryFn: () => readMember(memberId), enabled: caller.isAdmin });
+  useRead(readMember, memberId, { enabled: caller.isAdmin });
 
 /** Resolves to what is wrong with the grade; empty if it is stored. */
 async function storeGrade(memberId: string, grade: string): Promise<string> {
@@ -47,10 +47,10 @@ export function ChangeGrade({ buyerId }: { buyerId: string }): JSX.Element {
   const form = useForm(`grade ${buyerId}`, { grade: useMember(buyerId).data?.grade ?? "" });
   const run = async (): Promise<void> => {
     const fault = await storeGrade(buyerId, form.text("grade"));
-    if (fault) form.refuse("grade", shared.refused(toSentence(fault)));
+    if (fault) form.refuse("grade", words.refused(toSentence(fault)));
   };
   return (
-    <Action opener={words.changeGrade} label={shared.save} form={form} run={run} done={shared.saved}>
+    <Action opener={words.changeGrade} label={words.save} form={form} run={run} done={words.saved}>
       <Field form={form} name="grade" label={words.grade} hint={words.gradeNote} />
     </Action>
   );

@@ -1,6 +1,5 @@
 // The door of one date: left the counts, check-in by hand and conflicts, right the scanners and the latest scans.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { DoorStatus } from "../../../api/earlybird/v1/check_ins_pb.js";
 import { IssuedTicket_Presence as Presence } from "../../../api/earlybird/v1/tickets_pb.js";
@@ -8,15 +7,15 @@ import { toMs } from "../../time";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import type { ShowingDate } from "../api/queries";
+import { useRead } from "../api/reads";
 import type { PageProps } from "../frame/route";
 import { useHall } from "../live/hall-data";
 import { count } from "../text/format";
-import { words } from "../text/words";
 import { Action } from "../ui/action";
-import { DateChooser } from "../ui/date-chooser";
 import { DatePage } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
-import { Page, Section } from "../ui/page";
+import { Section } from "../ui/page";
+import { Bar } from "../ui/seat-states";
 import { type Door, PRESENCE_COLORS, REFRESH_MS } from "./door";
 import { DoorDesk } from "./door-desk";
 import { downloadDoorList } from "./door-list";
@@ -25,12 +24,6 @@ import { ScanList } from "./scan-list";
 import { ScannerList } from "./scanner-list";
 import { doorWords as text } from "./words";
 import "./door.css";
-
-export const DoorChooser = (): JSX.Element => (
-  <Page title={words.door}>
-    <DateChooser suffix="/door" />
-  </Page>
-);
 
 export const DoorPage = ({ params }: PageProps): JSX.Element => (
   <DatePage id={params.id} tab="/door">
@@ -41,11 +34,7 @@ export const DoorPage = ({ params }: PageProps): JSX.Element => (
 function DoorOfDate({ date }: { date: ShowingDate }): JSX.Element {
   const performance = date.performance.name;
   const hallQuery = useHall(date.venue.name);
-  const statusQuery = useQuery({
-    queryKey: ["door-status", performance],
-    queryFn: () => api.checkIns.getDoorStatus({ performance }),
-    refetchInterval: REFRESH_MS,
-  });
+  const statusQuery = useRead(api.checkIns.getDoorStatus, { performance }, { refetchInterval: REFRESH_MS });
   return (
     <Loaded query={hallQuery}>
       {({ hall, names }) => (
@@ -94,14 +83,7 @@ function Counts({ status: { tickets, inside, exited, peopleInside } }: { status:
       <p>
         <b>{count(inside)}</b> {text.insideOf(count(tickets))}
       </p>
-      <span class="split" aria-hidden="true">
-        {shares.map(
-          ([presence, share]) =>
-            share > 0 && (
-              <i key={presence} style={{ "--share": String(share), "--color": PRESENCE_COLORS[presence] }} />
-            ),
-        )}
-      </span>
+      <Bar shares={shares.map(([presence, share]) => [PRESENCE_COLORS[presence], share])} />
       <div class="acts">
         {shares.map(([presence, share]) => (
           <span key={presence} class="dot" style={{ "--color": PRESENCE_COLORS[presence] }}>

@@ -13,9 +13,10 @@ import { DAY_MS } from "../api/queries";
 import { day } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
-import { Choice, Field, FieldFrame, Tick } from "../ui/fields";
+import { Choice, FieldFrame, LineField, Tick } from "../ui/fields";
 import { type Form, useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
+import { Status } from "../ui/notices";
 import type { Door } from "./door";
 import { listOtherDates, PAIRING_DAYS_MAX } from "./other-dates";
 import { QrCode } from "./qr-code";
@@ -67,14 +68,13 @@ export function Pairing({ door }: { door: Door }): JSX.Element {
   return (
     <Action opener={text.pair} label={text.create} form={form} run={pair} onDone={setPaired}>
       <div class="fields">
-        <Field
+        <LineField
           form={form}
           name="name"
           label={text.name}
           refusals="scanner.display_name"
           required
           pattern=".*\S.*"
-          maxLength={200}
           placeholder={text.nameExample}
         />
         <Choice
@@ -154,9 +154,7 @@ function PairingCode({ door, scanners, dates, onClose }: Paired & { door: Door; 
     <div class={others.length ? "asked pairing dense" : "asked pairing"} tabIndex={-1} ref={root}>
       <h3>{text.pairNamed(displayName)}</h3>
       {link && <QrCode text={link} label={text.pairingCode} />}
-      <p class="connected" role="status">
-        {isConnected && text.paired}
-      </p>
+      <Status class="connected">{isConnected && text.paired}</Status>
       <p>{link ? text.pairHint : text.noLink}</p>
       <Warnings dates={dates} expireMs={toMs(expireTime)} timeZone={door.timeZone} />
       {link.startsWith("http:") && <p class="danger">{text.notHttps}</p>}

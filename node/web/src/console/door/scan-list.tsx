@@ -1,11 +1,12 @@
 // A list of scans, the latest first: all, the conflicts, or those of one seat. The last passage of a ticket can be undone.
 
-import { keepPreviousData, useQuery } from "@tanstack/preact-query";
+import { keepPreviousData } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { type RecordedScan, Scan_Direction } from "../../../api/earlybird/v1/check_ins_pb.js";
 import { api } from "../api/client";
-import { clock } from "../text/format";
+import { useRead } from "../api/reads";
+import { clock, joinFacts } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Loaded } from "../ui/loaded";
@@ -20,9 +21,7 @@ const SCANS_MAX = 5_000;
 export function ScanList({ door, ...filter }: { door: Door; conflictsOnly?: boolean; seat?: number }): JSX.Element {
   const [pageSize, setPageSize] = useState(FIRST_SCANS);
   const request = { parent: door.performance.name, pageSize, ...filter };
-  const { data, error } = useQuery({
-    queryKey: ["scans", request],
-    queryFn: () => api.checkIns.listCheckIns(request),
+  const { data, error } = useRead(api.checkIns.listCheckIns, request, {
     refetchInterval: REFRESH_MS,
     placeholderData: keepPreviousData,
   });
@@ -62,7 +61,7 @@ export function ScanList({ door, ...filter }: { door: Door; conflictsOnly?: bool
 function ScanRow({ door, scan, isLast }: { door: Door; scan: RecordedScan; isLast: boolean }): JSX.Element {
   const { id: scanId, seat, conflict, undone, direction, recordTime } = scan;
   const name = seat === undefined ? "" : door.names.name(seat);
-  const outcome = [name, nameOutcome(scan)].filter(Boolean).join(" · ");
+  const outcome = joinFacts([name, nameOutcome(scan)]);
   const ask = direction === Scan_Direction.EXIT ? text.askUndoExit : text.askUndoEntry;
   return (
     <li>
@@ -71,7 +70,7 @@ function ScanRow({ door, scan, isLast }: { door: Door; scan: RecordedScan; isLas
           {undone ? <s>{outcome}</s> : outcome} {undone && text.undone}
         </b>{" "}
         <span>{explainScan(scan, door)}</span>{" "}
-        <span>{[clock(recordTime, door.timeZone), nameSource(scan, door)].filter(Boolean).join(" · ")}</span>
+        <span>{joinFacts([clock(recordTime, door.timeZone), nameSource(scan, door)])}</span>
       </p>
       {(isLast || hasPassedOnlyOffline(scan)) && (
         <Action

@@ -3,18 +3,17 @@
 import { type JSX, render } from "preact";
 import type { Seller } from "../../../api/earlybird/v1/sellers_pb.js";
 import type { IssuedTicket } from "../../../api/earlybird/v1/tickets_pb.js";
-import { loadVenue } from "../../element/venue";
 import { isStanding } from "../../hall/standing";
 import type { Hall } from "../../hall/types";
-import { api, seatMapApi } from "../api/client";
+import { api } from "../api/client";
 import { findOrganiser } from "../api/ids";
 import { Refusal } from "../api/problem";
 import { queryClient, readDate, type ShowingDate } from "../api/queries";
-import { type HallData, keepHall } from "../live/hall-data";
-import { day, money } from "../text/format";
-import { words } from "../text/words";
+import { hallQuery } from "../live/hall-data";
+import { day, joinFacts, money } from "../text/format";
 import { Action } from "../ui/action";
-import { Button, type ButtonKind } from "../ui/button";
+import { Button } from "../ui/button";
+import { Figure } from "../ui/page";
 import { QrCode } from "./qr-code";
 import { doorWords as text } from "./words";
 import "./door.css";
@@ -27,15 +26,9 @@ interface Sheet {
 }
 
 /** Opens the valid tickets of an order, and the browser's print dialog. `order` is its name. */
-export function PrintTickets({ order, kind }: { order: string; kind?: ButtonKind }): JSX.Element {
+export function PrintTickets({ order }: { order: string }): JSX.Element {
   return (
-    <Action
-      label={text.printTickets}
-      kind={kind}
-      isRead
-      run={() => showTickets(order)}
-      onDone={isOpen => isOpen && print()}
-    />
+    <Action label={text.printTickets} isRead run={() => showTickets(order)} onDone={isOpen => isOpen && print()} />
   );
 }
 
@@ -50,10 +43,7 @@ export async function showTickets(order: string, seat?: number): Promise<boolean
   ]);
   const tickets = listed.tickets.filter(ticket => seat === undefined || ticket.seat === seat);
   if (!tickets.length) throw new Refusal(text.noTickets);
-  const venue = date.venue.name;
-  const { hall } =
-    queryClient.getQueryData<HallData>(["hall-data", venue]) ??
-    keepHall(venue, (await loadVenue(seatMapApi, venue, null)).hall);
+  const { hall } = await queryClient.fetchQuery(hallQuery(date.venue.name));
   if (location.hash !== page || document.querySelector(".ticket-sheet")) return false;
   openSheet({ date, hall, seller, tickets });
   return true;
@@ -90,7 +80,7 @@ function openSheet(sheet: Sheet): void {
           {text.print}
         </Button>
         <Button data-focus onPress={close}>
-          {words.close}
+          {text.close}
         </Button>
       </div>
       {sheet.tickets.map(ticket => (
@@ -125,20 +115,15 @@ function Ticket({
           <b>{seller.displayName}</b>
         </p>
         <h2>{performance.displayName}</h2>
-        <p>{[day(performance.startTime, timeZone), venue.displayName].filter(Boolean).join(" · ")}</p>
+        <p>{joinFacts([day(performance.startTime, timeZone), venue.displayName])}</p>
         <dl>
           {place.map(([name, value]) => (
-            <div key={name}>
-              <dt>{name}</dt>
-              <dd>{value}</dd>
-            </div>
+            <Figure key={name} name={name}>
+              {value}
+            </Figure>
           ))}
         </dl>
-        <p>
-          {[ticketType, money(paidMinor, performance.currencyCode), buyerName, bookingReference]
-            .filter(Boolean)
-            .join(" · ")}
-        </p>
+        <p>{joinFacts([ticketType, money(paidMinor, performance.currencyCode), buyerName, bookingReference])}</p>
       </div>
       <QrCode text={code} label={text.codeOf(place.map(([, value]) => value).join(" "))} />
     </article>

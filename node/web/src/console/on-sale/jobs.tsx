@@ -6,13 +6,14 @@ import { type Job, Job_State as State } from "../../../api/earlybird/v1/jobs_pb.
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { readDate, type ShowingDate, useTimeZones } from "../api/queries";
+import { useRead } from "../api/reads";
 import { readPerson } from "../customers/customer";
 import { explainFailure } from "../customers/erasure";
 import { customerPath } from "../customers/matches";
 import { isErased } from "../orders/order-state";
 import { clock, count, shorten } from "../text/format";
 import { Action } from "../ui/action";
-import { nameStart } from "../ui/date-page";
+import { nameShowing } from "../ui/date-page";
 import { words } from "./job-words";
 
 const REFUNDS = "performance-cancellation";
@@ -29,7 +30,7 @@ export const refunds = (job: Job, performance: string): boolean =>
 
 /** A job holds only the id of its date. `JobName` reads the date itself. */
 export function nameJob(job: Job, date?: ShowingDate): string {
-  if (date && job.kind === REFUNDS) return words.refundsOf(`${date.performance.displayName}, ${nameStart(date)}`);
+  if (date && job.kind === REFUNDS) return words.refundsOf(nameShowing(date));
   return job.kind === "birthday" ? words.birthdayOf(job.arguments.date) : (words.kinds[job.kind] ?? job.kind);
 }
 
@@ -73,11 +74,7 @@ function explainError({ kind, error }: Job): string {
 }
 
 function ErasureError({ error }: { error: string }): JSX.Element {
-  const query = useQuery({
-    queryKey: ["erasure-error", error],
-    queryFn: () => explainFailure(error),
-    staleTime: 60_000,
-  });
+  const query = useRead(explainFailure, error, { staleTime: 60_000 });
   return <>{query.data ?? (query.isError && error)}</>;
 }
 

@@ -1,13 +1,14 @@
 // The address of one order, and its correction.
 
-import { type UseQueryResult, useQuery } from "@tanstack/preact-query";
+import type { UseQueryResult } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { OrderContact } from "../../../api/earlybird/v1/contact_details_pb.js";
 import { api } from "../api/client";
-import { words as shared } from "../text/words";
+import { useRead } from "../api/reads";
+import { joinFacts } from "../text/format";
 import { Action } from "../ui/action";
 import { Field, Tick } from "../ui/fields";
-import { type Form, useForm } from "../ui/form";
+import { bindFields, type Form, useForm } from "../ui/form";
 import { Badge } from "../ui/page";
 import { words } from "./words";
 
@@ -31,27 +32,19 @@ export const readDetails = (form: Form<Details>): Details => ({
   phone: form.text("phone"),
 });
 
-export const ContactFields = ({ form }: { form: Form<Details> }): JSX.Element => (
-  <div class="fields">
-    <Field
-      form={form}
-      name="email"
-      label={words.email}
-      refusals="contact.email email"
-      inputMode="email"
-      spellcheck={false}
-    />
-    <Field form={form} name="name" label={words.name} refusals="contact.name" />
-    <Field form={form} name="phone" label={words.phone} refusals="contact.phone phone" type="tel" />
-  </div>
-);
+export function ContactFields({ form }: { form: Form<Details> }): JSX.Element {
+  const bind = bindFields(form, "contact");
+  return (
+    <div class="fields">
+      <Field {...bind("email", "email")} label={words.email} inputMode="email" spellcheck={false} />
+      <Field {...bind("name")} label={words.name} />
+      <Field {...bind("phone", "phone")} label={words.phone} type="tel" />
+    </div>
+  );
+}
 
 export const useOrderContact = (name: string): UseQueryResult<OrderContact> =>
-  useQuery({
-    queryKey: ["order-contact", name],
-    queryFn: () => api.orderContacts.getOrderContact({ name }),
-    refetchInterval: REFRESH_MS,
-  });
+  useRead(api.orderContacts.getOrderContact, { name }, { refetchInterval: REFRESH_MS });
 
 export function OrderAddress({ name, contact }: { name: string; contact: OrderContact }): JSX.Element {
   const { email, phone } = pickDetails(contact.details);
@@ -67,15 +60,15 @@ export function OrderAddress({ name, contact }: { name: string; contact: OrderCo
   return (
     <div class="acts order-address">
       <p>
-        {[email || words.noAddress, phone].filter(Boolean).join(" · ")}{" "}
+        {joinFacts([email || words.noAddress, phone])}{" "}
         {contact.undeliverable && <Badge tone="danger">{words.undeliverable}</Badge>}
       </p>
       <Action
         opener={words.correct}
-        label={contact.mailOff ? shared.save : words.saveAndResend}
+        label={contact.mailOff ? words.save : words.saveAndResend}
         form={form}
         run={run}
-        done={contact.mailOff || !form.values.details.email ? shared.saved : words.resent}
+        done={contact.mailOff || !form.values.details.email ? words.saved : words.resent}
       >
         <ContactFields form={form.group("details")} />
         <Tick form={form} name="reissueTickets" label={words.reissue} />

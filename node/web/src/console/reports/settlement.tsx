@@ -4,14 +4,14 @@ import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import { useQuery } from "@tanstack/preact-query";
 import type { ComponentChildren, JSX } from "preact";
 import { SearchShowsRequest_Order, type Show } from "../../../api/earlybird/v1/shows_pb.js";
-import { readPages } from "../../element/api";
 import { toMs } from "../../time";
 import { api } from "../api/client";
 import { type ShowingDate, useSeller, useShowOf, useVenues } from "../api/queries";
+import { readList, useRead } from "../api/reads";
 import type { PageProps } from "../frame/route";
-import { BROWSER_ZONE, date, shorten } from "../text/format";
-import { words as common } from "../text/words";
+import { BROWSER_ZONE, date, joinFacts, shorten } from "../text/format";
 import { Action } from "../ui/action";
+import { LinkButton } from "../ui/button";
 import { DateChooser } from "../ui/date-chooser";
 import { DatePage } from "../ui/date-page";
 import { Choice, type Option } from "../ui/fields";
@@ -60,7 +60,7 @@ export const DateSettlement = ({ params }: PageProps): JSX.Element => (
   <DatePage id={params.id} tab="/settlement">
     {date => (
       <>
-        <h2 class="report-paper">{common.settlement}</h2>
+        <h2 class="report-paper">{words.settlement}</h2>
         <OneDate {...date} />
       </>
     )}
@@ -77,10 +77,7 @@ function useZoneOf(): { zoneOf?: (venue: string) => string; error: unknown } {
 
 export function ShowSettlement({ params }: PageProps): JSX.Element {
   const name = `shows/${params.id}`;
-  const { data: show, error } = useQuery({
-    queryKey: ["settled-show", name],
-    queryFn: () => api.shows.getShow({ name }),
-  });
+  const { data: show, error } = useRead(api.shows.getShow, { name });
   const { zoneOf, error: zoneError } = useZoneOf();
   const dates =
     zoneOf &&
@@ -94,8 +91,8 @@ export function ShowSettlement({ params }: PageProps): JSX.Element {
       .sort((a, b) => toMs(a.startTime) - toMs(b.startTime));
   return (
     <Page
-      title={show ? words.settlementOf(show.title) : common.settlement}
-      tools={show && <a href={`#/${name}`}>{common.allDates}</a>}
+      title={show ? words.settlementOf(show.title) : words.settlement}
+      tools={show && <a href={`#/${name}`}>{words.allDates}</a>}
     >
       <Loaded query={{ data: dates, error: error ?? zoneError }}>
         {dates => <SettlementSheet name={name} dates={dates} link={null} />}
@@ -111,16 +108,14 @@ function ShowChoice({ shows }: { shows: Show[] }): JSX.Element | null {
   const options = shows.map(
     ({ name, title, dates: [first] }): Option => [
       name,
-      [title, first && date(first.startTime, zoneOf?.(first.venue) ?? "")].filter(Boolean).join(" · "),
+      joinFacts([title, first && date(first.startTime, zoneOf?.(first.venue) ?? "")]),
     ],
   );
   return shows.length ? (
     <>
       <div class="acts report-show">
         <Choice form={form} name="show" label={words.chooseShow} options={options} />
-        <a class="button" href={`#/${form.values.show}/settlement`}>
-          {words.openSettlement}
-        </a>
+        <LinkButton href={`#/${form.values.show}/settlement`}>{words.openSettlement}</LinkButton>
       </div>
       <p class="hint">{words.orDate}</p>
     </>
@@ -128,22 +123,13 @@ function ShowChoice({ shows }: { shows: Show[] }): JSX.Element | null {
 }
 
 export function SettlementChooser(): JSX.Element {
+  const request = { fromTime: timestampFromMs(1_000), order: SearchShowsRequest_Order.NEWEST, pageSize: 100 };
   const shows = useQuery({
     queryKey: ["settled-shows"],
-    queryFn: () =>
-      readPages(
-        pageToken =>
-          api.shows.searchShows({
-            fromTime: timestampFromMs(1_000),
-            order: SearchShowsRequest_Order.NEWEST,
-            pageSize: 100,
-            pageToken,
-          }),
-        page => page.shows,
-      ),
+    queryFn: () => readList(api.shows.searchShows, request, "shows"),
   });
   return (
-    <Page title={common.settlement}>
+    <Page title={words.settlement}>
       <Loaded query={shows}>{all => <ShowChoice shows={all} />}</Loaded>
       <DateChooser suffix="/settlement" />
     </Page>

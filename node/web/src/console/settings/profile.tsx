@@ -1,16 +1,16 @@
 // The profile of the house or of an organiser, and a test mail that shows it.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { findOrganiser } from "../api/ids";
 import { Refusal } from "../api/problem";
 import { useVenues } from "../api/queries";
+import { useRead } from "../api/reads";
 import { navigate, type PageProps } from "../frame/route";
 import { language } from "../text/language";
 import { Action } from "../ui/action";
-import { Choice, Field, type Option } from "../ui/fields";
+import { Choice, EmailField, type Option } from "../ui/fields";
 import { Form, useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
 import { Page, Section } from "../ui/page";
@@ -52,15 +52,7 @@ function TestMail({ organiser }: { organiser: string }): JSX.Element {
       <Action label={words.sendTest} kind="plain" run={send} done={words.testSent} isRead>
         <p class="hint">{words.testHint}</p>
         <div class="fields">
-          <Field
-            form={form}
-            name="email"
-            label={words.sendTo}
-            refusals="email"
-            required
-            inputMode="email"
-            maxLength={254}
-          />
+          <EmailField form={form} name="email" label={words.sendTo} required />
         </div>
       </Action>
     </Section>
@@ -69,10 +61,7 @@ function TestMail({ organiser }: { organiser: string }): JSX.Element {
 
 export function Profile({ query }: PageProps): JSX.Element {
   const organiser = caller.organiser || (query.get("organiser") ?? "");
-  const profile = useQuery({
-    queryKey: ["seller-profile", organiser],
-    queryFn: () => api.catalog.getSeller({ organiser }),
-  });
+  const profile = useRead(api.catalog.getSeller, { organiser });
   return (
     <Page
       title={words.profile}

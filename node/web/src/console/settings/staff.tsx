@@ -8,11 +8,10 @@ import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { shorten } from "../text/format";
 import { language } from "../text/language";
-import { words as common } from "../text/words";
 import { Action } from "../ui/action";
-import { Field } from "../ui/fields";
+import { EmailField, LineField } from "../ui/fields";
 import { useForm } from "../ui/form";
-import { Loaded } from "../ui/loaded";
+import { Item, LoadedList } from "../ui/list";
 import { Badge, Page } from "../ui/page";
 import { AccessFields, describeAccess, Remaining, useStaff } from "./access";
 import { words } from "./words";
@@ -37,16 +36,8 @@ function Invitation(): JSX.Element {
       done={({ email }) => words.invited(email)}
     >
       <div class="fields">
-        <Field form={form} name="name" label={words.name} refusals="display_name" maxLength={200} />
-        <Field
-          form={form}
-          name="email"
-          label={common.email}
-          refusals="email STAFF_EXISTS"
-          required
-          inputMode="email"
-          maxLength={254}
-        />
+        <LineField form={form} name="name" label={words.name} refusals="display_name" />
+        <EmailField form={form} name="email" label={words.email} refusals="email STAFF_EXISTS" required />
         <AccessFields form={form} roles={["cashier", "admin"]} />
       </div>
       <p class="hint">{words.rolesHint}</p>
@@ -67,11 +58,7 @@ function AccountRow({
   const readKeys = async (): Promise<string[]> =>
     (await api.staff.listStaff({})).accounts.find(each => each.name === name)?.apiKeys ?? [];
   return (
-    <li>
-      <p>
-        <b dir="auto">{person}</b>{" "}
-        <span>{[displayName && email, describeAccess([role], organiser)].filter(Boolean).join(" · ")}</span>
-      </p>
+    <Item title={person} facts={[displayName && email, describeAccess([role], organiser)]}>
       {name === caller.subject ? (
         <Badge>{words.signedIn}</Badge>
       ) : (
@@ -90,31 +77,20 @@ function AccountRow({
           onDone={removed => onRemoved(removed.remainingAccess)}
         />
       )}
-    </li>
+    </Item>
   );
 }
 
 export function Staff(): JSX.Element {
-  const query = useStaff();
+  const { data, error } = useStaff();
   const [remaining, setRemaining] = useState<RemainingAccess>();
   return (
     <Page title={words.staff}>
       <Invitation />
       <Remaining access={remaining} />
-      <Loaded query={query}>
-        {all => {
-          const accounts = all.filter(account => !account.removeTime);
-          return accounts.length ? (
-            <ul class="rows">
-              {accounts.map(account => (
-                <AccountRow key={account.name} account={account} onRemoved={setRemaining} />
-              ))}
-            </ul>
-          ) : (
-            <p class="empty">{words.noStaff}</p>
-          );
-        }}
-      </Loaded>
+      <LoadedList query={{ data: data?.filter(account => !account.removeTime), error }} empty={words.noStaff}>
+        {account => <AccountRow key={account.name} account={account} onRemoved={setRemaining} />}
+      </LoadedList>
     </Page>
   );
 }

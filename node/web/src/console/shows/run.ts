@@ -1,12 +1,11 @@
 // A show with its dates as they are now, and how dates are put into words.
 
-import { timestampFromMs } from "@bufbuild/protobuf/wkt";
+import type { SalePhase } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
-import { readPages } from "../../element/api";
 import { toMs } from "../../time";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
-import { PAGE, readDate, type ShowingDate } from "../api/queries";
+import { listPerformances, readDate, type ShowingDate, startOf } from "../api/queries";
 import { date as nameDay, day } from "../text/format";
 import { nameStart } from "../ui/date-page";
 import { words } from "./words";
@@ -17,16 +16,10 @@ export interface Run {
   dates: ShowingDate[];
 }
 
-export const startOf = ({ performance }: ShowingDate): number => toMs(performance.startTime) || Number.MAX_SAFE_INTEGER;
-
 /** The dates of a `Show` lag behind and have no terms, so one list of performances completes them. */
 export async function readRun(name: string): Promise<Run> {
   const show = await api.shows.getShow({ name });
-  const fromTime = timestampFromMs(Math.min(Date.now(), ...show.dates.map(date => toMs(date.startTime))));
-  const listed = await readPages(
-    pageToken => api.catalog.listPerformances({ pageSize: PAGE, pageToken, fromTime }),
-    page => page.performances,
-  );
+  const listed = await listPerformances(Math.min(Date.now(), ...show.dates.map(date => toMs(date.startTime))));
   const byName = new Map(listed.map(performance => [performance.name, performance]));
   const halls = new Map<string, ShowingDate>();
   const dates: ShowingDate[] = [];
@@ -58,12 +51,13 @@ export const nameHalls = (dates: ShowingDate[]): string =>
 
 export const isPlayed = ({ performance }: ShowingDate): boolean => !performance.cancellation;
 
+/** The phase that is open, or else the next one. */
+export const findNextPhase = (phases: SalePhase[]): SalePhase | undefined =>
+  phases.filter(each => toMs(each.closeTime) > Date.now()).sort((a, b) => toMs(a.openTime) - toMs(b.openTime))[0];
+
 /** Why a date is not being sold by its times; empty while it is. */
 export function nameClosedSale({ performance: { phases }, timeZone }: ShowingDate): string {
-  const phase = phases
-    .filter(each => toMs(each.closeTime) > Date.now())
-    .sort((a, b) => toMs(a.openTime) - toMs(b.openTime))
-    .at(0);
+  const phase = findNextPhase(phases);
   if (!phase) return words.saleClosed;
   return toMs(phase.openTime) > Date.now() ? words.opens(day(phase.openTime, timeZone)) : "";
 }

@@ -1,19 +1,19 @@
 // All shows, the next one first. A search reaches back to any year.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { toSearchKey } from "../../names";
-import { api } from "../api/client";
-import type { ShowingDate } from "../api/queries";
-import { shorten } from "../text/format";
+import { type ShowingDate, startOf, useSeatCounts } from "../api/queries";
+import { joinFacts, shorten } from "../text/format";
 import { words as shared } from "../text/words";
 import { Button } from "../ui/button";
 import { findPeriod } from "../ui/date-chooser";
 import { Loaded } from "../ui/loaded";
+import { Status } from "../ui/notices";
 import { Badge, Page, Section } from "../ui/page";
-import { type Entry, REFRESH_MS, useEntries } from "./list-entries";
-import { isPlayed, nameClosedSale, nameHalls, nameSpan, startOf } from "./run";
+import { FilterField } from "../ui/search";
+import { type Entry, useEntries } from "./list-entries";
+import { isPlayed, nameClosedSale, nameHalls, nameSpan } from "./run";
 import { words } from "./words";
 
 const PAST_SHOWN = 50;
@@ -21,27 +21,19 @@ const PAST_SHOWN = 50;
 const COUNTED_MAX = 20;
 
 function Badges({ dates }: { dates: ShowingDate[] }): JSX.Element {
-  const badge = (label: string, some: ShowingDate[], tone?: "danger" | "amber"): JSX.Element | false =>
-    some.length > 0 && (
-      <Badge tone={tone}>{some.length < dates.length ? words.ofDates(label, some.length) : label}</Badge>
-    );
-  const played = dates.filter(isPlayed);
+  const badge = (
+    label: string,
+    isIn: (date: ShowingDate) => unknown,
+    tone?: "danger" | "amber",
+  ): JSX.Element | false => {
+    const some = dates.filter(isIn).length;
+    return some > 0 && <Badge tone={tone}>{some < dates.length ? words.ofDates(label, some) : label}</Badge>;
+  };
   return (
     <>
-      {badge(
-        shared.draft,
-        played.filter(date => date.performance.draft),
-      )}{" "}
-      {badge(
-        shared.paused,
-        played.filter(date => date.performance.pause),
-        "amber",
-      )}{" "}
-      {badge(
-        shared.cancelled,
-        dates.filter(date => !isPlayed(date)),
-        "danger",
-      )}
+      {badge(shared.draft, date => isPlayed(date) && date.performance.draft)}{" "}
+      {badge(shared.paused, date => isPlayed(date) && date.performance.pause, "amber")}{" "}
+      {badge(shared.cancelled, date => !isPlayed(date), "danger")}
     </>
   );
 }
@@ -55,12 +47,7 @@ function ShowRow({
 }): JSX.Element {
   const published = dates.filter(date => isPlayed(date) && !date.performance.draft);
   const closed = published.every(nameClosedSale) ? published.map(nameClosedSale) : [];
-  const { data: counts } = useQuery({
-    queryKey: ["seat-counts", name],
-    queryFn: async () => (await api.seating.getSeatMap({ performance: name })).counts ?? null,
-    enabled: isCounted && !show && published.length > 0 && !closed.length,
-    refetchInterval: REFRESH_MS,
-  });
+  const counts = useSeatCounts(name, isCounted && !show && published.length > 0 && !closed.length);
   const names = new Set(published.map(date => date.performance.name));
   const capacity = published.reduce((sum, date) => sum + date.performance.capacity, 0);
   const free = show
@@ -70,8 +57,7 @@ function ShowRow({
   return (
     <li>
       <a href={show ? `#/${name}` : `#/${name}/manage`}>
-        <b>{title}</b> <Badges dates={dates} />{" "}
-        <span>{[nameSpan(dates), nameHalls(dates)].filter(Boolean).join(" · ")}</span>
+        <b>{title}</b> <Badges dates={dates} /> <span>{joinFacts([nameSpan(dates), nameHalls(dates)])}</span>
       </a>
       <p class="hint">{closed.find(text => text !== words.saleClosed) ?? (seats || closed[0])}</p>
     </li>
@@ -121,14 +107,7 @@ export function ShowList(): JSX.Element {
         </a>
       }
     >
-      <input
-        type="search"
-        class="filter"
-        aria-label={words.filter}
-        placeholder={words.filter}
-        value={text}
-        onInput={event => setText(event.currentTarget.value)}
-      />
+      <FilterField class="filter" label={words.filter} value={text} onText={setText} />
       <Loaded query={query}>
         {entries => {
           const { upcoming, past } = sortOut(entries, text);
@@ -140,11 +119,7 @@ export function ShowList(): JSX.Element {
                   <ShowRows entries={upcoming} />
                 </Section>
               )}
-              {!upcoming.length && notice && !query.isAwaited && (
-                <p class="empty" role="status">
-                  {notice}
-                </p>
-              )}
+              {!upcoming.length && notice && !query.isAwaited && <Status class="empty">{notice}</Status>}
               {(past.length > 0 || !isSearch) && (
                 <Section title={words.pastShows}>
                   {hasPast && <ShowRows entries={past.slice(0, shown)} />}

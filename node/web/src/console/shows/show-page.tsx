@@ -1,13 +1,15 @@
 // One show: its dates, its codes and its sales.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { api } from "../api/client";
+import { startOf } from "../api/queries";
+import { useRead } from "../api/reads";
 import { CodeList } from "../codes/code-list";
 import type { PageProps } from "../frame/route";
 import { downloadSaleFile } from "../terms/sale-file";
-import { words as shared } from "../text/words";
+import { joinFacts } from "../text/format";
 import { Action } from "../ui/action";
+import { LinkButton } from "../ui/button";
 import { Loaded } from "../ui/loaded";
 import { Page, Section } from "../ui/page";
 import { AddDates } from "./add-dates";
@@ -15,7 +17,7 @@ import { Announcement } from "./announcement";
 import { DateTable } from "./date-table";
 import { DeleteDrafts, Drafts } from "./drafts";
 import { EditShow } from "./edit-show";
-import { isPlayed, nameHalls, nameSpan, type Run, readRun, startOf } from "./run";
+import { isPlayed, nameHalls, nameSpan, type Run, readRun } from "./run";
 import { SalesByDay } from "./sales-by-day";
 import { words } from "./words";
 
@@ -26,12 +28,8 @@ function ShowParts({ run }: { run: Run }): JSX.Element {
   const awaited = played.filter(date => !date.performance.draft && startOf(date) > Date.now());
   const isPublished = dates.some(date => !date.performance.draft);
   // It adds up all orders, so it is read seldom. Unlike a seat map, it loads no date.
-  const sheet = useQuery({
-    queryKey: ["show-sheet", show.name],
-    queryFn: () => api.payments.getSettlementSheet({ name: show.name }),
-    enabled: isPublished,
-    refetchInterval: 60_000,
-  });
+  const polling = { enabled: isPublished, refetchInterval: 60_000 };
+  const sheet = useRead(api.payments.getSettlementSheet, { name: show.name }, polling);
   return (
     <>
       <div class="acts">
@@ -55,20 +53,14 @@ function ShowParts({ run }: { run: Run }): JSX.Element {
       {drafts.length > 0 && <Drafts show={show} drafts={drafts} />}
       <Section
         title={words.dates}
-        tools={
-          played.length > 0 && (
-            <a class="button" href={`#/${show.name}/edit`}>
-              {words.editAll}
-            </a>
-          )
-        }
+        tools={played.length > 0 && <LinkButton href={`#/${show.name}/edit`}>{words.editAll}</LinkButton>}
       >
         <DateTable run={run} settlements={sheet.data?.dates ?? []} />
         <AddDates opener={words.addDates} subject={show.name} originals={dates} />
       </Section>
       {dates.length > 0 && <CodeList show={show.name} dates={dates} />}
       {isPublished && (
-        <Section title={words.sales} tools={<a href={`#/${show.name}/settlement`}>{shared.settlement}</a>}>
+        <Section title={words.sales} tools={<a href={`#/${show.name}/settlement`}>{words.settlement}</a>}>
           <Loaded query={sheet}>{({ totals }) => <SalesByDay run={run} totals={totals} />}</Loaded>
         </Section>
       )}
@@ -78,9 +70,9 @@ function ShowParts({ run }: { run: Run }): JSX.Element {
 
 export function ShowPage({ params }: PageProps): JSX.Element {
   const name = `shows/${params.id}`;
-  const query = useQuery({ queryKey: ["show-run", name], queryFn: () => readRun(name), refetchInterval: 10_000 });
+  const query = useRead(readRun, name, { refetchInterval: 10_000 });
   const run = query.data;
-  const subtitle = run && [run.show.artist, nameSpan(run.dates), nameHalls(run.dates)].filter(Boolean).join(" · ");
+  const subtitle = run && joinFacts([run.show.artist, nameSpan(run.dates), nameHalls(run.dates)]);
   return (
     <Page title={run?.show.title ?? words.show} subtitle={subtitle}>
       <Loaded query={query}>{loaded => <ShowParts run={loaded} />}</Loaded>

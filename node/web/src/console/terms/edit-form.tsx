@@ -4,21 +4,21 @@ import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
-import { readPages } from "../../element/api";
 import { api } from "../api/client";
 import { Refusal, readProblem, unless } from "../api/problem";
 import { PAGE } from "../api/queries";
+import { useList } from "../api/reads";
 import { day } from "../text/format";
 import { words as shared } from "../text/words";
 import { Action } from "../ui/action";
 import { findRefused } from "../ui/field-errors";
-import { Field, Tick, TimeField } from "../ui/fields";
+import { LineField, Tick, TimeField } from "../ui/fields";
 import { checkAllotments, readReleases } from "./allotment-check";
 import { callForEach } from "./batches";
 import { type DatePlan, type Finding, findUsualTerms, listOpenedPresales, planDate, type Warning } from "./edit-plan";
 import { EditReview } from "./edit-review";
 import { listDates } from "./edit-texts";
-import { rewordTerms } from "./node-refusals";
+import { validateTerms } from "./node-refusals";
 import { PhaseFields } from "./phase-fields";
 import { PriceFields } from "./price-fields";
 import { RuleFields } from "./rule-fields";
@@ -58,14 +58,7 @@ export function EditForm({ subject, dates, place, read }: Props): JSX.Element {
   const { stored, form, seen, edits } = useEdits(`edit ${subject} ${venue.name} ${currency}`, usual);
   const [hasOthers, setHasOthers] = useState(false);
   const [progress, setProgress] = useState<number | null>(null);
-  const { data: rooms = [] } = useQuery({
-    queryKey: ["rooms-of-terms"],
-    queryFn: () =>
-      readPages(
-        pageToken => api.waitingRooms.listWaitingRooms({ pageSize: PAGE, pageToken }),
-        page => page.waitingRooms,
-      ),
-  });
+  const { data: rooms = [] } = useList(api.waitingRooms.listWaitingRooms, { pageSize: PAGE }, "waitingRooms");
 
   const { data: releases } = useQuery({
     queryKey: ["releases-of-terms", dates.map(date => date.name)],
@@ -80,18 +73,12 @@ export function EditForm({ subject, dates, place, read }: Props): JSX.Element {
     if (!edits.length) throw new Refusal(words.untouched);
     const plans = (await read()).map(date => planDate(date, place, form.values, edits, stored.values.overwrites));
     const warnings = [...(await checkAllotments(plans, form, seen, place)), ...listOpenedPresales(plans)];
-    const { categories, capacity } = venue;
     await callForEach(
       plans.filter(plan => plan.paths.length),
       ({ performance, paths }) =>
-        api.catalog
-          .validatePerformance({
-            performance,
-            updateMask: { paths },
-            venue: { categories, capacity, timeZone: venue.timeZone },
-          })
-          .catch(error => Promise.reject(rewordTerms(error, performance)))
-          .catch(error => Promise.reject(isRun ? nameRefusedDate(error, performance, timeZone) : error)),
+        validateTerms(performance, venue, paths).catch(error =>
+          Promise.reject(isRun ? nameRefusedDate(error, performance, timeZone) : error),
+        ),
     );
     setHasOthers(plans.some(plan => plan.kept.length));
     return { plans, warnings };
@@ -135,14 +122,7 @@ export function EditForm({ subject, dates, place, read }: Props): JSX.Element {
       >
         {!isRun && (
           <div class="fields">
-            <Field
-              form={form}
-              name="name"
-              label={words.name}
-              required
-              maxLength={200}
-              refusals="performance.display_name"
-            />
+            <LineField form={form} name="name" label={words.name} required refusals="performance.display_name" />
             <TimeField
               form={form}
               name="start"

@@ -1,8 +1,6 @@
 // Finds a free id for a new show, and has the node check all its parts. It changes nothing.
 
-import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
-import { readPages } from "../../element/api";
 import { toMs } from "../../time";
 import { api } from "../api/client";
 import {
@@ -14,12 +12,12 @@ import {
   WHOLE_ID_CHARS_MAX,
 } from "../api/ids";
 import { Refusal, unless } from "../api/problem";
-import { PAGE } from "../api/queries";
-import { checkNotAccess, checkNotPromo } from "../codes/code-requests";
+import { listPerformances } from "../api/queries";
+import { checkNotAccess, checkNotPromo, refuseAt } from "../codes/code-requests";
 import type { Form } from "../ui/form";
 import { callForEach } from "./batches";
 import { MINUTE_MS } from "./moments";
-import { rewordCode, rewordTerms } from "./node-refusals";
+import { validateTerms } from "./node-refusals";
 import { type NewShow, planShow, type ShowPlan } from "./show-plan";
 import { nameLocal } from "./starts";
 import type { Place } from "./values";
@@ -44,11 +42,11 @@ async function checkCodes({ promos, accesses }: ShowPlan): Promise<void> {
   for (const [index, { creation, path }] of accesses.entries())
     await api.accessCodes
       .validateAccessCodes({ creation, plannedCodes: codes.slice(0, index) })
-      .catch(error => Promise.reject(rewordCode(error, path)));
+      .catch(refuseAt(path, words.codeTaken));
   for (const [index, { campaign, path }] of promos.entries()) {
     await api.coupons
       .validateCampaign({ campaign, plannedCampaigns: promos.slice(0, index).map(each => each.campaign) })
-      .catch(error => Promise.reject(rewordCode(error, path)));
+      .catch(refuseAt(path, words.codeTaken));
   }
   for (const access of accesses) await checkNotPromo(access);
   for (const promo of promos) await checkNotAccess(promo, accesses);
@@ -56,13 +54,8 @@ async function checkCodes({ promos, accesses }: ShowPlan): Promise<void> {
 
 async function validate(plan: ShowPlan, { venue }: Place): Promise<ShowPlan> {
   const { show, dates } = plan;
-  const { categories, capacity, timeZone } = venue;
   await api.shows.validateShow({ show, isNew: true, plannedPerformances: dates.map(date => date.name) });
-  await callForEach(dates, performance =>
-    api.catalog
-      .validatePerformance({ performance, venue: { categories, capacity, timeZone } })
-      .catch(error => Promise.reject(rewordTerms(error, performance))),
-  );
+  await callForEach(dates, performance => validateTerms(performance, venue));
   await checkCodes(plan);
   return plan;
 }
@@ -80,10 +73,7 @@ export async function checkShow(form: Form<NewShow>, place: Place): Promise<Show
 /** Refuses a show that would sell the same seats a second time. True if only drafts have its title, hall and a start. */
 export async function checkTwins({ dates, starts }: ShowPlan): Promise<boolean> {
   const [{ venue, displayName }] = dates;
-  const stored = await readPages(
-    pageToken => api.catalog.listPerformances({ pageSize: PAGE, pageToken, fromTime: timestampFromMs(starts[0].ms) }),
-    page => page.performances,
-  );
+  const stored = await listPerformances(starts[0].ms);
   const findStart = (date: Performance): ShowPlan["starts"][number] | undefined =>
     starts.find(start => start.ms === toMs(date.startTime));
   const twins = stored.filter(

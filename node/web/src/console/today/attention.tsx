@@ -6,19 +6,22 @@ import { useState } from "preact/hooks";
 import { Job_State } from "../../../api/earlybird/v1/jobs_pb.js";
 import { caller, type Right } from "../api/caller";
 import { api } from "../api/client";
-import { PAGE, readDate, type ShowingDate } from "../api/queries";
+import { dateQuery, PAGE, type ShowingDate } from "../api/queries";
+import { useRead } from "../api/reads";
 import { customerPath } from "../customers/matches";
+import { groupBy } from "../groups";
 import { buyerOf, JobName } from "../on-sale/jobs";
 import { performanceOf } from "../orders/order-state";
-import { words } from "../text/words";
+import { joinFacts } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
-import { nameStart } from "../ui/date-page";
+import { nameShowing } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
+import { Status } from "../ui/notices";
 import { Section } from "../ui/page";
 import { findFailedMail, findMailFault } from "./mail-tasks";
 import { findDifferences, findOpenOrders, findSetUpFault } from "./money-tasks";
-import { groupBy, REFRESH_MS, type Task } from "./task";
+import { REFRESH_MS, type Task } from "./task";
 import { todayWords as text } from "./words";
 
 /** Of each kind, so that one kind cannot bury the others. */
@@ -64,17 +67,13 @@ async function findErasures(): Promise<Task[]> {
 function useDateTasks(dates: ShowingDate[]): Task[][] {
   const open = dates.map(date => date.performance).filter(each => caller.isAdmin && !each.cancellation);
   const drafts = open.filter(each => each.draft);
-  const { data } = useQuery({
-    queryKey: ["coming-shows"],
-    queryFn: () => api.shows.searchShows({ pageSize: 100 }),
-    enabled: drafts.length > 0,
-  });
+  const { data } = useRead(api.shows.searchShows, { pageSize: 100 }, { enabled: drafts.length > 0 });
   const findShow = (name: string): string | undefined =>
     data?.shows.find(show => show.dates.some(date => date.performance === name))?.name;
   return [
     open
       .filter(each => each.pause && !each.draft)
-      .map(({ name }) => ({ key: name, title: words.paused, path: `/${name}`, date: name })),
+      .map(({ name }) => ({ key: name, title: text.paused, path: `/${name}`, date: name })),
     groupBy(drafts, each => each.displayName).map(([{ name, displayName }, ...others]) => ({
       key: name,
       title: text.draft(displayName),
@@ -118,11 +117,7 @@ export function Attention({ dates }: { dates: ShowingDate[] }): JSX.Element {
           onDone={({ messages }) => setResent(text.resent(messages))}
         />
       )}
-      {resent && (
-        <p class="result" role="status">
-          {resent}
-        </p>
-      )}
+      {resent && <Status class="result">{resent}</Status>}
       <Loaded query={status}>{() => !groups.flat().length && <p class="empty">{text.noTasks}</p>}</Loaded>
     </Section>
   );
@@ -148,20 +143,12 @@ function TaskGroup({ tasks }: { tasks: Task[] }): JSX.Element {
 
 function TaskRow({ task: { title, path, about, date = "", note, action } }: { task: Task }): JSX.Element {
   const name = performanceOf(date);
-  const { data } = useQuery({
-    queryKey: ["date", name],
-    queryFn: () => readDate(name),
-    enabled: name !== "",
-    staleTime: REFRESH_MS,
-  });
+  const { data } = useQuery({ ...dateQuery(name), enabled: name !== "", staleTime: REFRESH_MS });
   return (
     <li>
       <p>
         {path ? <a href={`#${path}`}>{title}</a> : <b>{title}</b>}{" "}
-        <span>
-          {[about, data && `${data.performance.displayName}, ${nameStart(data)}`].filter(Boolean).join(" · ")}
-        </span>{" "}
-        <span>{note}</span>
+        <span>{joinFacts([about, data && nameShowing(data)])}</span> <span>{note}</span>
       </p>
       {action}
     </li>

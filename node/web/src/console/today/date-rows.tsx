@@ -1,18 +1,16 @@
 // Dates with how they have sold.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { SeatCounts } from "../../../api/earlybird/v1/seating_pb.js";
 import { toMs } from "../../time";
-import { api } from "../api/client";
-import type { ShowingDate } from "../api/queries";
+import { type ShowingDate, useSeatCounts } from "../api/queries";
+import { findNextPhase } from "../shows/run";
 import { clock, hour } from "../text/format";
-import { words } from "../text/words";
+import { LinkButton } from "../ui/button";
 import { DateBadge, nameStart } from "../ui/date-page";
 import { SeatBar } from "../ui/seat-states";
 import { todayWords as text } from "./words";
 
-const REFRESH_MS = 10_000;
 /** Counting the seats of a date loads it on the node. */
 const COUNTED_MAX = 20;
 
@@ -36,12 +34,7 @@ function DateRow({
   const { performance, venue, timeZone } = date;
   const { name, displayName, startTime, cancellation } = performance;
   // A date that cannot be counted at the moment is listed all the same.
-  const { data: counts } = useQuery({
-    queryKey: ["seat-counts-today", name],
-    queryFn: async () => (await api.seating.getSeatMap({ performance: name })).counts ?? null,
-    enabled: isCounted && !cancellation,
-    refetchInterval: REFRESH_MS,
-  });
+  const counts = useSeatCounts(name, isCounted && !cancellation);
   return (
     <li>
       <p>
@@ -58,12 +51,8 @@ function DateRow({
       )}
       {isToday && (
         <div class="acts">
-          <a class="button" href={`#/${name}/box-office`}>
-            {words.boxOffice}
-          </a>
-          <a class="button" href={`#/${name}/door`}>
-            {words.door}
-          </a>
+          <LinkButton href={`#/${name}/box-office`}>{text.boxOffice}</LinkButton>
+          <LinkButton href={`#/${name}/door`}>{text.door}</LinkButton>
         </div>
       )}
     </li>
@@ -71,9 +60,7 @@ function DateRow({
 }
 
 function nameSale({ performance, timeZone }: ShowingDate, { free, held, paying }: SeatCounts): string {
-  const [phase] = performance.phases
-    .filter(each => toMs(each.closeTime) > Date.now())
-    .sort((a, b) => toMs(a.openTime) - toMs(b.openTime));
+  const phase = findNextPhase(performance.phases);
   if (!phase) return text.saleClosed;
   if (toMs(phase.openTime) > Date.now()) return text.opens(clock(phase.openTime, timeZone));
   return free + held + paying ? text.left(free) : text.soldOut;

@@ -10,21 +10,21 @@ import {
   Order_State as State,
 } from "../../../api/earlybird/v1/orders_pb.js";
 import { type PaymentDifference, PaymentDifference_Kind } from "../../../api/earlybird/v1/payments_pb.js";
-import { readPages } from "../../element/api";
 import { toMs } from "../../time";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
 import { DAY_MS, PAGE, readDate } from "../api/queries";
+import { readList } from "../api/reads";
+import { ALL_DATES } from "../customers/matches";
 import { findOwedRefund, needsRefundAccount, performanceOf } from "../orders/order-state";
 import { money } from "../text/format";
 import { Action } from "../ui/action";
-import { Field } from "../ui/fields";
+import { LineField } from "../ui/fields";
 import { useForm } from "../ui/form";
 import type { Task } from "./task";
 import { todayWords as text } from "./words";
 
-const ALL_DATES = "performances/-";
 /** A provider answers within seconds, but a buyer may take minutes to confirm a payment. */
 const PATIENCE_MS = 30 * 60_000;
 const DIFFERENCES_MAX = 100;
@@ -38,11 +38,7 @@ export async function findOpenOrders(): Promise<Task[]> {
     withNames: true,
     oldestFirst: true,
   };
-  const orders = await readPages(
-    pageToken => api.orders.listOrders({ ...request, pageToken }),
-    page => page.orders,
-    PAGE,
-  );
+  const orders = await readList(api.orders.listOrders, request, "orders", { wanted: PAGE });
   const waiting = caller.isAdmin ? orders.filter(waitsForProvider) : [];
   const fault = waiting.slice(0, 1).map(
     ({ name }): Task => ({
@@ -122,15 +118,7 @@ function CloseDifference({ difference: { paymentKey, kind } }: { difference: Pay
     unless(api.payments.closeDifference({ paymentKey, reason: form.text("reason") }), "DIFFERENCE_NOT_FOUND");
   return (
     <Action opener={text.closeDifference} label={text.closeDifference} form={form} run={close}>
-      <Field
-        form={form}
-        name="reason"
-        label={text.closeReason}
-        hint={hint}
-        refusals="reason"
-        required
-        maxLength={200}
-      />
+      <LineField form={form} name="reason" label={text.closeReason} hint={hint} refusals="reason" required />
     </Action>
   );
 }

@@ -7,9 +7,10 @@ import { toLocal } from "../../time";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { useTimeZones } from "../api/queries";
-import { money, nameChannel } from "../text/format";
+import { nameLine } from "../reports/cash-up";
+import { money } from "../text/format";
 import { Loaded } from "../ui/loaded";
-import { Section } from "../ui/page";
+import { Figure, Section } from "../ui/page";
 import { REFRESH_MS } from "./task";
 import { todayWords as text } from "./words";
 
@@ -31,9 +32,7 @@ export function Takings(): JSX.Element {
           channelTotals.length ? (
             <dl class="figures">
               {channelTotals.length > totals.length && totals.map(line => describe(text.total, line))}
-              {channelTotals.map(line =>
-                describe(line.paidOutside ? text.paidOutside : nameChannel(line.channel), line),
-              )}
+              {channelTotals.map(line => describe(nameLine(line), line))}
             </dl>
           ) : (
             <p class="empty">{caller.isAdmin ? text.nothingSold : text.nothingAtCounter}</p>
@@ -46,10 +45,7 @@ export function Takings(): JSX.Element {
 
 const describe = (label: string, { sums, currencyCode }: CashUpLine): JSX.Element | undefined =>
   sums && (
-    <div key={`${label} ${currencyCode}`}>
-      <dt>{label}</dt>
-      <dd>
-        {money(sums.keptMinor, currencyCode)} <small>{text.sold(sums.seatsSold - sums.seatsReturned)}</small>
-      </dd>
-    </div>
+    <Figure key={`${label} ${currencyCode}`} name={label}>
+      {money(sums.keptMinor, currencyCode)} <small>{text.sold(sums.seatsSold - sums.seatsReturned)}</small>
+    </Figure>
   );

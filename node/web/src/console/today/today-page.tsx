@@ -1,14 +1,13 @@
 // The first page: today's dates and takings, what needs a person, and the next dates.
 
 import { timestampNow } from "@bufbuild/protobuf/wkt";
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
-import { useEffect } from "preact/hooks";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { type ShowingDate, useDates, useSeller, useTimeZones, useVenues } from "../api/queries";
+import { useRead } from "../api/reads";
 import { date as nameDay } from "../text/format";
-import { words } from "../text/words";
+import { LinkButton } from "../ui/button";
 import { findPeriod } from "../ui/date-chooser";
 import { Loaded } from "../ui/loaded";
 import { Badge, Page, Section } from "../ui/page";
@@ -23,20 +22,11 @@ import "./today.css";
 const NEXT_MAX = 6;
 
 export function TodayPage(): JSX.Element {
-  const query = useDates(2);
+  const query = useDates(2, REFRESH_MS);
   const [timeZone] = useTimeZones();
-  const { refetch } = query;
-  useEffect(() => {
-    const timer = setInterval(() => document.hidden || refetch(), REFRESH_MS);
-    return () => clearInterval(timer);
-  }, [refetch]);
-  const tools = caller.isAdmin && (
-    <a class="button" href="#/new-show">
-      {text.newShow}
-    </a>
-  );
+  const tools = caller.isAdmin && <LinkButton href="#/new-show">{text.newShow}</LinkButton>;
   return (
-    <Page title={words.today} subtitle={timeZone && nameDay(timestampNow(), timeZone)} tools={tools}>
+    <Page title={text.today} subtitle={timeZone && nameDay(timestampNow(), timeZone)} tools={tools}>
       <Loaded query={query}>{dates => <Overview dates={dates.filter(date => findPeriod(date) !== "past")} />}</Loaded>
     </Page>
   );
@@ -60,7 +50,7 @@ function Overview({ dates }: { dates: ShowingDate[] }): JSX.Element {
       {next.length > 0 && (
         <Section
           title={text.nextDates}
-          tools={<a href={caller.isAdmin ? "#/shows" : "#/box-office"}>{words.allDates}</a>}
+          tools={<a href={caller.isAdmin ? "#/shows" : "#/box-office"}>{text.allDates}</a>}
         >
           <DateRows dates={next} />
         </Section>
@@ -71,7 +61,7 @@ function Overview({ dates }: { dates: ShowingDate[] }): JSX.Element {
 
 /** Shown until the first date exists. */
 function FirstSteps(): JSX.Element | null {
-  const { data } = useQuery({ queryKey: ["any-date"], queryFn: () => api.catalog.listPerformances({ pageSize: 1 }) });
+  const { data } = useRead(api.catalog.listPerformances, { pageSize: 1 });
   const steps = [
     { path: "/settings", title: text.profile, hint: text.profileHint, isDone: !!useSeller().data?.displayName },
     { path: "/new-hall", title: text.hall, hint: text.hallHint, isDone: !!useVenues().data?.length },

@@ -1,7 +1,6 @@
 // One ballot: applications against supply before the draw, and winners, payments and leftover seats after it.
 
 import { create } from "@bufbuild/protobuf";
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import {
   type Ballot,
@@ -17,6 +16,7 @@ import { toMs } from "../../../time";
 import { api } from "../../api/client";
 import { toSentence, unless } from "../../api/problem";
 import { readDate } from "../../api/queries";
+import { useRead } from "../../api/reads";
 import type { PageProps } from "../../frame/route";
 import { BROWSER_ZONE, clock, count, shorten } from "../../text/format";
 import { language } from "../../text/language";
@@ -24,7 +24,8 @@ import { Action } from "../../ui/action";
 import { download } from "../../ui/download";
 import { useForm } from "../../ui/form";
 import { Loaded } from "../../ui/loaded";
-import { Page, Section } from "../../ui/page";
+import { Alert } from "../../ui/notices";
+import { Figure, Page, Section } from "../../ui/page";
 import { type Column, Table } from "../../ui/table";
 import { DateLink, useDatesByName } from "../date-link";
 import { listChanged } from "../settings";
@@ -44,23 +45,13 @@ const counted = <Row,>(head: string, read: (row: Row) => number | bigint): Colum
 });
 
 function Summary({ ballot, status, timeZone }: Props): JSX.Element {
-  const figures = [
-    [words.state, words.states[State[status.state]]],
-    [words.applications, count(status.applications)],
-    [words.closes, clock(ballot.closeTime, timeZone)],
-    [words.next, toMs(status.nextTime) === toMs(ballot.closeTime) ? "" : clock(status.nextTime, timeZone)],
-  ];
+  const next = toMs(status.nextTime) === toMs(ballot.closeTime) ? "" : clock(status.nextTime, timeZone);
   return (
     <dl class="figures">
-      {figures.map(
-        ([name, value]) =>
-          value && (
-            <div key={name}>
-              <dt>{name}</dt>
-              <dd>{value}</dd>
-            </div>
-          ),
-      )}
+      <Figure name={words.state}>{words.states[State[status.state]]}</Figure>
+      <Figure name={words.applications}>{count(status.applications)}</Figure>
+      <Figure name={words.closes}>{clock(ballot.closeTime, timeZone)}</Figure>
+      {next && <Figure name={words.next}>{next}</Figure>}
     </dl>
   );
 }
@@ -159,7 +150,7 @@ async function saveRecord(name: string): Promise<void> {
 export function BallotPage({ params }: PageProps): JSX.Element {
   const name = `ballots/${params.id}`;
   // Counting the payments reads all orders, so the page does not poll.
-  const query = useQuery({ queryKey: ["ballot", name], queryFn: () => readBallot(name) });
+  const query = useRead(readBallot, name);
   const tools = (
     <>
       {query.data?.status.listDigest && <Action label={words.record} isRead run={() => saveRecord(name)} />}
@@ -175,11 +166,7 @@ export function BallotPage({ params }: PageProps): JSX.Element {
       <Loaded query={query}>
         {read => (
           <>
-            {read.status.obstacle && (
-              <p class="danger" role="alert">
-                {words.delayed(toSentence(read.status.obstacle))}
-              </p>
-            )}
+            {read.status.obstacle && <Alert>{words.delayed(toSentence(read.status.obstacle))}</Alert>}
             <Summary {...read} />
             <Figures {...read} />
             <Settings {...read} />

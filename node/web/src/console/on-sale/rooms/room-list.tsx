@@ -1,13 +1,12 @@
 // All waiting rooms with their state and queue length, and the form for a new one.
 
-import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { WaitingRoomStatus_State as State, type WaitingRoom } from "../../../../api/earlybird/v1/waiting_rooms_pb.js";
-import { readPages } from "../../../element/api";
 import { api } from "../../api/client";
 import { PAGE } from "../../api/queries";
+import { useList, useRead } from "../../api/reads";
 import { count } from "../../text/format";
-import { Loaded } from "../../ui/loaded";
+import { Item, LoadedList } from "../../ui/list";
 import { Badge, Page } from "../../ui/page";
 import { countWaiting } from "./forecast";
 import { NewRoom } from "./room-form";
@@ -19,54 +18,27 @@ const COUNTED_MAX = 50;
 
 /** A room whose owner does not answer is listed without figures. */
 function RoomRow({ room, isCounted }: { room: WaitingRoom; isCounted: boolean }): JSX.Element {
-  const { data, error } = useQuery({
-    queryKey: ["room-status", room.name],
-    queryFn: () => api.waitingRooms.getWaitingRoomStatus({ name: room.name }),
-    refetchInterval: REFRESH_MS,
-    enabled: isCounted,
-  });
+  const polling = { refetchInterval: REFRESH_MS, enabled: isCounted };
+  const { data, error } = useRead(api.waitingRooms.getWaitingRoomStatus, { name: room.name }, polling);
   const status = error ? undefined : data;
   const tone = status?.state === State.ADMITTING ? "good" : status?.state === State.PAUSED ? "amber" : undefined;
+  const facts = status ? [words.countDates(status.dates.length), words.countWaiting(count(countWaiting(status)))] : [];
   return (
-    <li>
-      <a href={`#/${room.name}`}>
-        <b>{nameRoom(room)}</b>{" "}
-        {status && (
-          <span>
-            {words.countDates(status.dates.length)} · {words.countWaiting(count(countWaiting(status)))}
-          </span>
-        )}
-      </a>
+    <Item href={`#/${room.name}`} title={nameRoom(room)} facts={facts}>
       {status && <Badge tone={tone}>{nameState(status.state)}</Badge>}
-    </li>
+    </Item>
   );
 }
 
 export function RoomList(): JSX.Element {
-  const query = useQuery({
-    queryKey: ["room-list"],
-    queryFn: () =>
-      readPages(
-        pageToken => api.waitingRooms.listWaitingRooms({ pageSize: PAGE, pageToken }),
-        page => page.waitingRooms,
-      ),
+  const query = useList(api.waitingRooms.listWaitingRooms, { pageSize: PAGE }, "waitingRooms", {
     refetchInterval: REFRESH_MS,
   });
   return (
     <Page title={words.waitingRooms} tools={<NewRoom />}>
-      <Loaded query={query}>
-        {rooms =>
-          rooms.length ? (
-            <ul class="rows">
-              {rooms.map((room, index) => (
-                <RoomRow key={room.name} room={room} isCounted={index < COUNTED_MAX} />
-              ))}
-            </ul>
-          ) : (
-            <p class="empty">{words.noRooms}</p>
-          )
-        }
-      </Loaded>
+      <LoadedList query={query} empty={words.noRooms}>
+        {(room, index) => <RoomRow key={room.name} room={room} isCounted={index < COUNTED_MAX} />}
+      </LoadedList>
     </Page>
   );
 }
