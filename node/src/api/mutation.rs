@@ -38,7 +38,6 @@ impl Api {
         let expires_at = deadline::of_call(request.metadata(), self.config.request_timeout);
         // Invalid and forbidden requests end here, and are not in the metrics of commands.
         let caller = Caller::of_request(&request);
-        M::check_caller(&caller)?;
         let mut checked = request.into_inner().check_fields(&mut Fingerprinter::default())?;
         checked.authorise_caller(&caller)?;
         let mut reservation = None;

@@ -1,4 +1,6 @@
 //! `BeginPayment` begins a payment whose outcome the caller reports later.
+//!
+//! No provider confirms this payment, so the role of the method keeps buyers from beginning it.
 
 use super::*;
 
@@ -41,11 +43,6 @@ impl Mutation for v1::BeginPaymentRequest {
             return_url: String::new(),
         };
         pay_hold::check_payment::<Self>(same, stamp, Some(settle_within))
-    }
-
-    /// No provider confirms this payment, so a buyer must not begin it.
-    fn check_caller(caller: &Caller) -> Result<(), Problem> {
-        caller.require_bff()
     }
 }
 

@@ -29,10 +29,6 @@ impl Mutation for v1::IssueComplimentaryRequest {
         checked.filter = filter;
         Ok(checked)
     }
-
-    fn check_caller(caller: &Caller) -> Result<(), Problem> {
-        caller.require_admin()
-    }
 }
 
 /// Reads a request that has either `seats`, or `count` with `category` and `zone`.

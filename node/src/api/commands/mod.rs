@@ -35,7 +35,6 @@ use earlybird_proto::v1::{self, session_request::Command};
 use tokio::time::Instant;
 
 use super::Api;
-use super::auth::Caller;
 use super::errors::Problem;
 use super::metrics::CommandKind;
 use super::request::CheckedRequest;
@@ -135,11 +134,6 @@ pub(super) trait Mutation: Sized {
     /// # Errors
     /// `INVALID_ARGUMENT` with the first field that is wrong.
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem>;
-
-    /// Refuses the caller of a unary call before any field is checked. [`CheckedRequest::authorise_caller`] runs later.
-    fn check_caller(_: &Caller) -> Result<(), Problem> {
-        Ok(())
-    }
 
     fn fingerprint(&self, by: &mut Fingerprinter) -> u64 {
         by.hash_body(Self::KIND.0, |body| self.write_fingerprint(body))

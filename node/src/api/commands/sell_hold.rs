@@ -3,7 +3,6 @@
 use earlybird_engine::{CounterSale, SalesChannel};
 
 use super::*;
-use crate::api::auth::Role;
 
 impl Mutation for v1::SellHoldRequest {
     const KIND: CommandKind = CommandKind(18);
@@ -39,10 +38,6 @@ impl Mutation for v1::SellHoldRequest {
         let mut checked = Self::checked(self.hold, id_len, stamp, Action::SellHold(Box::new(sale)));
         checked.coupon = coupon;
         Ok(checked)
-    }
-
-    fn check_caller(caller: &Caller) -> Result<(), Problem> {
-        caller.require_role(Role::Cashier)
     }
 }
 

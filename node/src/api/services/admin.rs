@@ -30,7 +30,6 @@ impl Api {
         caller: &Caller,
         request: v1::AuditPerformanceRequest,
     ) -> Result<v1::AuditReport, Problem> {
-        caller.require_admin()?;
         let id = names::performance("name", &request.name)?;
         caller.may_see(id)?;
         let _turn = self.audits.turn_of(caller).try_lock_owned().map_err(|_| {
@@ -48,7 +47,6 @@ impl Api {
         caller: &Caller,
         request: v1::CancelPerformanceRequest,
     ) -> Result<v1::CancelPerformanceResponse, Problem> {
-        caller.require_admin()?;
         let id = names::performance("name", &request.name)?;
         caller.may_see(id)?;
         validate::reason(&request.reason)?;
@@ -73,7 +71,6 @@ impl Api {
         caller: &Caller,
         request: Request<v1::EndRefundRequest>,
     ) -> Result<v1::Order, Problem> {
-        caller.require_admin()?;
         let expires_at = deadline::of_call(request.metadata(), self.config.request_timeout);
         let request = request.into_inner();
         validate::reason(&request.reason)?;
@@ -93,7 +90,6 @@ impl Api {
         caller: &Caller,
         request: v1::GetSaleFiguresRequest,
     ) -> Result<v1::SaleFigures, Problem> {
-        caller.require_admin()?;
         let v1::GetSaleFiguresRequest { performance, show_requests } = request;
         let id = names::performance("performance", &performance)?;
         caller.may_see(id)?;
@@ -119,10 +115,9 @@ impl Api {
 
     pub(super) async fn list_admin_calls(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::ListAdminCallsRequest,
     ) -> Result<v1::ListAdminCallsResponse, Problem> {
-        caller.require_admin()?;
         let (size, last) = CALLS.check_page("", request.page_size, &request.page_token)?;
         let before = last.and_then(|number| number.parse().ok());
         let mut calls = self.node.store.list_admin_calls(before, size + 1).await?;

@@ -22,7 +22,6 @@ impl Api {
         request: v1::CreateApiKeyRequest,
     ) -> Result<v1::ApiKey, Problem> {
         let node = &self.node;
-        caller.require_admin()?;
         self.require_format_10("an API key")?;
         create_key(&*node.store, caller, request, node.clock.now()).await
     }
@@ -32,7 +31,6 @@ impl Api {
         caller: &Caller,
         _: v1::ListApiKeysRequest,
     ) -> Result<v1::ListApiKeysResponse, Problem> {
-        caller.require_admin()?;
         let rows = self.node.store.api_keys(true).await?;
         Ok(v1::ListApiKeysResponse {
             api_keys: rows.iter().filter(|row| caller.sees(&row.id)).map(wire_key).collect(),
@@ -44,7 +42,6 @@ impl Api {
         caller: &Caller,
         request: v1::RevokeApiKeyRequest,
     ) -> Result<v1::ApiKey, Problem> {
-        caller.require_admin()?;
         let name = &request.name;
         let id = name.strip_prefix("apiKeys/").filter(|id| names::is_id(id));
         let id = id.ok_or_else(|| Problem::invalid_field("name", "must have the form apiKeys/{key}"))?;

@@ -7,7 +7,7 @@ use tonic::{Request, Status};
 
 use super::order_contacts::counter::CounterContact;
 use crate::api::Api;
-use crate::api::auth::{Caller, Role};
+use crate::api::auth::Caller;
 use crate::api::errors::Problem;
 use crate::api::response::wire_hold;
 use crate::api::wire::names;
@@ -62,7 +62,6 @@ impl Api {
         request: v1::ListLongHoldsRequest,
     ) -> Result<v1::ListLongHoldsResponse, Problem> {
         let v1::ListLongHoldsRequest { parent, page_size, page_token } = &request;
-        caller.require_role(Role::Cashier)?;
         let id = names::performance("parent", parent)?;
         caller.may_see(id)?;
         let (size, after) = LONG_HOLDS.check_page(parent, *page_size, page_token)?;

@@ -26,7 +26,6 @@ impl BrowsersService {
         caller: &Caller,
         request: v1::CreateBrowserSessionRequest,
     ) -> Result<v1::BrowserSession, Problem> {
-        caller.require_bff()?;
         let v1::CreateBrowserSessionRequest { performance, buyer_id, origin } = request;
         let id = PerformanceId::from(names::performance("performance", &performance)?);
         caller.may_see(id.as_str())?;

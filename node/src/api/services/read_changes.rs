@@ -103,7 +103,6 @@ impl Api {
         caller: &Caller,
         request: Request<v1::ReadChangesRequest>,
     ) -> Result<BoxStream<'static, Result<v1::ReadChangesResponse, Status>>, Problem> {
-        caller.require_bff()?;
         let call = request.extensions().get().cloned();
         let request = request.into_inner();
         let filter = read_filter(&request)?;
@@ -131,7 +130,6 @@ impl Api {
         caller: &Caller,
         request: v1::ListHistoryRequest,
     ) -> Result<v1::ListHistoryResponse, Problem> {
-        caller.require_admin()?;
         // What names no performance is refused by its form.
         caller.may_see(names::performance_in(&request.parent).unwrap_or_default())?;
         let v1::ListHistoryRequest { parent, seat, buyer_id, page_size, page_token } = request;

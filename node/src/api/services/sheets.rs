@@ -18,7 +18,7 @@ use super::catalog::CatalogService;
 use super::order::channel_number;
 use super::totals::{sum_by_channel, sum_by_currency, sum_by_rate, sum_dates, sum_lines};
 use crate::api::Api;
-use crate::api::auth::{Caller, Role, STAFF_PREFIX};
+use crate::api::auth::{Caller, STAFF_PREFIX};
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
 use crate::api::wire::time::{parse_time_zone, required_time};
@@ -31,7 +31,6 @@ impl Api {
         caller: &Caller,
         request: v1::GetCashUpRequest,
     ) -> Result<v1::CashUp, Problem> {
-        caller.require_role(Role::Cashier)?;
         let time_zone = match request.time_zone.as_str() {
             "" => self
                 .node
@@ -95,7 +94,6 @@ impl Api {
         caller: &Caller,
         request: v1::GetSettlementRequest,
     ) -> Result<v1::Settlement, Problem> {
-        caller.require_admin()?;
         let name = &request.performance;
         let id = names::performance("performance", name)?;
         caller.may_see(id)?;

@@ -49,10 +49,9 @@ impl Api {
 
     pub(super) async fn sign_in_with_identity(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::SignInWithIdentityRequest,
     ) -> Result<v1::CompleteSignInResponse, Problem> {
-        caller.require_bff()?;
         let v1::SignInWithIdentityRequest { issuer, subject, verified_email } = &request;
         for (field, text) in [("issuer", issuer), ("subject", subject)] {
             if !(1..=IDENTITY_BYTES_MAX).contains(&text.len()) {
@@ -67,10 +66,9 @@ impl Api {
 
     pub(super) async fn check_session(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::CheckSessionRequest,
     ) -> Result<v1::CheckSessionResponse, Problem> {
-        caller.require_bff()?;
         let session = request.session.unwrap_or_default();
         let account = self.find_session(Some(session.clone())).await?.ok_or_else(session_ended)?;
         let [buyer_id, former_buyer_id] =
@@ -87,10 +85,9 @@ impl Api {
 
     pub(super) async fn end_sessions(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::EndSessionsRequest,
     ) -> Result<v1::EndSessionsResponse, Problem> {
-        caller.require_bff()?;
         self.require_format_11("the end of sessions")?;
         if let Some(account) = self.find_session(request.session).await? {
             self.node.contacts.end_sessions(&account, to_store(self.node.clock.now())).await?;

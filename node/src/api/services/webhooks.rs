@@ -89,10 +89,9 @@ fn read_last(text: &str) -> Option<DeliveryRow> {
 impl Api {
     pub(super) async fn put_receiver(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::PutReceiverRequest,
     ) -> Result<v1::Receiver, Problem> {
-        caller.require_admin()?;
         let wanted = request.receiver.unwrap_or_default();
         let id = read_id("receiver.name", &wanted.name)?;
         let is_type = |kind: &i32| Type::try_from(*kind).is_ok_and(|kind| kind != Type::Unspecified);
@@ -123,10 +122,9 @@ impl Api {
 
     pub(super) async fn list_receivers(
         &self,
-        caller: &Caller,
+        _: &Caller,
         _: v1::ListReceiversRequest,
     ) -> Result<v1::ListReceiversResponse, Problem> {
-        caller.require_admin()?;
         let receivers = self.node.deliveries.receivers().await?;
         let receivers = receivers.iter().map(|(id, receiver)| wire_receiver(id, receiver)).collect();
         Ok(v1::ListReceiversResponse { receivers })
@@ -134,10 +132,9 @@ impl Api {
 
     pub(super) async fn disable_receiver(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::DisableReceiverRequest,
     ) -> Result<v1::Receiver, Problem> {
-        caller.require_admin()?;
         let v1::DisableReceiverRequest { name, reason } = request;
         let id = read_id("name", &name)?;
         validate::reason(&reason)?;
@@ -148,10 +145,9 @@ impl Api {
 
     pub(super) async fn test_receiver(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::TestReceiverRequest,
     ) -> Result<v1::TestReceiverResponse, Problem> {
-        caller.require_admin()?;
         let id = read_id("name", &request.name)?;
         let answer = self.node.deliveries.test_receiver(&id).await?;
         let accepted = answer.is_accepted();
@@ -160,10 +156,9 @@ impl Api {
 
     pub(super) async fn list_deliveries(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::ListDeliveriesRequest,
     ) -> Result<v1::ListDeliveriesResponse, Problem> {
-        caller.require_admin()?;
         let id = read_id("parent", &request.parent)?;
         let state = match request.state() {
             v1::delivery::State::Delivered => DeliveryState::Delivered,
@@ -193,10 +188,9 @@ impl Api {
 
     pub(super) async fn skip_delivery(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::SkipDeliveryRequest,
     ) -> Result<v1::SkipDeliveryResponse, Problem> {
-        caller.require_admin()?;
         let v1::SkipDeliveryRequest { name, change } = request;
         let (id, (performance, place)) = (read_id("name", &name)?, read_change(&change)?);
         self.node.deliveries.skip(&id, &performance, place).await?;
@@ -205,10 +199,9 @@ impl Api {
 
     pub(super) async fn replay_delivery(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::ReplayDeliveryRequest,
     ) -> Result<v1::ReplayDeliveryResponse, Problem> {
-        caller.require_admin()?;
         let v1::ReplayDeliveryRequest { name, change } = request;
         let (id, (performance, place)) = (read_id("name", &name)?, read_change(&change)?);
         self.node.deliveries.replay(&id, &performance, place).await?;

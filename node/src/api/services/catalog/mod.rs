@@ -223,7 +223,6 @@ impl CatalogService {
         caller: &Caller,
         request: v1::ValidateVenueRequest,
     ) -> Result<v1::ValidateVenueResponse, Problem> {
-        caller.require_admin()?;
         let id = see_venue(caller, "venue.name", request.venue.as_ref().map_or("", |it| &it.name))?;
         self.dry_run_venue(&id, request).await?;
         Ok(v1::ValidateVenueResponse {})
@@ -234,7 +233,6 @@ impl CatalogService {
         caller: &Caller,
         request: v1::ValidatePerformanceRequest,
     ) -> Result<v1::ValidatePerformanceResponse, Problem> {
-        caller.require_admin()?;
         let name = request.performance.as_ref().map_or("", |it| &it.name);
         let id = PerformanceId::from(names::performance("performance.name", name)?);
         caller.may_see(id.as_str())?;

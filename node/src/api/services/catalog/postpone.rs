@@ -24,7 +24,6 @@ impl Api {
         caller: &Caller,
         request: Request<v1::PostponePerformanceRequest>,
     ) -> Result<v1::Performance, Problem> {
-        caller.require_admin()?;
         let expires_at = deadline::of_call(request.metadata(), self.config.request_timeout);
         let request = request.get_ref();
         let stamp = RequestStamp {

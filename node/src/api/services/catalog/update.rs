@@ -79,7 +79,6 @@ impl Api {
         request: Request<v1::UpdatePerformanceRequest>,
     ) -> Result<v1::Performance, Problem> {
         // 1. Check the request, and find the shard.
-        caller.require_admin()?;
         let expires_at = deadline::of_call(request.metadata(), self.config.request_timeout);
         let request = request.into_inner();
         let id = validate::request_id(&request.request_id)?;

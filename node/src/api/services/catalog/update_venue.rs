@@ -27,7 +27,6 @@ impl CatalogService {
         caller: &Caller,
         mut request: v1::UpdateVenueRequest,
     ) -> Result<v1::Venue, Problem> {
-        caller.require_admin()?;
         if let Some(venue) = &request.venue {
             see_venue(caller, "venue.name", &venue.name)?;
         }
@@ -93,7 +92,6 @@ impl CatalogService {
         caller: &Caller,
         mut request: v1::DeleteVenueRequest,
     ) -> Result<v1::DeleteVenueResponse, Problem> {
-        caller.require_admin()?;
         see_venue(caller, "name", &request.name)?;
         let request_id = std::mem::take(&mut request.request_id);
         let now = self.node.clock.now();

@@ -112,19 +112,17 @@ impl Api {
 
     pub(super) async fn plan_rebalance(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::PlanRebalanceRequest,
     ) -> Result<v1::RebalancePlan, Problem> {
-        caller.require_admin()?;
         Ok(self.plan_moves(request.max_moves).await?.wire)
     }
 
     pub(super) async fn pin_performance(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::PinPerformanceRequest,
     ) -> Result<v1::Routing, Problem> {
-        caller.require_admin()?;
         let (performance, bucket) = self.find_placement("performance", &request.performance).await?;
         self.node.cluster.refresh_view().await?;
         let node = if request.node.is_empty() {
@@ -156,10 +154,9 @@ impl Api {
 
     pub(super) async fn unpin_performance(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::UnpinPerformanceRequest,
     ) -> Result<v1::Routing, Problem> {
-        caller.require_admin()?;
         let name = request.performance;
         let (performance, bucket) = self.find_placement("performance", &name).await?;
         self.node.store.unpin(&performance).await?;
@@ -169,10 +166,9 @@ impl Api {
 
     pub(super) async fn move_performance(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::MovePerformanceRequest,
     ) -> Result<v1::Routing, Problem> {
-        caller.require_admin()?;
         let (_, bucket) = self.find_placement("performance", &request.performance).await?;
         self.node.cluster.refresh_view().await?;
         let node = self.active_node("node", &request.node)?;

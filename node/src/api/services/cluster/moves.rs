@@ -63,10 +63,9 @@ impl Api {
 
     pub(in crate::api::services) async fn apply_rebalance(
         self: &Arc<Self>,
-        caller: &Caller,
+        _: &Caller,
         request: Request<v1::ApplyRebalanceRequest>,
     ) -> Result<BoxStream<'static, Result<v1::ApplyRebalanceResponse, Status>>, Status> {
-        caller.require_admin()?;
         let in_progress = |why: RebalanceError| Problem::new(Reason::RebalanceInProgress, why.to_string());
         let one_at_a_time = match self.node.cluster.begin_rebalance().await {
             Ok(rebalancing) => rebalancing,
@@ -114,10 +113,9 @@ impl Api {
 
     pub(in crate::api::services) async fn drain_node(
         self: &Arc<Self>,
-        caller: &Caller,
+        _: &Caller,
         request: v1::DrainNodeRequest,
     ) -> Result<BoxStream<'static, Result<v1::DrainNodeResponse, Status>>, Problem> {
-        caller.require_admin()?;
         let cluster = &self.node.cluster;
         cluster.refresh_view().await?;
         let row = self.node_row("name", &request.name)?;
@@ -151,10 +149,9 @@ impl Api {
 
     pub(in crate::api::services) async fn undrain_node(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::UndrainNodeRequest,
     ) -> Result<v1::ClusterNode, Problem> {
-        caller.require_admin()?;
         let name = &request.name;
         let cluster = &self.node.cluster;
         cluster.refresh_view().await?;

@@ -20,10 +20,9 @@ impl Api {
     /// The nodes of the cluster, after the view has been read again.
     pub(in crate::api::services) async fn get_cluster(
         &self,
-        caller: &Caller,
+        _: &Caller,
         _: v1::GetClusterRequest,
     ) -> Result<v1::ClusterView, Problem> {
-        caller.require_admin()?;
         let cluster = &self.node.cluster;
         cluster.refresh_view().await?;
         let (view, loads) = (cluster.view(), cluster.collect_loads().await);
@@ -72,10 +71,9 @@ impl Api {
 
     pub(in crate::api::services) async fn list_placements(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::ListPlacementsRequest,
     ) -> Result<v1::ListPlacementsResponse, Problem> {
-        caller.require_admin()?;
         let (size, mut after) =
             PLACEMENTS.check_page(&request.node, request.page_size, &request.page_token)?;
         self.node.cluster.refresh_view().await?;

@@ -77,7 +77,6 @@ impl Api {
         caller: &Caller,
         request: v1::GetCampaignRequest,
     ) -> Result<v1::Campaign, Problem> {
-        caller.require_bff()?;
         see_campaign(caller, "name", &request.name)?;
         self.read_campaign(&request.name).await
     }
@@ -87,7 +86,6 @@ impl Api {
         caller: &Caller,
         request: v1::ListCampaignsRequest,
     ) -> Result<v1::ListCampaignsResponse, Problem> {
-        caller.require_bff()?;
         let (size, after) = CAMPAIGNS.check_page("", request.page_size, &request.page_token)?;
         let after = caller.list_after(after).map(CampaignId::from);
         let mut rows = self.node.store.list_campaigns(after.as_ref(), size + 1).await?;

@@ -44,7 +44,6 @@ impl Api {
         caller: &Caller,
         mut sent: v1::UpdateCampaignRequest,
     ) -> Result<v1::Campaign, Problem> {
-        caller.require_admin()?;
         if let Some(campaign) = &sent.campaign {
             see_campaign(caller, "campaign.name", &campaign.name)?;
         }
@@ -120,7 +119,6 @@ impl Api {
         caller: &Caller,
         mut request: v1::EndCampaignRequest,
     ) -> Result<v1::Campaign, Problem> {
-        caller.require_admin()?;
         see_campaign(caller, "name", &request.name)?;
         let request_id = match std::mem::take(&mut request.request_id) {
             none if none.is_empty() => Uuid::new_v4().to_string(),
@@ -195,7 +193,6 @@ impl Api {
         caller: &Caller,
         mut request: v1::RevokeCouponRequest,
     ) -> Result<v1::Coupon, Problem> {
-        caller.require_admin()?;
         if caller.organiser().is_some() {
             self.read_coupon(caller, &request.name).await?;
         }

@@ -34,7 +34,6 @@ impl Api {
         caller: &Caller,
         request: v1::ListDuplicatesRequest,
     ) -> Result<v1::ListDuplicatesResponse, Problem> {
-        caller.require_admin()?;
         let parent = &request.parent;
         let purchases = if parent.starts_with("ballots/") {
             self.read_applicants(see_ballot(caller, "parent", parent)?).await?

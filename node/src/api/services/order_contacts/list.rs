@@ -28,7 +28,6 @@ impl Api {
         caller: &Caller,
         request: v1::ListVisitorOrdersRequest,
     ) -> Result<v1::ListVisitorOrdersResponse, Problem> {
-        caller.require_bff()?;
         let (visitor, store) = (
             Visitor { link_secrets: Vec::new(), ..self.check_visitor(request.visitor).await? },
             &self.node.store,

@@ -22,7 +22,6 @@ impl Api {
         caller: &Caller,
         request: v1::SetOrderContactRequest,
     ) -> Result<v1::OrderContact, Problem> {
-        caller.require_bff()?;
         let v1::SetOrderContactRequest { name, buyer_id, visitor, contact, terms_version } = request;
         let (id, hold) = match names::performance("name", &name) {
             Ok(id) => (id, None),

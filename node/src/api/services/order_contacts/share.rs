@@ -62,7 +62,6 @@ impl Api {
         caller: &Caller,
         request: v1::ClaimShareRequest,
     ) -> Result<v1::ClaimShareResponse, Problem> {
-        caller.require_bff()?;
         let (id, hold) = names::hold("name", &request.name)?;
         let coupon =
             (!request.coupon.is_empty()).then(|| names::coupon("coupon", &request.coupon)).transpose()?;

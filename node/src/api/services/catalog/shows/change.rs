@@ -46,7 +46,6 @@ impl CatalogService {
         caller: &Caller,
         mut request: v1::CreateShowRequest,
     ) -> Result<v1::Show, Problem> {
-        caller.require_admin()?;
         let v1::CreateShowRequest { show_id, show, .. } = &request;
         see_show(caller, show_id, show.as_ref())?;
         let wanted = request.show.get_or_insert_default();
@@ -130,7 +129,6 @@ impl CatalogService {
         caller: &Caller,
         request: v1::DeleteShowRequest,
     ) -> Result<v1::DeleteShowResponse, Problem> {
-        caller.require_admin()?;
         see_show(caller, names::show("name", &request.name)?, None)?;
         let now = self.node.clock.now();
         let change = changes::read_request(ChangeMethod::DeleteShow, &request.request_id, &request, now)?;

@@ -112,7 +112,6 @@ impl CatalogService {
         caller: &Caller,
         request: v1::UpdateShowRequest,
     ) -> Result<v1::Show, Problem> {
-        caller.require_admin()?;
         if let Some(show) = &request.show {
             see_show(caller, names::show("show.name", &show.name)?, Some(show))?;
         }
@@ -124,7 +123,6 @@ impl CatalogService {
         caller: &Caller,
         request: v1::ValidateShowRequest,
     ) -> Result<v1::ValidateShowResponse, Problem> {
-        caller.require_admin()?;
         let show = request.show.as_ref();
         let id = ShowId::from(names::show("show.name", show.map_or("", |show| &show.name))?);
         see_show(caller, id.as_str(), show)?;
