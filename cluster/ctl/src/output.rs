@@ -1,13 +1,15 @@
 //! How an outcome is printed.
 
 use std::io::Write as _;
+use std::ops::Deref;
 
 use clap::ValueEnum;
 use comfy_table::presets::UTF8_FULL_CONDENSED;
 use comfy_table::{Cell, CellAlignment, Table};
 use earlybird_tables::{escape_controls, is_terminal_control, quote_csv_text};
 use indicatif::{ProgressBar, ProgressStyle};
-use serde::Serialize;
+use serde::{Serialize, Serializer};
+use serde_json::Value;
 
 use crate::failure::Failure;
 
@@ -77,6 +79,45 @@ pub(crate) trait Row {
     fn cells(&self) -> Vec<String>;
 }
 
+/// A message of the API that is printed as one JSON object.
+pub(crate) trait JsonFields {
+    /// The names and values, in the order in which they are printed.
+    fn json_fields(&self) -> Vec<(&'static str, Value)>;
+}
+
+/// A row that needs nothing but one message of the API.
+#[derive(Debug)]
+pub(crate) struct MessageRow<M>(M);
+
+impl<M> From<M> for MessageRow<M> {
+    fn from(message: M) -> Self {
+        Self(message)
+    }
+}
+
+impl<M> Deref for MessageRow<M> {
+    type Target = M;
+
+    fn deref(&self) -> &M {
+        &self.0
+    }
+}
+
+impl<M: JsonFields> Serialize for MessageRow<M> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(self.0.json_fields())
+    }
+}
+
+impl<M: JsonFields> Shown for MessageRow<M>
+where
+    Self: Row,
+{
+    fn text(&self) -> String {
+        table(std::slice::from_ref(self), "")
+    }
+}
+
 /// Rows that are printed as a table, or as a JSON array.
 #[derive(Serialize)]
 #[serde(transparent)]
@@ -104,8 +145,12 @@ impl<R: Row + Serialize> Shown for Listing<R> {
     }
 }
 
-/// Prints rows for a spreadsheet. A text is never read as a formula, and Excel needs the byte order mark to read UTF-8.
 pub(crate) fn print_csv<R: Row>(rows: &[R]) -> Result<(), Failure> {
+    write!(std::io::stdout(), "{}", write_csv(rows)).map_err(Failure::failed)
+}
+
+/// Rows for a spreadsheet. A text is never read as a formula, and Excel needs the byte order mark to read UTF-8.
+pub(crate) fn write_csv<R: Row>(rows: &[R]) -> String {
     let write_cell = |(heading, text): (&&str, String)| {
         if heading.starts_with(' ') { text } else { quote_csv_text(&escape_controls(&text)) }
     };
@@ -115,7 +160,7 @@ pub(crate) fn print_csv<R: Row>(rows: &[R]) -> Result<(), Failure> {
         csv += &R::HEADER.iter().zip(row.cells()).map(write_cell).collect::<Vec<_>>().join(",");
         csv.push('\n');
     }
-    write!(std::io::stdout(), "{csv}").map_err(Failure::failed)
+    csv
 }
 
 /// A table of rows; a line that says that there are none.

@@ -2,8 +2,6 @@
 
 mod pairing;
 
-use std::io::{Write as _, stdout};
-
 use earlybird_proto::v1::scan::Direction;
 use earlybird_proto::v1::{ListTicketsRequest, RevokeScannerRequest, Scanner};
 use earlybird_tables::escape_controls;
@@ -18,8 +16,8 @@ use crate::confirm::confirm;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names::short;
-use crate::output::{Listing, Output};
-use crate::rows::{DoorSummary, ScannerLine, TicketRow, write_door_list};
+use crate::output::{Listing, Output, print_csv};
+use crate::rows::{DoorSummary, ScannerLine, TicketRow};
 
 pub(super) async fn door(on: &Node, manner: Manner, command: DoorCommand) -> Result<(), Failure> {
     let output = manner.output;
@@ -93,5 +91,5 @@ async fn print_door_list(on: &Node, output: Output, parent: String) -> Result<()
     if output == Output::Json {
         return output.print(&Listing::new(tickets, ""));
     }
-    stdout().write_all(write_door_list(&tickets).as_bytes()).map_err(Failure::failed)
+    print_csv(&tickets)
 }

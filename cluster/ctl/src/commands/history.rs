@@ -1,14 +1,15 @@
 //! `history`.
 
-use earlybird_proto::v1::{GetPerformanceRequest, ListHistoryRequest, Seat};
+use earlybird_proto::v1::{ListHistoryRequest, Seat};
 
+use super::catalog::read_performance;
 use super::seats::{explain_no_seat, read_seats};
 use crate::cli::HistorySubject;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names;
 use crate::output::Output;
-use crate::rows::{History, label_seats};
+use crate::rows::{HistoryRow, label_seats};
 
 /// The most that a page may have.
 const PAGE_SIZE: i32 = 1_000;
@@ -37,9 +38,7 @@ pub(crate) async fn history(
     subject: &HistorySubject,
 ) -> Result<(), Failure> {
     let (parent, buyer_id) = (read_parent(what, subject)?, subject.buyer.clone().unwrap_or_default());
-    let name = parent.split("/orders/").next().unwrap_or_default().to_owned();
-    let get = GetPerformanceRequest { name };
-    let performance = on.call(get).await?;
+    let performance = read_performance(on, names::performance_of_order(&parent)).await?;
     let seats = read_seats(on, performance.venue).await?;
     let mut request = ListHistoryRequest { parent, buyer_id, page_size: PAGE_SIZE, ..Default::default() };
     if subject.seat.is_some() {
@@ -50,7 +49,7 @@ pub(crate) async fn history(
         let page = on.call_patiently(request.clone()).await?;
         changes.extend(page.changes);
         if page.next_page_token.is_empty() {
-            return output.print(&History::new(changes, &seats, performance.cancellation.as_ref()));
+            return output.print(&HistoryRow::list(changes, &seats, performance.cancellation.as_ref()));
         }
         request.page_token = page.next_page_token;
     }

@@ -9,7 +9,7 @@ use super::pages::{read_all, read_up_to};
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::output::{Listing, Output};
-use crate::rows::{CallRow, Placements, Status};
+use crate::rows::{CallRow, PlacementRow, Status};
 
 pub(crate) async fn status(on: &Node, output: Output) -> Result<(), Failure> {
     output.print(&read_cluster(on).await?)
@@ -17,7 +17,7 @@ pub(crate) async fn status(on: &Node, output: Output) -> Result<(), Failure> {
 
 pub(crate) async fn performances(on: &Node, output: Output, node: Option<String>) -> Result<(), Failure> {
     let placements = read_placements(on, node.unwrap_or_default()).await?;
-    output.print(&Placements::new(placements, &read_paused(on).await?))
+    output.print(&PlacementRow::list(placements, &read_paused(on).await?))
 }
 
 /// The names of the performances whose sale is paused.

@@ -2,10 +2,11 @@
 
 use earlybird_proto::v1::{Ballot, BallotOption};
 use serde::Serialize;
+use serde_json::{Value, json};
 
 use super::times::write_utc;
 use crate::names::id_of;
-use crate::output::{Listing, Row, Shown};
+use crate::output::{JsonFields, Listing, MessageRow, Row, Shown};
 
 #[derive(Serialize)]
 pub(crate) struct BallotRow {
@@ -31,17 +32,22 @@ pub(crate) struct BallotFigures {
     options: Listing<BallotOptionRow>,
 }
 
-#[derive(Serialize)]
-struct BallotOptionRow {
-    performance: String,
-    category: String,
-    cancelled: bool,
-    seats: u32,
-    first_choice_seats: u64,
-    requested_seats: u64,
-    won_seats: u32,
-    paid_seats: u32,
-    leftover_seats: u32,
+type BallotOptionRow = MessageRow<BallotOption>;
+
+impl JsonFields for BallotOption {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        vec![
+            ("performance", json!(self.performance)),
+            ("category", json!(self.category)),
+            ("cancelled", json!(self.cancelled)),
+            ("seats", json!(self.seats)),
+            ("first_choice_seats", json!(self.first_choice_seats)),
+            ("requested_seats", json!(self.requested_seats)),
+            ("won_seats", json!(self.won_seats)),
+            ("paid_seats", json!(self.paid_seats)),
+            ("leftover_seats", json!(self.leftover_seats)),
+        ]
+    }
 }
 
 impl From<Ballot> for BallotRow {
@@ -79,30 +85,6 @@ impl Row for BallotRow {
 impl From<Ballot> for BallotFigures {
     fn from(ballot: Ballot) -> Self {
         let status = ballot.status.clone().unwrap_or_default();
-        let to_row = |option: BallotOption| {
-            let BallotOption {
-                performance,
-                category,
-                seats,
-                first_choice_seats,
-                requested_seats,
-                won_seats,
-                paid_seats,
-                leftover_seats,
-                cancelled,
-            } = option;
-            BallotOptionRow {
-                performance,
-                category,
-                cancelled,
-                seats,
-                first_choice_seats,
-                requested_seats,
-                won_seats,
-                paid_seats,
-                leftover_seats,
-            }
-        };
         Self {
             ballot: ballot.into(),
             applications: status.applications,
@@ -111,10 +93,7 @@ impl From<Ballot> for BallotFigures {
             groups_together: status.groups_together,
             list_digest: status.list_digest,
             obstacle: status.obstacle,
-            options: Listing::new(
-                status.options.into_iter().map(to_row).collect(),
-                "the allotment has no seats",
-            ),
+            options: Listing::of(status.options, "the allotment has no seats"),
         }
     }
 }

@@ -1,32 +1,23 @@
 //! What administrators have changed.
 
 use earlybird_proto::v1::AdminCall;
-use serde::Serialize;
+use serde_json::{Value, json};
 
-use crate::output::Row;
+use super::times::write_utc;
+use crate::output::{JsonFields, MessageRow, Row};
 
-#[derive(Debug, Serialize)]
-pub(crate) struct CallRow {
-    /// RFC 3339, in UTC.
-    call_time: String,
-    /// Empty if the node checks no tokens.
-    caller: String,
-    address: String,
-    method: String,
-    request: String,
-    outcome: String,
-}
+pub(crate) type CallRow = MessageRow<AdminCall>;
 
-impl From<AdminCall> for CallRow {
-    fn from(call: AdminCall) -> Self {
-        Self {
-            call_time: call.call_time.map(|time| time.to_string()).unwrap_or_default(),
-            caller: call.caller,
-            address: call.address,
-            method: call.method,
-            request: call.request,
-            outcome: call.outcome,
-        }
+impl JsonFields for AdminCall {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        vec![
+            ("call_time", json!(write_utc(self.call_time))),
+            ("caller", json!(self.caller)),
+            ("address", json!(self.address)),
+            ("method", json!(self.method)),
+            ("request", json!(self.request)),
+            ("outcome", json!(self.outcome)),
+        ]
     }
 }
 
@@ -35,7 +26,8 @@ impl Row for CallRow {
 
     fn cells(&self) -> Vec<String> {
         let caller = if self.caller.is_empty() { "-" } else { &self.caller };
-        let cells = [&self.call_time, caller, &self.address, &self.method, &self.request, &self.outcome];
+        let time = write_utc(self.call_time);
+        let cells = [&time, caller, &self.address, &self.method, &self.request, &self.outcome];
         cells.map(str::to_owned).into()
     }
 }

@@ -3,51 +3,40 @@
 use earlybird_proto::v1::AccessCode;
 use earlybird_tables::{escape_controls, quote_csv_text};
 use serde::Serialize;
+use serde_json::{Value, json};
 
+use super::describe_performances;
 use super::times::write_utc;
 use crate::names::{id_of, short};
-use crate::output::{Row, Shown};
+use crate::output::{JsonFields, MessageRow, Row, Shown};
 
-#[derive(Debug, Serialize)]
-pub(crate) struct CodeRow {
-    code: String,
-    grade: String,
-    /// `UNUSED`, `PARTLY_USED`, `USED` or `REVOKED`.
-    state: &'static str,
-    buyers: u32,
-    buyers_max: u32,
-    /// Empty for all.
-    performances: Vec<String>,
-    create_time: String,
-    revoke_time: String,
-    tickets: u32,
-    /// 0 for no limit.
-    tickets_max: u32,
-    frees_when_unused: bool,
+pub(crate) type CodeRow = MessageRow<AccessCode>;
+
+impl JsonFields for AccessCode {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        vec![
+            ("code", json!(self.code)),
+            ("grade", json!(self.grade)),
+            ("state", json!(name_state(self))),
+            ("buyers", json!(self.buyers)),
+            ("buyers_max", json!(self.buyers_max)),
+            ("performances", json!(self.performances)),
+            ("create_time", json!(write_utc(self.create_time))),
+            ("revoke_time", json!(write_utc(self.revoke_time))),
+            ("tickets", json!(self.tickets)),
+            ("tickets_max", json!(self.tickets_max)),
+            ("frees_when_unused", json!(self.frees_when_unused)),
+        ]
+    }
 }
 
-impl From<AccessCode> for CodeRow {
-    fn from(code: AccessCode) -> Self {
-        let state = match code.buyers {
-            _ if code.revoke_time.is_some() => "REVOKED",
-            _ if code.tickets_max > 0 && code.tickets >= code.tickets_max => "USED",
-            0 if code.tickets == 0 => "UNUSED",
-            buyers if buyers < code.buyers_max => "PARTLY_USED",
-            _ => "USED",
-        };
-        Self {
-            code: code.code,
-            grade: code.grade,
-            state,
-            buyers: code.buyers,
-            buyers_max: code.buyers_max,
-            performances: code.performances,
-            create_time: write_utc(code.create_time),
-            revoke_time: write_utc(code.revoke_time),
-            tickets: code.tickets,
-            tickets_max: code.tickets_max,
-            frees_when_unused: code.frees_when_unused,
-        }
+fn name_state(code: &AccessCode) -> &'static str {
+    match code.buyers {
+        _ if code.revoke_time.is_some() => "REVOKED",
+        _ if code.tickets_max > 0 && code.tickets >= code.tickets_max => "USED",
+        0 if code.tickets == 0 => "UNUSED",
+        buyers if buyers < code.buyers_max => "PARTLY_USED",
+        _ => "USED",
     }
 }
 
@@ -56,11 +45,6 @@ impl Row for CodeRow {
         &["code", "grade", "state", " buyers", " buyers max", "for", " tickets"];
 
     fn cells(&self) -> Vec<String> {
-        let performances = match self.performances.as_slice() {
-            [] => "all".to_owned(),
-            [one] => short(one),
-            several => format!("{} performances", several.len()),
-        };
         let [buyers, buyers_max] = [self.buyers, self.buyers_max].map(|count| count.to_string());
         let tickets = match self.tickets_max {
             0 => String::new(),
@@ -69,10 +53,10 @@ impl Row for CodeRow {
         vec![
             self.code.clone(),
             self.grade.clone(),
-            self.state.to_owned(),
+            name_state(self).to_owned(),
             buyers,
             buyers_max,
-            performances,
+            describe_performances(&self.performances),
             tickets,
         ]
     }
@@ -82,11 +66,13 @@ impl Row for CodeRow {
 pub(crate) fn write_codes_csv(codes: Vec<AccessCode>) -> String {
     let mut csv =
         String::from("\u{feff}code,grade,state,buyers,buyers_max,performances,create_time,revoke_time\n");
-    for row in codes.into_iter().map(CodeRow::from) {
+    for row in codes {
+        let state = name_state(&row);
         let performances: Vec<String> = row.performances.iter().map(|name| short(name)).collect();
         let [code, grade, performances] =
             [row.code, row.grade, performances.join(" ")].map(|text| quote_csv_text(&escape_controls(&text)));
-        let CodeRow { state, buyers, buyers_max, create_time, revoke_time, .. } = row;
+        let AccessCode { buyers, buyers_max, .. } = row;
+        let [create_time, revoke_time] = [row.create_time, row.revoke_time].map(write_utc);
         csv += &format!(
             "{code},{grade},{state},{buyers},{buyers_max},{performances},{create_time},{revoke_time}\n"
         );

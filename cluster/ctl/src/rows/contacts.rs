@@ -2,37 +2,26 @@
 
 use earlybird_proto::v1::{Contact, ContactDetails, Duplicate, ErasureRequest, OrderContact};
 use serde::Serialize;
+use serde_json::{Value, json};
 
 use super::times::write_utc;
-use crate::output::Row;
+use crate::output::{JsonFields, MessageRow, Row};
 
-#[derive(Serialize)]
-pub(crate) struct ContactRow {
-    buyer_id: String,
-    organiser: String,
-    name: String,
-    email: String,
-    phone: String,
-    language: String,
-    update_time: String,
-    #[serde(skip_serializing_if = "String::is_empty")]
-    order_contact: String,
-}
+pub(crate) type ContactRow = MessageRow<Contact>;
 
-impl From<Contact> for ContactRow {
-    fn from(
-        Contact { buyer_id, organiser, name, email, phone, language, update_time, order_contact }: Contact,
-    ) -> Self {
-        Self {
-            buyer_id,
-            organiser,
-            name,
-            email,
-            phone,
-            language,
-            update_time: write_utc(update_time),
-            order_contact,
-        }
+impl JsonFields for Contact {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        let mut fields = vec![
+            ("buyer_id", json!(self.buyer_id)),
+            ("organiser", json!(self.organiser)),
+            ("name", json!(self.name)),
+            ("email", json!(self.email)),
+            ("phone", json!(self.phone)),
+            ("language", json!(self.language)),
+            ("update_time", json!(write_utc(self.update_time))),
+        ];
+        fields.extend((!self.order_contact.is_empty()).then(|| ("order_contact", json!(self.order_contact))));
+        fields
     }
 }
 
@@ -110,15 +99,11 @@ impl Row for DuplicateRow {
     }
 }
 
-#[derive(Serialize)]
-pub(crate) struct ErasureRow {
-    buyer_id: String,
-    create_time: String,
-}
+pub(crate) type ErasureRow = MessageRow<ErasureRequest>;
 
-impl From<ErasureRequest> for ErasureRow {
-    fn from(request: ErasureRequest) -> Self {
-        Self { buyer_id: request.buyer_id, create_time: write_utc(request.create_time) }
+impl JsonFields for ErasureRequest {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        vec![("buyer_id", json!(self.buyer_id)), ("create_time", json!(write_utc(self.create_time)))]
     }
 }
 
@@ -126,6 +111,6 @@ impl Row for ErasureRow {
     const HEADER: &'static [&'static str] = &["buyer", "requested"];
 
     fn cells(&self) -> Vec<String> {
-        vec![self.buyer_id.clone(), self.create_time.clone()]
+        vec![self.buyer_id.clone(), write_utc(self.create_time)]
     }
 }

@@ -4,72 +4,42 @@ use earlybird_proto::v1::campaign::Discount;
 use earlybird_proto::v1::{Campaign, Coupon};
 use earlybird_text::money::format_amount;
 use jiff::tz::TimeZone;
-use serde::Serialize;
+use serde_json::{Value, json};
 
+use super::describe_performances;
 use super::times::{write_local, write_utc};
-use crate::names::{id_of, short, short_order};
-use crate::output::{Row, Shown, table};
+use crate::names::{id_of, short_order};
+use crate::output::{JsonFields, MessageRow, Row};
 
-#[derive(Debug, Serialize)]
-pub(crate) struct CampaignRow {
-    name: String,
-    display_name: String,
-    percent_basis_points: Option<u32>,
-    amount_minor: Option<i64>,
-    currency_code: String,
-    issued: u64,
-    /// None for no limit.
-    stock: Option<u64>,
-    /// Counted only with `orders_max`.
-    orders: u32,
-    /// 0 for no limit.
-    orders_max: u32,
-    per_member_max: u32,
-    claimable: bool,
-    promo_code: String,
-    /// 0 for no limit.
-    discounted_seats_max: u32,
-    waives_booking_fee: bool,
-    valid_days: u32,
-    valid_until: String,
-    end_time: String,
-    /// Empty for all.
-    performances: Vec<String>,
-    #[serde(skip)]
-    validity: String,
-}
+pub(crate) type CampaignRow = MessageRow<Campaign>;
 
-impl From<Campaign> for CampaignRow {
-    fn from(campaign: Campaign) -> Self {
-        let (percent_basis_points, amount_minor) = match campaign.discount {
+impl JsonFields for Campaign {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        let (percent_basis_points, amount_minor) = match self.discount {
             Some(Discount::PercentBasisPoints(points)) => (Some(points), None),
             Some(Discount::AmountMinor(amount)) => (None, Some(amount)),
             None => (None, None),
         };
-        let days = (campaign.valid_days > 0).then(|| format!("{} days", campaign.valid_days));
-        let until =
-            campaign.valid_until.map(|time| format!("until {}", write_local(Some(time), &TimeZone::UTC)));
-        Self {
-            name: campaign.name,
-            display_name: campaign.display_name,
-            percent_basis_points,
-            amount_minor,
-            currency_code: campaign.currency_code,
-            issued: campaign.issued,
-            stock: campaign.stock,
-            orders: campaign.orders,
-            orders_max: campaign.orders_max,
-            per_member_max: campaign.per_member_max,
-            claimable: campaign.claimable,
-            promo_code: campaign.promo_code,
-            discounted_seats_max: campaign.discounted_seats_max,
-            waives_booking_fee: campaign.waives_booking_fee,
-            valid_days: campaign.valid_days,
-            valid_until: write_utc(campaign.valid_until),
-            end_time: write_utc(campaign.end_time),
-            performances: campaign.performances,
-            validity: days.into_iter().chain(until).collect::<Vec<_>>().join(", "),
-        }
+        vec![
+            ("name", json!(self.name)),
+            ("display_name", json!(self.display_name)),
+            ("percent_basis_points", json!(percent_basis_points)),
+            ("amount_minor", json!(amount_minor)),
+            ("currency_code", json!(self.currency_code)),
+            ("issued", json!(self.issued)),
+            ("stock", json!(self.stock)),
+            ("orders", json!(self.orders)),
+            ("orders_max", json!(self.orders_max)),
+            ("per_member_max", json!(self.per_member_max)),
+            ("claimable", json!(self.claimable)),
+            ("promo_code", json!(self.promo_code)),
+            ("discounted_seats_max", json!(self.discounted_seats_max)),
+            ("waives_booking_fee", json!(self.waives_booking_fee)),
+            ("valid_days", json!(self.valid_days)),
+            ("valid_until", json!(write_utc(self.valid_until))),
+            ("end_time", json!(write_utc(self.end_time))),
+            ("performances", json!(self.performances)),
+        ]
     }
 }
 
@@ -77,10 +47,12 @@ impl CampaignRow {
     /// Such as `12.5%`, `5.00 USD` or, for a campaign that only waives it, `booking fee`.
     pub(crate) fn describe_discount(&self) -> String {
         let currency_code = &self.currency_code;
-        match (self.percent_basis_points, self.amount_minor) {
-            (Some(points), _) => format!("{}%", f64::from(points) / 100.0),
-            (None, Some(amount)) => format!("{} {currency_code}", format_amount(amount, currency_code)),
-            (None, None) => "booking fee".to_owned(),
+        match self.discount {
+            Some(Discount::PercentBasisPoints(points)) => format!("{}%", f64::from(points) / 100.0),
+            Some(Discount::AmountMinor(amount)) => {
+                format!("{} {currency_code}", format_amount(amount, currency_code))
+            }
+            None => "booking fee".to_owned(),
         }
     }
 }
@@ -90,16 +62,13 @@ impl Row for CampaignRow {
         &["campaign", "name", " discount", " issued", " stock", "valid", "for", "promo code"];
 
     fn cells(&self) -> Vec<String> {
-        let performances = match self.performances.as_slice() {
-            [] => "all".to_owned(),
-            [one] => short(one),
-            several => format!("{} performances", several.len()),
-        };
+        let days = (self.valid_days > 0).then(|| format!("{} days", self.valid_days));
+        let until = self.valid_until.map(|time| format!("until {}", write_local(Some(time), &TimeZone::UTC)));
         let mut discount = self.describe_discount();
         if self.discounted_seats_max > 0 {
             discount += &format!(", seats up to {}", self.discounted_seats_max);
         }
-        if self.waives_booking_fee && (self.percent_basis_points.is_some() || self.amount_minor.is_some()) {
+        if self.waives_booking_fee && self.discount.is_some() {
             discount += ", no booking fee";
         }
         vec![
@@ -108,45 +77,26 @@ impl Row for CampaignRow {
             discount,
             self.issued.to_string(),
             self.stock.map_or_else(|| "no limit".to_owned(), |stock| stock.to_string()),
-            self.validity.clone(),
-            performances,
+            days.into_iter().chain(until).collect::<Vec<_>>().join(", "),
+            describe_performances(&self.performances),
             self.promo_code.clone(),
         ]
     }
 }
 
-impl Shown for CampaignRow {
-    fn text(&self) -> String {
-        table(std::slice::from_ref(self), "")
-    }
-}
+pub(crate) type CouponRow = MessageRow<Coupon>;
 
-#[derive(Debug, Serialize)]
-pub(crate) struct CouponRow {
-    name: String,
-    campaign: String,
-    member_id: String,
-    state: &'static str,
-    create_time: String,
-    expire_time: String,
-    /// The order that used it; empty for none.
-    order: String,
-    #[serde(skip)]
-    expires: String,
-}
-
-impl From<Coupon> for CouponRow {
-    fn from(coupon: Coupon) -> Self {
-        Self {
-            state: coupon.state().as_str_name(),
-            name: coupon.name,
-            campaign: coupon.campaign,
-            member_id: coupon.member_id,
-            create_time: write_utc(coupon.create_time),
-            expire_time: write_utc(coupon.expire_time),
-            order: coupon.order,
-            expires: write_local(coupon.expire_time, &TimeZone::UTC),
-        }
+impl JsonFields for Coupon {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        vec![
+            ("name", json!(self.name)),
+            ("campaign", json!(self.campaign)),
+            ("member_id", json!(self.member_id)),
+            ("state", json!(self.state().as_str_name())),
+            ("create_time", json!(write_utc(self.create_time))),
+            ("expire_time", json!(write_utc(self.expire_time))),
+            ("order", json!(self.order)),
+        ]
     }
 }
 
@@ -158,15 +108,9 @@ impl Row for CouponRow {
             id_of(&self.name),
             id_of(&self.campaign),
             self.member_id.clone(),
-            self.state.to_owned(),
-            self.expires.clone(),
+            self.state().as_str_name().to_owned(),
+            write_local(self.expire_time, &TimeZone::UTC),
             short_order(&self.order),
         ]
-    }
-}
-
-impl Shown for CouponRow {
-    fn text(&self) -> String {
-        table(std::slice::from_ref(self), "")
     }
 }

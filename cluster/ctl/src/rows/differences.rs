@@ -4,6 +4,7 @@ use earlybird_proto::v1::PaymentDifference;
 use earlybird_text::money::{describe_top_up, format_amount};
 use serde::Serialize;
 
+use super::times::write_utc;
 use crate::output::{Row, Shown, table};
 
 /// Differences, the oldest first.
@@ -35,18 +36,16 @@ struct DifferenceRow {
 /// Collects differences, each with the currency of its order.
 impl FromIterator<(PaymentDifference, Option<String>)> for Differences {
     fn from_iter<I: IntoIterator<Item = (PaymentDifference, Option<String>)>>(differences: I) -> Self {
-        let time =
-            |time: Option<prost_types::Timestamp>| time.map(|time| time.to_string()).unwrap_or_default();
         let row = |(difference, currency_code): (PaymentDifference, Option<String>)| DifferenceRow {
             currency_code,
             kind: difference.kind().as_str_name(),
-            find_time: time(difference.find_time),
+            find_time: write_utc(difference.find_time),
             order: difference.order,
             payment_order_id: difference.payment_order_id,
             payment_key: difference.payment_key,
             ours_minor: difference.ours_minor,
             theirs_minor: difference.theirs_minor,
-            close_time: time(difference.close_time),
+            close_time: write_utc(difference.close_time),
             closed_by: difference.closed_by,
             close_reason: difference.close_reason,
         };

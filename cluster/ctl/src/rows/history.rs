@@ -9,16 +9,12 @@ use serde::Serialize;
 
 use super::label_seats;
 use super::scans::ScanRow;
+use super::times::write_utc;
 use crate::names::{in_words, short};
-use crate::output::{Row, Shown, table};
-
-/// Changes, the oldest first.
-#[derive(Debug, Serialize)]
-#[serde(transparent)]
-pub(crate) struct History(Vec<HistoryRow>);
+use crate::output::{Listing, Row};
 
 #[derive(Debug, Serialize)]
-struct HistoryRow {
+pub(crate) struct HistoryRow {
     id: String,
     /// RFC 3339, in UTC.
     change_time: String,
@@ -42,13 +38,13 @@ struct HistoryRow {
     scan: Option<ScanRow>,
 }
 
-impl History {
-    /// `seats` are those of the venue, and `cancellation` is that of the performance.
-    pub(crate) fn new(
+impl HistoryRow {
+    /// Changes, the oldest first. `seats` are those of the venue, and `cancellation` is that of the performance.
+    pub(crate) fn list(
         changes: Vec<Change>,
         seats: &[Seat],
         cancellation: Option<&PerformanceCancellation>,
-    ) -> Self {
+    ) -> Listing<Self> {
         let by_number: HashMap<u32, &Seat> = seats.iter().map(|seat| (seat.seat, seat)).collect();
         let label = |seats: &[u32]| {
             let named = seats.iter().filter_map(|number| by_number.get(number));
@@ -56,9 +52,9 @@ impl History {
         };
         let row = |change: Change| {
             let kind = change.r#type();
-            let mut row = HistoryRow {
+            let mut row = Self {
                 r#type: kind.as_str_name(),
-                change_time: change.change_time.map(|time| time.to_string()).unwrap_or_default(),
+                change_time: write_utc(change.change_time),
                 id: change.id,
                 caused_by: change.caused_by,
                 buyer_id: change.buyer_id,
@@ -82,7 +78,7 @@ impl History {
             }
             row
         };
-        Self(changes.into_iter().map(row).collect())
+        Listing::new(changes.into_iter().map(row).collect(), "nothing has happened yet")
     }
 }
 
@@ -106,15 +102,10 @@ impl Row for HistoryRow {
     }
 }
 
-impl Shown for History {
-    fn text(&self) -> String {
-        table(&self.0, "nothing has happened yet")
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::output::Shown;
 
     #[test]
     fn people_see_who_did_what_and_when() {
@@ -144,7 +135,7 @@ mod tests {
         };
         let cancellation =
             PerformanceCancellation { reason: "the tenor is ill".into(), ..Default::default() };
-        let history = History::new(vec![refused, cancelled], &[seat(10), seat(11)], Some(&cancellation));
+        let history = HistoryRow::list(vec![refused, cancelled], &[seat(10), seat(11)], Some(&cancellation));
         assert_eq!(
             history.text(),
             "\

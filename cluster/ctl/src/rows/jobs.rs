@@ -3,45 +3,30 @@
 use std::collections::BTreeMap;
 
 use earlybird_proto::v1::Job;
+use earlybird_proto::v1::job::State;
 use jiff::tz::TimeZone;
-use serde::Serialize;
+use serde_json::{Value, json};
 
 use super::times::{write_local, write_utc};
 use crate::names::id_of;
-use crate::output::{Row, Shown, table};
+use crate::output::{JsonFields, MessageRow, Row};
 
-#[derive(Debug, Serialize)]
-pub(crate) struct JobRow {
-    name: String,
-    kind: String,
-    arguments: BTreeMap<String, String>,
-    state: &'static str,
-    cancelling: bool,
-    done: u64,
-    /// None while it is not known.
-    total: Option<u64>,
-    error: String,
-    create_time: String,
-    update_time: String,
-    #[serde(skip)]
-    created: String,
-}
+pub(crate) type JobRow = MessageRow<Job>;
 
-impl From<Job> for JobRow {
-    fn from(job: Job) -> Self {
-        Self {
-            state: job.state().as_str_name(),
-            name: job.name,
-            kind: job.kind,
-            arguments: job.arguments.into_iter().collect(),
-            cancelling: job.cancelling,
-            done: job.done,
-            total: job.total,
-            error: job.error,
-            create_time: write_utc(job.create_time),
-            update_time: write_utc(job.update_time),
-            created: write_local(job.create_time, &TimeZone::UTC),
-        }
+impl JsonFields for Job {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        vec![
+            ("name", json!(self.name)),
+            ("kind", json!(self.kind)),
+            ("arguments", json!(BTreeMap::from_iter(&self.arguments))),
+            ("state", json!(self.state().as_str_name())),
+            ("cancelling", json!(self.cancelling)),
+            ("done", json!(self.done)),
+            ("total", json!(self.total)),
+            ("error", json!(self.error)),
+            ("create_time", json!(write_utc(self.create_time))),
+            ("update_time", json!(write_utc(self.update_time))),
+        ]
     }
 }
 
@@ -60,14 +45,10 @@ impl Row for JobRow {
     const HEADER: &'static [&'static str] = &["job", "state", " done", "created", "error"];
 
     fn cells(&self) -> Vec<String> {
-        let state = if self.cancelling && self.state == "RUNNING" { "STOPPING" } else { self.state };
+        let is_stopping = self.cancelling && self.state() == State::Running;
+        let state = if is_stopping { "STOPPING" } else { self.state().as_str_name() };
         let done = count_done(self.done, self.total);
-        vec![id_of(&self.name), state.to_owned(), done, self.created.clone(), self.error.clone()]
-    }
-}
-
-impl Shown for JobRow {
-    fn text(&self) -> String {
-        table(std::slice::from_ref(self), "")
+        let created = write_local(self.create_time, &TimeZone::UTC);
+        vec![id_of(&self.name), state.to_owned(), done, created, self.error.clone()]
     }
 }

@@ -1,23 +1,21 @@
 //! Stored members.
 
 use earlybird_proto::v1::Member;
-use serde::Serialize;
+use serde_json::{Value, json};
 
 use super::times::write_utc;
-use crate::output::{Row, Shown, table};
+use crate::output::{JsonFields, MessageRow, Row};
 
-#[derive(Debug, Serialize)]
-pub(crate) struct MemberRow {
-    member_id: String,
-    grade: String,
-    birth_date: String,
-    update_time: String,
-}
+pub(crate) type MemberRow = MessageRow<Member>;
 
-impl From<Member> for MemberRow {
-    fn from(member: Member) -> Self {
-        let Member { member_id, grade, birth_date, update_time, .. } = member;
-        Self { member_id, grade, birth_date, update_time: write_utc(update_time) }
+impl JsonFields for Member {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        vec![
+            ("member_id", json!(self.member_id)),
+            ("grade", json!(self.grade)),
+            ("birth_date", json!(self.birth_date)),
+            ("update_time", json!(write_utc(self.update_time))),
+        ]
     }
 }
 
@@ -26,11 +24,5 @@ impl Row for MemberRow {
 
     fn cells(&self) -> Vec<String> {
         vec![self.member_id.clone(), self.grade.clone(), self.birth_date.clone()]
-    }
-}
-
-impl Shown for MemberRow {
-    fn text(&self) -> String {
-        table(std::slice::from_ref(self), "")
     }
 }

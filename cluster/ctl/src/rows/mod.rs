@@ -2,6 +2,8 @@
 
 use earlybird_proto::time::duration_ms;
 
+use crate::names::short;
+
 mod allotments;
 mod audit;
 mod ballots;
@@ -52,7 +54,7 @@ pub(crate) use contacts::{ContactRow, DuplicateRow, ErasureRow, OrderContactRow}
 pub(crate) use coupons::{CampaignRow, CouponRow};
 pub(crate) use differences::Differences;
 pub(crate) use door::{DoorSummary, PairedScanner, PairedShow, ScannerLine};
-pub(crate) use history::History;
+pub(crate) use history::HistoryRow;
 pub(crate) use jobs::{JobRow, describe_progress};
 pub(crate) use keys::KeyRow;
 pub(crate) use labelled_orders::LabelledOrder;
@@ -64,7 +66,7 @@ pub(crate) use nodes::tests::view as sample_view;
 pub(crate) use nodes::{NodeRow, Status};
 pub(crate) use orders::OrderRow;
 pub(crate) use performances::{PerformanceRow, Publication};
-pub(crate) use placements::{Placements, Route};
+pub(crate) use placements::{PlacementRow, Route};
 pub(crate) use postponed::Postponed;
 pub(crate) use receipts::{Receipt, list_charges};
 pub(crate) use refunds::RefundSummary;
@@ -75,7 +77,7 @@ pub(crate) use seats::{ChosenSeats, label_ranges, label_seats, pick_seats};
 pub(crate) use seller::SellerProfile;
 pub(crate) use sheets::{CashUpSheet, SettlementSheet};
 pub(crate) use staff::StaffRow;
-pub(crate) use tickets::{SavedTickets, TicketKeyRow, TicketRow, TicketTable, write_door_list};
+pub(crate) use tickets::{SavedTickets, TicketKeyRow, TicketRow, TicketTable};
 pub(crate) use times::write_local;
 pub(crate) use transfers::{MoveRow, Plan, Transfer};
 pub(crate) use units::Units;
@@ -85,6 +87,15 @@ pub(crate) use waiting_rooms::{AdmittedBuyer, DeletedRoom, RoomRow};
 /// Milliseconds of a duration of the API; what is not given is none.
 fn milliseconds(duration: Option<prost_types::Duration>) -> i64 {
     duration.as_ref().map_or(0, duration_ms)
+}
+
+/// The performances that a code or a campaign is for. An empty list stands for all.
+fn describe_performances(names: &[String]) -> String {
+    match names {
+        [] => "all".to_owned(),
+        [one] => short(one),
+        several => format!("{} performances", several.len()),
+    }
 }
 
 /// Milliseconds as seconds with a digit.

@@ -5,10 +5,11 @@ use std::fmt::Write as _;
 use earlybird_proto::v1::cluster_node::State;
 use earlybird_proto::v1::{ClusterNode, ClusterView};
 use serde::Serialize;
+use serde_json::{Value, json};
 
 use super::{milliseconds, seconds};
 use crate::names::short;
-use crate::output::{Row, Shown, table};
+use crate::output::{JsonFields, MessageRow, Row, Shown, table};
 
 /// The cluster.
 #[derive(Debug, Serialize)]
@@ -22,21 +23,26 @@ pub(crate) struct Status {
     pub(crate) nodes: Vec<NodeRow>,
 }
 
-#[derive(Debug, Serialize)]
-pub(crate) struct NodeRow {
-    node: String,
-    state: &'static str,
-    pub(crate) suspected: bool,
-    incarnation: u64,
-    lease_remaining_ms: i64,
-    weight: u32,
-    buckets: u32,
-    epoch_max: u64,
-    performances_active: u32,
-    pub(crate) commands_per_s: f64,
-    seats: u64,
-    pub(crate) load: f64,
-    address: String,
+pub(crate) type NodeRow = MessageRow<ClusterNode>;
+
+impl JsonFields for ClusterNode {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        vec![
+            ("node", json!(short(&self.name))),
+            ("state", json!(name_state(self.state()))),
+            ("suspected", json!(self.suspected)),
+            ("incarnation", json!(self.incarnation)),
+            ("lease_remaining_ms", json!(milliseconds(self.lease_remaining))),
+            ("weight", json!(self.weight)),
+            ("buckets", json!(self.buckets)),
+            ("epoch_max", json!(self.epoch_max)),
+            ("performances_active", json!(self.performances_active)),
+            ("commands_per_s", json!(self.commands_per_s)),
+            ("seats", json!(self.seats)),
+            ("load", json!(self.load)),
+            ("address", json!(self.address)),
+        ]
+    }
 }
 
 impl From<ClusterView> for Status {
@@ -52,27 +58,8 @@ impl From<ClusterView> for Status {
     }
 }
 
-impl From<ClusterNode> for NodeRow {
-    fn from(node: ClusterNode) -> Self {
-        Self {
-            state: match node.state() {
-                State::Unspecified => "UNKNOWN",
-                state => state.as_str_name(),
-            },
-            node: short(&node.name),
-            suspected: node.suspected,
-            incarnation: node.incarnation,
-            lease_remaining_ms: milliseconds(node.lease_remaining),
-            weight: node.weight,
-            buckets: node.buckets,
-            epoch_max: node.epoch_max,
-            performances_active: node.performances_active,
-            commands_per_s: node.commands_per_s,
-            seats: node.seats,
-            load: node.load,
-            address: node.address,
-        }
-    }
+fn name_state(state: State) -> &'static str {
+    if state == State::Unspecified { "UNKNOWN" } else { state.as_str_name() }
 }
 
 impl Row for NodeRow {
@@ -94,10 +81,10 @@ impl Row for NodeRow {
     fn cells(&self) -> Vec<String> {
         let suspected = if self.suspected { ", silent" } else { "" };
         vec![
-            self.node.clone(),
-            format!("{}{suspected}", self.state.to_lowercase()),
+            short(&self.name),
+            format!("{}{suspected}", name_state(self.state()).to_lowercase()),
             self.incarnation.to_string(),
-            seconds(self.lease_remaining_ms),
+            seconds(milliseconds(self.lease_remaining)),
             self.weight.to_string(),
             self.buckets.to_string(),
             self.epoch_max.to_string(),
@@ -126,12 +113,6 @@ impl Status {
 impl Shown for Status {
     fn text(&self) -> String {
         format!("{}\n{}", table(&self.nodes, "no nodes"), self.headline())
-    }
-}
-
-impl Shown for NodeRow {
-    fn text(&self) -> String {
-        table(std::slice::from_ref(self), "")
     }
 }
 
@@ -194,7 +175,7 @@ view 41, coordinated by earlybird-0");
         let mut status = Status::from(view());
         status.nodes.pop();
         let json = serde_json::to_value(&status).expect("it serialises");
-        let expected = serde_json::json!({
+        let expected = json!({
             "view_version": 41,
             "coordinator": "earlybird-0",
             "answered_by": "earlybird-1",

@@ -2,54 +2,32 @@
 
 use earlybird_proto::v1::Order;
 use earlybird_text::money::format_amount;
-use serde::Serialize;
+use serde_json::{Value, json};
 
+use super::times::write_utc;
 use crate::names::short_order;
-use crate::output::Row;
+use crate::output::{JsonFields, MessageRow, Row};
 
-#[derive(Debug, Serialize)]
-pub(crate) struct OrderRow {
-    /// `performances/{performance}/orders/{order}`.
-    name: String,
-    buyer_id: String,
-    /// In the API's words.
-    state: String,
-    seats: Vec<u32>,
-    /// Those that were not given back.
-    seats_left: Vec<u32>,
-    amount_minor: i64,
-    refunded_minor: i64,
-    currency_code: String,
-    /// RFC 3339, in UTC.
-    create_time: String,
-    payment_key: String,
-    /// In the API's words.
-    channel: &'static str,
-    /// Of a complimentary order.
-    note: String,
-    booking_reference: String,
-    /// Empty unless the order comes from a list.
-    buyer_name: String,
-}
+pub(crate) type OrderRow = MessageRow<Order>;
 
-impl From<Order> for OrderRow {
-    fn from(order: Order) -> Self {
-        Self {
-            state: order.state().as_str_name().to_owned(),
-            channel: order.channel().as_str_name(),
-            create_time: order.create_time.map(|time| time.to_string()).unwrap_or_default(),
-            name: order.name,
-            buyer_id: order.buyer_id,
-            seats: order.seats,
-            seats_left: order.seats_left,
-            amount_minor: order.amount_minor,
-            refunded_minor: order.refunded_minor,
-            currency_code: order.currency_code,
-            payment_key: order.payment_key,
-            note: order.note,
-            booking_reference: order.booking_reference,
-            buyer_name: order.buyer_name,
-        }
+impl JsonFields for Order {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        vec![
+            ("name", json!(self.name)),
+            ("buyer_id", json!(self.buyer_id)),
+            ("state", json!(self.state().as_str_name())),
+            ("seats", json!(self.seats)),
+            ("seats_left", json!(self.seats_left)),
+            ("amount_minor", json!(self.amount_minor)),
+            ("refunded_minor", json!(self.refunded_minor)),
+            ("currency_code", json!(self.currency_code)),
+            ("create_time", json!(write_utc(self.create_time))),
+            ("payment_key", json!(self.payment_key)),
+            ("channel", json!(self.channel().as_str_name())),
+            ("note", json!(self.note)),
+            ("booking_reference", json!(self.booking_reference)),
+            ("buyer_name", json!(self.buyer_name)),
+        ]
     }
 }
 
@@ -61,12 +39,12 @@ impl Row for OrderRow {
         vec![
             short_order(&self.name),
             self.buyer_id.clone(),
-            self.state.clone(),
+            self.state().as_str_name().to_owned(),
             self.seats.len().to_string(),
             format_amount(self.amount_minor, &self.currency_code),
             format_amount(self.refunded_minor, &self.currency_code),
             self.currency_code.clone(),
-            self.create_time.clone(),
+            write_utc(self.create_time),
             self.buyer_name.clone(),
             self.booking_reference.clone(),
         ]

@@ -6,15 +6,10 @@ use earlybird_proto::v1::{Placement, Routing};
 use serde::Serialize;
 
 use crate::names::short;
-use crate::output::{Row, Shown, table};
-
-/// Performances, by name.
-#[derive(Debug, Serialize)]
-#[serde(transparent)]
-pub(crate) struct Placements(Vec<PlacementRow>);
+use crate::output::{Listing, Row, Shown};
 
 #[derive(Debug, Serialize)]
-struct PlacementRow {
+pub(crate) struct PlacementRow {
     performance: String,
     /// Whether its sale is interrupted.
     paused: bool,
@@ -30,10 +25,10 @@ struct PlacementRow {
     journal_lag: u64,
 }
 
-impl Placements {
+impl PlacementRow {
     /// `paused` has the names of performances.
-    pub(crate) fn new(placements: Vec<Placement>, paused: &HashSet<String>) -> Self {
-        let row = |placement: Placement| PlacementRow {
+    pub(crate) fn list(placements: Vec<Placement>, paused: &HashSet<String>) -> Listing<Self> {
+        let row = |placement: Placement| Self {
             performance: short(&placement.performance),
             paused: paused.contains(&placement.performance),
             bucket: placement.bucket,
@@ -45,7 +40,7 @@ impl Placements {
             waiters: placement.waiters,
             journal_lag: placement.journal_lag,
         };
-        Self(placements.into_iter().map(row).collect())
+        Listing::new(placements.into_iter().map(row).collect(), "no performances")
     }
 }
 
@@ -69,12 +64,6 @@ impl Row for PlacementRow {
             live(self.waiters.to_string()),
             live(self.journal_lag.to_string()),
         ]
-    }
-}
-
-impl Shown for Placements {
-    fn text(&self) -> String {
-        table(&self.0, "no performances")
     }
 }
 
@@ -115,7 +104,7 @@ impl Shown for Route {
 mod tests {
     use super::*;
 
-    fn placements() -> Placements {
+    fn placements() -> Listing<PlacementRow> {
         let busy = Placement {
             performance: "performances/carmen".to_owned(),
             bucket: 1_007,
@@ -128,7 +117,7 @@ mod tests {
             journal_lag: 12,
         };
         let resting = Placement { performance: "performances/tosca".to_owned(), ..Placement::default() };
-        Placements::new(vec![busy, resting], &HashSet::from(["performances/carmen".to_owned()]))
+        PlacementRow::list(vec![busy, resting], &HashSet::from(["performances/carmen".to_owned()]))
     }
 
     #[test]
@@ -143,7 +132,7 @@ mod tests {
 │ tosca       ┆        ┆      0 ┆ -           ┆     0 ┆ -           ┆          - ┆       - ┆   - │
 └─────────────┴────────┴────────┴─────────────┴───────┴─────────────┴────────────┴─────────┴─────┘"
         );
-        assert_eq!(Placements(Vec::new()).text(), "no performances");
+        assert_eq!(PlacementRow::list(Vec::new(), &HashSet::new()).text(), "no performances");
     }
 
     #[test]

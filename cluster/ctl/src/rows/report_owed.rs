@@ -1,29 +1,22 @@
 //! The money that buyers are owed, as a report shows it.
 
-use earlybird_proto::v1::{OwedSum, SalesChannel};
+use earlybird_proto::v1::OwedSum;
 use earlybird_text::money::format_amount;
-use serde::Serialize;
+use serde_json::{Value, json};
 
 use crate::names::{short, short_channel};
-use crate::output::Row;
+use crate::output::{JsonFields, MessageRow, Row};
 
-#[derive(Debug, Serialize)]
-pub(super) struct OwedLine {
-    performance: String,
-    /// In the API's words.
-    channel: &'static str,
-    currency_code: String,
-    owed_minor: i64,
-}
+pub(super) type OwedLine = MessageRow<OwedSum>;
 
-impl From<OwedSum> for OwedLine {
-    fn from(sum: OwedSum) -> Self {
-        Self {
-            channel: sum.channel().as_str_name(),
-            performance: sum.performance,
-            currency_code: sum.currency_code,
-            owed_minor: sum.owed_minor,
-        }
+impl JsonFields for OwedSum {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        vec![
+            ("performance", json!(self.performance)),
+            ("channel", json!(self.channel().as_str_name())),
+            ("currency_code", json!(self.currency_code)),
+            ("owed_minor", json!(self.owed_minor)),
+        ]
     }
 }
 
@@ -32,10 +25,9 @@ impl Row for OwedLine {
         &["performance", "channel", "currency", " kept, but owed to buyers"];
 
     fn cells(&self) -> Vec<String> {
-        let channel = SalesChannel::from_str_name(self.channel).map_or("", short_channel);
         vec![
             short(&self.performance),
-            channel.to_owned(),
+            short_channel(self.channel()).to_owned(),
             self.currency_code.clone(),
             format_amount(self.owed_minor, &self.currency_code),
         ]

@@ -4,6 +4,7 @@ use earlybird_proto::v1::CancelPerformanceResponse;
 use earlybird_tables::escape_controls;
 use serde::Serialize;
 
+use super::times::write_utc;
 use crate::names::short;
 use crate::output::Shown;
 
@@ -52,7 +53,7 @@ pub(crate) struct Cancellation {
 impl Cancellation {
     pub(crate) fn new(performance: &str, cancelled: CancelPerformanceResponse) -> Self {
         let CancelPerformanceResponse { cancel_time, job } = cancelled;
-        let cancel_time = cancel_time.map(|time| time.to_string()).unwrap_or_default();
+        let cancel_time = write_utc(cancel_time);
         Self { performance: short(performance), cancel_time, job }
     }
 

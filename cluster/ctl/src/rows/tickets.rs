@@ -2,47 +2,32 @@
 
 use data_encoding::BASE64;
 use earlybird_proto::v1::{IssuedTicket, TicketKey};
-use earlybird_tables::{escape_controls, quote_csv_text};
+use earlybird_tables::escape_controls;
 use serde::Serialize;
+use serde_json::{Value, json};
 
 use super::times::write_utc;
 use crate::names::{in_words, short_order};
-use crate::output::{Row, Shown, table};
+use crate::output::{JsonFields, MessageRow, Row, Shown, table};
 
-#[derive(Debug, Serialize)]
-pub(crate) struct TicketRow {
-    order: String,
-    buyer_id: String,
-    seat: u32,
-    seat_label: String,
-    /// 0 for a seat.
-    entry_number: u32,
-    ticket_type: String,
-    issue_time: String,
-    presence: &'static str,
-    reference: String,
-    /// Empty unless it was asked for.
-    code: String,
-    buyer_name: String,
-    booking_reference: String,
-}
+pub(crate) type TicketRow = MessageRow<IssuedTicket>;
 
-impl From<IssuedTicket> for TicketRow {
-    fn from(ticket: IssuedTicket) -> Self {
-        Self {
-            presence: ticket.presence().as_str_name(),
-            order: ticket.order,
-            buyer_id: ticket.buyer_id,
-            seat: ticket.seat,
-            seat_label: ticket.seat_label,
-            entry_number: ticket.entry_number,
-            ticket_type: ticket.ticket_type,
-            issue_time: write_utc(ticket.issue_time),
-            reference: ticket.reference,
-            code: ticket.code,
-            buyer_name: ticket.buyer_name,
-            booking_reference: ticket.booking_reference,
-        }
+impl JsonFields for IssuedTicket {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        vec![
+            ("order", json!(self.order)),
+            ("buyer_id", json!(self.buyer_id)),
+            ("seat", json!(self.seat)),
+            ("seat_label", json!(self.seat_label)),
+            ("entry_number", json!(self.entry_number)),
+            ("ticket_type", json!(self.ticket_type)),
+            ("issue_time", json!(write_utc(self.issue_time))),
+            ("presence", json!(self.presence().as_str_name())),
+            ("reference", json!(self.reference)),
+            ("code", json!(self.code)),
+            ("buyer_name", json!(self.buyer_name)),
+            ("booking_reference", json!(self.booking_reference)),
+        ]
     }
 }
 
@@ -57,7 +42,7 @@ impl Row for TicketRow {
             short_order(&self.order),
             self.buyer_id.clone(),
             self.reference.clone(),
-            in_words(self.presence),
+            in_words(self.presence().as_str_name()),
             self.buyer_name.clone(),
             self.booking_reference.clone(),
         ]
@@ -84,17 +69,6 @@ impl Shown for TicketTable {
     }
 }
 
-/// CSV for a spreadsheet. Excel needs the byte order mark to read UTF-8.
-pub(crate) fn write_door_list(tickets: &[TicketRow]) -> String {
-    let mut csv = format!("\u{feff}{}\n", TicketRow::HEADER.join(","));
-    for ticket in tickets {
-        let cells: Vec<String> =
-            ticket.cells().iter().map(|text| quote_csv_text(&escape_controls(text))).collect();
-        csv += &(cells.join(",") + "\n");
-    }
-    csv
-}
-
 #[derive(Debug, Serialize)]
 pub(crate) struct SavedTickets {
     pub(crate) file: String,
@@ -111,21 +85,15 @@ impl Shown for SavedTickets {
     }
 }
 
-#[derive(Debug, Serialize)]
-pub(crate) struct TicketKeyRow {
-    number: u32,
-    /// In Base64, as in the API's JSON.
-    public_key: String,
-    start_time: String,
-}
+pub(crate) type TicketKeyRow = MessageRow<TicketKey>;
 
-impl From<TicketKey> for TicketKeyRow {
-    fn from(key: TicketKey) -> Self {
-        Self {
-            number: key.number,
-            public_key: BASE64.encode(&key.public_key),
-            start_time: write_utc(key.start_time),
-        }
+impl JsonFields for TicketKey {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        vec![
+            ("number", json!(self.number)),
+            ("public_key", json!(BASE64.encode(&self.public_key))),
+            ("start_time", json!(write_utc(self.start_time))),
+        ]
     }
 }
 
@@ -133,7 +101,7 @@ impl Row for TicketKeyRow {
     const HEADER: &'static [&'static str] = &[" key", "signs from", "public key"];
 
     fn cells(&self) -> Vec<String> {
-        vec![self.number.to_string(), self.start_time.clone(), self.public_key.clone()]
+        vec![self.number.to_string(), write_utc(self.start_time), BASE64.encode(&self.public_key)]
     }
 }
 
@@ -142,6 +110,7 @@ mod tests {
     use earlybird_proto::v1::issued_ticket::Presence;
 
     use super::*;
+    use crate::output::write_csv;
 
     #[test]
     fn door_list_has_no_formula_and_no_code() {
@@ -155,7 +124,7 @@ mod tests {
             ..Default::default()
         };
         assert_eq!(
-            Vec::from_iter(write_door_list(&[ticket.into()]).lines()),
+            Vec::from_iter(write_csv(&[TicketRow::from(ticket)]).lines()),
             [
                 "\u{feff}seat,ticket type,order,buyer,reference,presence,name,booking reference",
                 r#""1층, row A, seat 3","","carmen/7","'=1+""1""","a\nb","not entered","","""#

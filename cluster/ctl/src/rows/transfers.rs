@@ -2,10 +2,11 @@
 
 use earlybird_proto::v1::{BucketMove, NodeLoad, RebalancePlan, TransferProgress, TransferSummary};
 use serde::Serialize;
+use serde_json::{Value, json};
 
 use super::{milliseconds, seconds};
 use crate::names::short;
-use crate::output::{Row, Shown, table};
+use crate::output::{JsonFields, MessageRow, Row, Shown, table};
 
 /// What a rebalance would do.
 #[derive(Debug, Serialize)]
@@ -30,13 +31,18 @@ pub(crate) struct MoveRow {
 }
 
 /// A node before and after.
-#[derive(Debug, Serialize)]
-struct LoadRow {
-    node: String,
-    buckets_before: u32,
-    buckets_after: u32,
-    load_before: f64,
-    load_after: f64,
+type LoadRow = MessageRow<NodeLoad>;
+
+impl JsonFields for NodeLoad {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        vec![
+            ("node", json!(short(&self.node))),
+            ("buckets_before", json!(self.buckets_before)),
+            ("buckets_after", json!(self.buckets_after)),
+            ("load_before", json!(self.load_before)),
+            ("load_after", json!(self.load_after)),
+        ]
+    }
 }
 
 /// What came of moves.
@@ -74,18 +80,6 @@ impl MoveRow {
     }
 }
 
-impl From<NodeLoad> for LoadRow {
-    fn from(load: NodeLoad) -> Self {
-        Self {
-            node: short(&load.node),
-            buckets_before: load.buckets_before,
-            buckets_after: load.buckets_after,
-            load_before: load.load_before,
-            load_after: load.load_after,
-        }
-    }
-}
-
 impl Transfer {
     /// The outcome, with the moves that failed.
     pub(crate) fn new(summary: TransferSummary, failures: Vec<MoveRow>) -> Self {
@@ -115,7 +109,7 @@ impl Row for LoadRow {
 
     fn cells(&self) -> Vec<String> {
         vec![
-            self.node.clone(),
+            short(&self.node),
             self.buckets_before.to_string(),
             self.buckets_after.to_string(),
             format!("{:.0}", self.load_before),

@@ -6,42 +6,26 @@ use earlybird_proto::v1::{Entrant, WaitingRoom};
 use earlybird_tables::escape_controls;
 use jiff::tz::TimeZone;
 use serde::Serialize;
+use serde_json::{Value, json};
 
 use super::times::{write_local, write_utc};
 use crate::names::{id_of, short};
-use crate::output::{Row, Shown, table};
+use crate::output::{JsonFields, MessageRow, Row, Shown};
 
-#[derive(Debug, Serialize)]
-pub(crate) struct RoomRow {
-    name: String,
-    display_name: String,
-    performances: Vec<String>,
-    grades: Vec<String>,
-    open_time: String,
-    draw_time: String,
-    /// 0 for no cap.
-    admissions_per_minute_max: u32,
-    paused: bool,
-    #[serde(skip)]
-    short_times: [String; 2],
-}
+pub(crate) type RoomRow = MessageRow<WaitingRoom>;
 
-impl From<WaitingRoom> for RoomRow {
-    fn from(room: WaitingRoom) -> Self {
-        let short_times = [(room.open_time, "at once"), (room.draw_time, "none")].map(|(time, unset)| {
-            if time.is_some() { write_local(time, &TimeZone::UTC) } else { unset.to_owned() }
-        });
-        Self {
-            name: room.name,
-            display_name: room.display_name,
-            performances: room.performances,
-            grades: room.grades,
-            open_time: write_utc(room.open_time),
-            draw_time: write_utc(room.draw_time),
-            admissions_per_minute_max: room.admissions_per_minute_max,
-            paused: room.paused,
-            short_times,
-        }
+impl JsonFields for WaitingRoom {
+    fn json_fields(&self) -> Vec<(&'static str, Value)> {
+        vec![
+            ("name", json!(self.name)),
+            ("display_name", json!(self.display_name)),
+            ("performances", json!(self.performances)),
+            ("grades", json!(self.grades)),
+            ("open_time", json!(write_utc(self.open_time))),
+            ("draw_time", json!(write_utc(self.draw_time))),
+            ("admissions_per_minute_max", json!(self.admissions_per_minute_max)),
+            ("paused", json!(self.paused)),
+        ]
     }
 }
 
@@ -56,22 +40,18 @@ impl Row for RoomRow {
             (true, 0) => "paused".to_owned(),
             (true, cap) => format!("paused; at most {cap} a minute"),
         };
-        let ([opens, draw], dates) = (self.short_times.clone(), self.performances.len().to_string());
+        let [opens, draw] = [(self.open_time, "at once"), (self.draw_time, "none")].map(|(time, unset)| {
+            if time.is_some() { write_local(time, &TimeZone::UTC) } else { unset.to_owned() }
+        });
         vec![
             id_of(&self.name),
             self.display_name.clone(),
-            dates,
+            self.performances.len().to_string(),
             self.grades.join(", "),
             opens,
             draw,
             admissions,
         ]
-    }
-}
-
-impl Shown for RoomRow {
-    fn text(&self) -> String {
-        table(std::slice::from_ref(self), "")
     }
 }
 

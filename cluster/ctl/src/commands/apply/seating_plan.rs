@@ -6,16 +6,15 @@ use earlybird_plans::{
     check_hints, import_with_options,
 };
 use earlybird_proto::v1::venue_front::Place;
-use earlybird_proto::v1::{ListSeatsRequest, Seat, Venue};
+use earlybird_proto::v1::{Seat, Venue};
 use earlybird_text::names::find_name;
 
 use super::standing_areas::STANDING_AREAS;
 use super::steps::Review;
+use crate::commands::seats::read_seats;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::sale_file::{SEATING_PLAN, Section};
-
-const SEATS_PER_PAGE: i32 = 10_000;
 
 /// The seats of a venue, as a sale file states them.
 #[derive(Clone, Copy)]
@@ -194,22 +193,8 @@ async fn find_difference(
             present.capacity
         )));
     }
-    let mut page_token = String::new();
-    loop {
-        let request = ListSeatsRequest {
-            parent: present.name.clone(),
-            page_size: SEATS_PER_PAGE,
-            page_token,
-            ..Default::default()
-        };
-        let page = on.call(request).await?;
-        let difference =
-            page.seats.iter().find_map(|seat| compare_seat(planned.seat(SeatIndex(seat.seat))?, seat));
-        if difference.is_some() || page.next_page_token.is_empty() {
-            return Ok(difference);
-        }
-        page_token = page.next_page_token;
-    }
+    let seats = read_seats(on, present.name.clone()).await?;
+    Ok(seats.iter().find_map(|seat| compare_seat(planned.seat(SeatIndex(seat.seat))?, seat)))
 }
 
 fn compare_seat(planned: SeatView<'_>, present: &Seat) -> Option<String> {
