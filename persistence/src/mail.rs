@@ -3,37 +3,20 @@
 use std::fmt::Debug;
 
 use async_trait::async_trait;
+use strum::{EnumString, IntoStaticStr};
 
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, PerformanceId, UnixMillis};
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+/// The store and the API name a state alike.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub enum MailState {
     #[default]
     Waiting,
     Sent,
     Failed,
     Dropped,
-}
-
-impl MailState {
-    /// Its name in the store and in the API.
-    #[must_use]
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Waiting => "WAITING",
-            Self::Sent => "SENT",
-            Self::Failed => "FAILED",
-            Self::Dropped => "DROPPED",
-        }
-    }
-
-    #[must_use]
-    pub fn parse(text: &str) -> Option<Self> {
-        [Self::Waiting, Self::Sent, Self::Failed, Self::Dropped]
-            .into_iter()
-            .find(|state| state.as_str() == text)
-    }
 }
 
 /// One message. An empty text, and the order 0, mean that it has none.

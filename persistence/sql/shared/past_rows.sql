@@ -10,7 +10,7 @@ measured AS (
     SELECT performance_id, sequence, sum(size) OVER (ORDER BY performance_id, sequence) - size AS size_before
     FROM page
 )
-SELECT journal.commit_number, journal.performance_id, journal.sequence, epoch, at_ms, kind, body, entries, checksum, chain, rewritten,
+SELECT journal.sequence, epoch, at_ms, kind, body, entries, checksum, chain, rewritten,
     commit_copy <> journal.commit_number, (
         SELECT CASE WHEN previous.commit_copy <> previous.commit_number THEN NULL ELSE previous.chain END
         FROM journal AS previous
@@ -20,7 +20,7 @@ SELECT journal.commit_number, journal.performance_id, journal.sequence, epoch, a
     ), (
         SELECT names FROM journal_names
         WHERE journal_names.performance_id = journal.performance_id AND journal_names.sequence = journal.sequence
-    )
+    ), journal.commit_number, journal.performance_id
 FROM measured CROSS JOIN journal
 WHERE measured.size_before < 262144
     AND journal.performance_id = measured.performance_id AND journal.sequence = measured.sequence

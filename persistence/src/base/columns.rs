@@ -1,8 +1,10 @@
 //! Converts between values and columns. A column that cannot be what this program wrote is reported, never guessed at.
 
+use std::str::FromStr;
+
 use crate::base::error::StoreError;
 use crate::base::ids::{Bucket, Epoch};
-use crate::base::requests::RequestId;
+use crate::base::requests::{Fingerprint, RequestId};
 
 pub(crate) fn claim((bucket, epoch): (i32, i64)) -> Result<(Bucket, Epoch), StoreError> {
     Ok((self::bucket(bucket, "bucket_owner")?, Epoch(unsigned(epoch, "bucket_owner")?)))
@@ -24,10 +26,24 @@ pub(crate) fn bucket(number: i32, of: &str) -> Result<Bucket, StoreError> {
     bucket.ok_or_else(|| corrupt(of, format_args!("has the bucket {number}")))
 }
 
+pub(crate) fn state<State: FromStr>(text: &str, of: &str) -> Result<State, StoreError> {
+    text.parse().map_err(|_| corrupt(of, format_args!("has the state {text:?}")))
+}
+
 pub(crate) fn request_id(bytes: &[u8], of: &str) -> Result<RequestId, StoreError> {
     let id =
         bytes.try_into().map_err(|_| corrupt(of, format_args!("has a request id of {} bytes", bytes.len())));
     id.map(RequestId)
+}
+
+/// The request that has made a row, if a request has.
+pub(crate) fn stamp(
+    id: Option<&[u8]>,
+    fingerprint: Option<i64>,
+    of: &str,
+) -> Result<Option<(RequestId, Fingerprint)>, StoreError> {
+    let Some((id, fingerprint)) = id.zip(fingerprint) else { return Ok(None) };
+    Ok(Some((request_id(id, of)?, Fingerprint(fingerprint.cast_unsigned()))))
 }
 
 /// The rows that can be read, for lists whose reader serves all of them: a damaged row, which the log names, stops no other.

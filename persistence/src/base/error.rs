@@ -3,8 +3,6 @@
 //! Each message includes its cause. The fields are spelled `r#source`, so that `Error::source` does not return the cause
 //! and a printed chain of errors does not repeat it.
 
-use std::fmt;
-
 use crate::base::disk_error::DiskError;
 use crate::base::ids::{Bucket, Form};
 
@@ -57,7 +55,7 @@ impl Cause {
 pub enum AppendError {
     /// Nothing was written: the writer no longer owns these buckets under the epoch it named. Drop the actors of
     /// those buckets and never retry under another epoch (I9).
-    #[error("fenced: buckets {} have another epoch", Listed(.buckets))]
+    #[error("fenced: buckets {} have another epoch", .buckets.iter().map(Bucket::to_string).collect::<Vec<_>>().join(", "))]
     Fenced {
         /// The buckets that were lost, in order.
         buckets: Vec<Bucket>,
@@ -189,19 +187,6 @@ pub enum OpenError {
         /// Why.
         r#source: Cause,
     },
-}
-
-/// Numbers after one another, as an error shows them.
-struct Listed<'a>(&'a [Bucket]);
-
-impl fmt::Display for Listed<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (index, bucket) in self.0.iter().enumerate() {
-            let separator = if index == 0 { "" } else { ", " };
-            write!(f, "{separator}{bucket}")?;
-        }
-        Ok(())
-    }
 }
 
 pub(crate) fn invalid<T>(what: String) -> Result<T, AppendError> {

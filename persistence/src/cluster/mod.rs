@@ -18,6 +18,7 @@ use std::fmt::Debug;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use strum::{EnumString, IntoStaticStr};
 
 use crate::base::error::StoreError;
 use crate::base::ids::{Bucket, Epoch, Form, Incarnation, NodeId, PerformanceId, ViewVersion};
@@ -48,7 +49,8 @@ impl NewNode {
 pub const LEASE_MAX: Duration = Duration::from_secs(600);
 
 /// Where a node stands.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub enum NodeState {
     /// It owns buckets and is given more.
     Active,

@@ -4,13 +4,11 @@ use std::time::Duration;
 
 use serde::de::DeserializeOwned;
 
-use crate::base::columns::{bucket, corrupt, saturating, unsigned};
+use crate::base::columns::{self, bucket, corrupt, saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{Epoch, Form, Incarnation, NodeId, ViewVersion};
 use crate::base::options::whole_ms;
-use crate::cluster::{
-    ClusterView, LEASE_MAX, Leader, NewNode, NodeRow, NodeState, OwnerRow, PinRow, Renewal, Renewals,
-};
+use crate::cluster::{ClusterView, LEASE_MAX, Leader, NewNode, NodeRow, OwnerRow, PinRow, Renewal, Renewals};
 
 /// The versions of the view and of the schema, then nodes, owners and pins, each a JSON array of arrays.
 pub(crate) type ViewColumns = (i64, i64, String, String, String);
@@ -75,15 +73,6 @@ pub(crate) fn version(number: i64) -> Result<ViewVersion, StoreError> {
     unsigned(number, "cluster_view").map(ViewVersion)
 }
 
-/// How a state is stored.
-pub(crate) const fn state_column(state: NodeState) -> &'static str {
-    match state {
-        NodeState::Active => "ACTIVE",
-        NodeState::Draining => "DRAINING",
-        NodeState::Dead => "DEAD",
-    }
-}
-
 pub(crate) fn check_node(node: &NewNode) -> Result<(), StoreError> {
     let is_short = |text: &str, max| !text.is_empty() && text.len() <= max;
     let what = if !is_short(node.id.as_str(), NewNode::ID_BYTES_MAX) {
@@ -125,17 +114,11 @@ fn node(columns: NodeColumns) -> Result<NodeRow, StoreError> {
         address,
         weight,
         form_max: Form(form_max),
-        state: self::state(&state, &id)?,
+        state: columns::state(&state, &id)?,
         lease_left_ms,
         has_crashed: has_crashed != 0,
         id: id.into(),
     })
-}
-
-fn state(text: &str, of: &str) -> Result<NodeState, StoreError> {
-    let known = [NodeState::Active, NodeState::Draining, NodeState::Dead];
-    let found = known.into_iter().find(|state| state_column(*state) == text);
-    found.ok_or_else(|| corrupt(of, format_args!("has the state {text:?}")))
 }
 
 fn buckets_of_run((node, incarnation, buckets, epochs): OwnerColumns) -> Result<Vec<OwnerRow>, StoreError> {

@@ -1,29 +1,13 @@
 //! Statements about the order of commits, which both databases read the same way.
 
+use sqlx::{FromRow, Row as _};
+
 use crate::base::columns::{saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{CouponId, PerformanceId, Sequence, UnixMillis};
 use crate::commits::{CommitPlace, CommittedRow, PEOPLE, PersonChange};
 use crate::journal::hashes::Hash;
-use crate::journal::rows::read_row;
-
-/// The number of the commit, the performance, and the row as [`read_row`] takes it.
-pub(crate) type CommitColumns = (
-    i64,
-    String,
-    i64,
-    i64,
-    i64,
-    String,
-    Vec<u8>,
-    i64,
-    Option<Vec<u8>>,
-    Option<Vec<u8>>,
-    Option<Vec<u8>>,
-    Option<bool>,
-    Option<Vec<u8>>,
-    Option<Vec<u8>>,
-);
+use crate::journal::rows::{JournalColumns, read_row};
 
 /// In the order of `outbox_row.sql`.
 pub(crate) type OutboxColumns = (i64, i64, i64, String, String, Option<i64>, Option<i64>, String, bool);
@@ -31,29 +15,17 @@ pub(crate) type OutboxColumns = (i64, i64, i64, String, String, Option<i64>, Opt
 /// As many as `outbox_rows.sql` returns at most.
 const OUTBOX_PAGE_ROWS: usize = 500;
 
-pub(crate) fn read_committed(columns: CommitColumns) -> Result<CommittedRow, StoreError> {
-    let (
-        commit,
-        performance,
-        first,
-        epoch,
-        at,
-        kind,
-        body,
-        count,
-        sum,
-        chain,
-        rewritten,
-        moved,
-        before,
-        names,
-    ) = columns;
-    let (commit, sequence) = (unsigned(commit, &performance)?, Sequence(unsigned(first, &performance)?));
+pub(crate) fn read_committed(
+    commit: i64,
+    performance: &str,
+    row: JournalColumns,
+) -> Result<CommittedRow, StoreError> {
+    let (first, _, _, _, body, _, sum, _, rewritten, ..) = &row;
+    let (commit, sequence) = (unsigned(commit, performance)?, Sequence(unsigned(*first, performance)?));
     let place = CommitPlace { commit, performance: performance.into(), first: sequence };
     let has_mark = sum.is_some() || rewritten.is_none();
-    let mark = has_mark.then(|| mark_of(sum.as_deref(), &body));
+    let mark = has_mark.then(|| mark_of(sum.as_deref(), body));
     let mut entries = Vec::new();
-    let row = (first, epoch, at, kind, body, count, sum, chain, rewritten, moved, before, names);
     let entries = match read_row(row, &place.performance, Sequence::NONE, &mut entries) {
         Ok(()) => Ok(entries),
         Err(StoreError::Corrupt { what }) => Err(what.into()),
@@ -105,7 +77,15 @@ fn mark_of(checksum: Option<&[u8]>, seen: &[u8]) -> u64 {
 }
 
 macro_rules! commit_queries {
-    ($connection:ty, $database:ty, $dialect:literal) => {
+    ($connection:ty, $database:ty, $row:ty) => {
+        fn read_journal_row(row: &$row) -> Result<CommittedRow, StoreError> {
+            read_committed(
+                row.try_get("commit_number")?,
+                row.try_get("performance_id")?,
+                FromRow::from_row(row)?,
+            )
+        }
+
         /// Commits a statement that changes members or coupons, and says who has caused that. Returns how many it has changed.
         pub(crate) async fn commit_with_cause<'q>(
             connection: &mut $connection,
@@ -127,13 +107,13 @@ macro_rules! commit_queries {
             let is_told = after.performance.as_str() == PEOPLE;
             let next = CommitPlace::before(after.commit.saturating_add(1));
             let sold_after = if is_told { &next } else { after };
-            let query = sqlx::query_as(include_str!("../../sql/shared/committed_rows.sql"))
+            let query = sqlx::query(include_str!("../../sql/shared/committed_rows.sql"))
                 .bind(saturating(sold_after.commit))
                 .bind(sold_after.performance.as_str())
                 .bind(saturating(sold_after.first.0))
                 .bind(saturating(before));
             let sold = query.fetch_all(&mut *connection).await?;
-            let sold = sold.into_iter().map(read_committed).collect::<Result<Vec<_>, _>>()?;
+            let sold = sold.iter().map(read_journal_row).collect::<Result<Vec<_>, _>>()?;
 
             // 2. Rows of the outbox. Those without the number of a commit are of the past.
             let query = sqlx::query_as(include_str!("../../sql/shared/outbox_rows.sql"))
@@ -162,13 +142,13 @@ macro_rules! commit_queries {
         ) -> Result<Vec<CommittedRow>, StoreError> {
             let is_told = performance.as_str() == PEOPLE;
             if !is_told {
-                let query = sqlx::query_as(include_str!("../../sql/shared/past_rows.sql"))
+                let query = sqlx::query(include_str!("../../sql/shared/past_rows.sql"))
                     .bind(performance.as_str())
                     .bind(saturating(sequence.0))
                     .bind(saturating(before));
                 let rows = query.fetch_all(&mut *connection).await?;
                 if !rows.is_empty() {
-                    return rows.into_iter().map(read_committed).collect();
+                    return rows.iter().map(read_journal_row).collect();
                 }
             }
             // A damaged number may be below zero.
@@ -188,11 +168,11 @@ macro_rules! commit_queries {
                     sqlx::query_as(include_str!("../../sql/shared/outbox_row.sql")).bind(commit).bind(first);
                 return query.fetch_optional(connection).await?.map(read_outbox).transpose();
             }
-            let query = sqlx::query_as(include_str!("../../sql/shared/committed_row.sql"))
+            let query = sqlx::query(include_str!("../../sql/shared/committed_row.sql"))
                 .bind(commit)
                 .bind(place.performance.as_str())
                 .bind(first);
-            query.fetch_optional(connection).await?.map(read_committed).transpose()
+            query.fetch_optional(connection).await?.as_ref().map(read_journal_row).transpose()
         }
     };
 }
@@ -201,7 +181,7 @@ macro_rules! commit_queries {
 pub(crate) mod postgres {
     use super::*;
 
-    commit_queries!(sqlx::PgConnection, sqlx::Postgres, "postgres");
+    commit_queries!(sqlx::PgConnection, sqlx::Postgres, sqlx::postgres::PgRow);
 
     /// As [`commit_with_cause`], in a transaction that has begun.
     pub(crate) async fn execute_with_cause<'q>(
@@ -219,7 +199,7 @@ pub(crate) mod postgres {
 pub(crate) mod sqlite {
     use super::*;
 
-    commit_queries!(sqlx::SqliteConnection, sqlx::Sqlite, "sqlite");
+    commit_queries!(sqlx::SqliteConnection, sqlx::Sqlite, sqlx::sqlite::SqliteRow);
 
     /// As [`commit_with_cause`], in a transaction that has begun.
     pub(crate) async fn execute_with_cause<'q>(

@@ -7,6 +7,7 @@ use std::fmt::Debug;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use strum::EnumString;
 
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, CampaignId, CouponId, HoldId, OrderId, PerformanceId, UnixMillis};
@@ -58,7 +59,8 @@ pub struct CampaignRow {
 }
 
 /// Where a coupon stands.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, EnumString)]
+#[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub enum CouponState {
     /// It may be used, if its date is to come.
     Issued,

@@ -1,143 +1,15 @@
-//! Coupons and campaigns between columns and rows.
+//! Prepares the rows of coupons that a batch issues or changes.
 
 use std::collections::HashMap;
 
-use bytes::Bytes;
 use serde_json::json;
 
-use crate::base::columns::{corrupt, request_id, unsigned};
 use crate::base::error::StoreError;
-use crate::base::ids::{CouponId, HoldId, OrderId, UnixMillis};
-use crate::base::requests::{Fingerprint, RequestId};
+use crate::base::ids::CouponId;
+use crate::base::requests::RequestId;
 use crate::coupons::issue::Verdict;
-use crate::coupons::{
-    CampaignRow, CouponRow, CouponState, HoldToken, ISSUE_MAX, IssueBatch, IssueOutcome, IssueWish,
-    NewCampaign,
-};
+use crate::coupons::{CouponRow, CouponState, ISSUE_MAX, IssueBatch, IssueOutcome, IssueWish};
 use crate::journal::coupon_changes::CouponPlan;
-
-pub(crate) type CampaignColumns = (
-    String,
-    Vec<u8>,
-    i64,
-    String,
-    Vec<u8>,
-    Option<i64>,
-    i64,
-    Option<i64>,
-    i64,
-    Option<i64>,
-    bool,
-    bool,
-    i64,
-    i64,
-    Option<String>,
-);
-pub(crate) type CouponColumns = (
-    i64,
-    String,
-    String,
-    Option<Vec<u8>>,
-    Option<i64>,
-    String,
-    bool,
-    i64,
-    i64,
-    Option<String>,
-    Option<i64>,
-    Option<i64>,
-    Option<String>,
-    Option<i64>,
-);
-/// The occasion before the coupon.
-pub(crate) type OccasionColumns = (
-    String,
-    i64,
-    String,
-    String,
-    Option<Vec<u8>>,
-    Option<i64>,
-    String,
-    bool,
-    i64,
-    i64,
-    Option<String>,
-    Option<i64>,
-    Option<i64>,
-    Option<String>,
-    Option<i64>,
-);
-
-pub(crate) fn campaign(columns: CampaignColumns) -> Result<CampaignRow, StoreError> {
-    let (id, request, fingerprint, display_name, terms, stock, issued, per_member_max, opens_at, ..) =
-        columns;
-    let (.., ends_at, returns_on_refund, is_birthday, created_at, updated_at, promo_key) = columns;
-    let millis = |number| unsigned(number, &id).map(UnixMillis);
-    let per_member_max = per_member_max.map(|max| {
-        u32::try_from(max).map_err(|_| corrupt(&id, format_args!("grants {max} coupons to a member")))
-    });
-    let campaign = NewCampaign {
-        request_id: request_id(&request, &id)?,
-        fingerprint: Fingerprint(fingerprint.cast_unsigned()),
-        display_name: display_name.into(),
-        terms: Bytes::from(terms),
-        stock: stock.map(|stock| unsigned(stock, &id)).transpose()?,
-        per_member_max: per_member_max.transpose()?,
-        opens_at: millis(opens_at)?,
-        ends_at: ends_at.map(millis).transpose()?,
-        returns_on_refund,
-        is_birthday,
-        promo_key: promo_key.map(Into::into),
-        created_at: millis(created_at)?,
-        id: id.as_str().into(),
-    };
-    Ok(CampaignRow { campaign, issued: unsigned(issued, &id)?, updated_at: millis(updated_at)? })
-}
-
-pub(crate) fn coupon(columns: CouponColumns) -> Result<CouponRow, StoreError> {
-    let (id, campaign, member, request, fingerprint, state, returns_on_refund, issued_at, expires_at, ..) =
-        columns;
-    let (.., reserved_performance, reserved_hold, reserved_at, order_performance, order) = columns;
-    let of = format!("coupon {id}");
-    let request = request.zip(fingerprint).map(|(request, fingerprint)| {
-        request_id(&request, &of).map(|request| (request, Fingerprint(fingerprint.cast_unsigned())))
-    });
-    let reserved_for = reserved_performance.zip(reserved_hold).map(|(performance, hold)| {
-        unsigned(hold, &of).map(|hold| HoldToken { performance: performance.into(), hold: HoldId(hold) })
-    });
-    let order = order_performance
-        .zip(order)
-        .map(|(performance, order)| unsigned(order, &of).map(|order| (performance.into(), OrderId(order))));
-    let millis = |number| unsigned(number, &of).map(UnixMillis);
-    Ok(CouponRow {
-        id: CouponId(unsigned(id, &of)?),
-        campaign: campaign.into(),
-        member: member.into(),
-        request: request.transpose()?,
-        state: self::state(&state, &of)?,
-        returns_on_refund,
-        issued_at: millis(issued_at)?,
-        expires_at: millis(expires_at)?,
-        reserved_for: reserved_for.transpose()?,
-        reserved_at: reserved_at.map(millis).transpose()?,
-        order: order.transpose()?,
-    })
-}
-
-pub(crate) fn coupon_of_occasion(columns: OccasionColumns) -> Result<(Box<str>, CouponRow), StoreError> {
-    let (occasion, a, b, c, d, e, f, g, h, i, j, k, l, m, n) = columns;
-    Ok((occasion.into(), coupon((a, b, c, d, e, f, g, h, i, j, k, l, m, n))?))
-}
-
-fn state(text: &str, of: &str) -> Result<CouponState, StoreError> {
-    Ok(match text {
-        "ISSUED" => CouponState::Issued,
-        "RESERVED" => CouponState::Reserved,
-        "REDEEMED" => CouponState::Redeemed,
-        "EXPIRED" => CouponState::Expired,
-        _ => return Err(corrupt(of, format_args!("has the state {text:?}"))),
-    })
-}
 
 /// The coupon that a wish becomes.
 pub(crate) fn issued(

@@ -11,13 +11,15 @@ use std::fmt::Debug;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use strum::EnumString;
 
 use crate::base::error::StoreError;
 use crate::base::ids::{JobId, NodeId, UnixMillis};
 use crate::base::requests::{CreateOutcome, Fingerprint, RequestId};
 
 /// Where a job stands.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, EnumString)]
+#[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub enum JobState {
     /// Nobody has begun it.
     Pending,

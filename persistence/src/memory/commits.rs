@@ -33,11 +33,7 @@ impl Tables {
 }
 
 fn to_committed(row: &StoredRow) -> Result<CommittedRow, StoreError> {
-    let (first, epoch, at, kind, body, count, sum, chain, rewritten, moved, before, names) = row.to_columns();
-    let (commit, of) = (row.place.commit.cast_signed(), row.place.performance.to_string());
-    read_committed((
-        commit, of, first, epoch, at, kind, body, count, sum, chain, rewritten, moved, before, names,
-    ))
+    read_committed(row.place.commit.cast_signed(), row.place.performance.as_str(), row.to_columns())
 }
 
 fn read_page<'r>(rows: impl Iterator<Item = &'r StoredRow>) -> Result<Vec<CommittedRow>, StoreError> {

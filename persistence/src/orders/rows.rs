@@ -2,65 +2,9 @@
 
 use crate::base::columns::{corrupt, unsigned};
 use crate::base::error::StoreError;
-use crate::base::ids::{HoldId, OrderId, PerformanceId, Seat, Sequence, UnixMillis};
+use crate::base::ids::{OrderId, PerformanceId, Seat, UnixMillis};
 use crate::orders::details::OrderDetails;
-use crate::orders::{OrderCursor, OrderRow, OrderSummary};
-
-pub(crate) type OrderColumns = (
-    String,
-    i64,
-    String,
-    String,
-    i64,
-    i64,
-    String,
-    String,
-    Option<String>,
-    i64,
-    i64,
-    i64,
-    i64,
-    String,
-    Option<String>,
-    String,
-);
-
-/// `reference` is apart, because sqlx reads tuples of at most 16 columns.
-pub(crate) fn order(columns: OrderColumns, reference: Option<String>) -> Result<OrderRow, StoreError> {
-    let (performance, order, buyer, state, amount_minor, refunded_minor, ..) = columns;
-    let (
-        ..,
-        currency,
-        seats,
-        payment_key,
-        created_at,
-        updated_at,
-        sequence,
-        hold,
-        seats_left,
-        reason,
-        details,
-    ) = columns;
-    Ok(OrderRow {
-        order: OrderId(unsigned(order, &performance)?),
-        buyer: buyer.into(),
-        state: state.into(),
-        amount_minor,
-        refunded_minor,
-        currency: currency.into(),
-        seats: self::seats(&seats, &performance)?,
-        payment_key: payment_key.map(Into::into),
-        reference: reference.map(Into::into),
-        created_at: UnixMillis(unsigned(created_at, &performance)?),
-        updated_at: UnixMillis(unsigned(updated_at, &performance)?),
-        sequence: Sequence(unsigned(sequence, &performance)?),
-        hold: HoldId(unsigned(hold, &performance)?),
-        seats_left: self::seats(&seats_left, &performance)?,
-        decline_reason: reason.map(Into::into),
-        details: self::details(&details, &performance)?,
-        performance: performance.into(),
-    })
-}
+use crate::orders::{OrderCursor, OrderSummary};
 
 pub(crate) type OrderSummaryColumns = (String, i64, String, i64, String, String, String);
 
@@ -89,7 +33,7 @@ pub(crate) fn order_cursor(
 }
 
 /// Reads `[1,2]` (SQLite) and `{1,2}` (PostgreSQL).
-fn seats(text: &str, of: &str) -> Result<Vec<Seat>, StoreError> {
+pub(crate) fn seats(text: &str, of: &str) -> Result<Vec<Seat>, StoreError> {
     let numbers = text.trim_matches(['[', ']', '{', '}']);
     if numbers.is_empty() {
         return Ok(Vec::new());
@@ -99,7 +43,7 @@ fn seats(text: &str, of: &str) -> Result<Vec<Seat>, StoreError> {
     seats.map_err(|_| corrupt(of, format_args!("has an order with the seats {text:?}")))
 }
 
-fn details(text: &str, of: &str) -> Result<OrderDetails, StoreError> {
+pub(crate) fn details(text: &str, of: &str) -> Result<OrderDetails, StoreError> {
     serde_json::from_str(text)
         .map_err(|error| corrupt(of, format_args!("has an order whose details cannot be read: {error}")))
 }

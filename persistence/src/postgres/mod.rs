@@ -16,7 +16,6 @@ pub(crate) mod address;
 mod append;
 mod columns;
 mod commits;
-mod erasures;
 mod errors;
 mod indexes;
 mod lanes;
@@ -78,12 +77,15 @@ pub struct PostgresStore {
 /// Runs a call on a connection of the given lanes. A macro, since a closure that lends a connection to a future cannot
 /// say that the future may move between threads.
 macro_rules! on {
-    ($store:ident.$lanes:ident, |$connection:ident| $call:expr) => {{
+    ($store:ident.$lanes:ident, |$connection:ident| $call:expr) => {
+        on!($store.$lanes, $store.options.call_timeout, |$connection| $call)
+    };
+    ($store:ident.$lanes:ident, $limit:expr, |$connection:ident| $call:expr) => {{
         let unavailable = |source| StoreError::Unavailable { source };
         let mut lane = $store.$lanes.acquire().await.map_err(unavailable)?;
         let $connection = lane.connection().map_err(unavailable)?;
         let answered: Result<Result<_, StoreError>, _> =
-            $crate::base::wait::answer_within($store.options.call_timeout, $call).await;
+            $crate::base::wait::answer_within($limit, $call).await;
         lane.settle(answered.map_err(unavailable).flatten())
     }};
 }
@@ -130,6 +132,11 @@ impl PostgresStore {
             promotions,
             commit_era,
         })
+    }
+
+    /// The server manages its own write-ahead log.
+    pub(crate) async fn empty_log(&self) -> Result<(), StoreError> {
+        Ok(())
     }
 
     pub(crate) async fn build_search_indexes(&self) -> Result<(), StoreError> {

@@ -1,11 +1,10 @@
 //! Services of the business that are told what happens by webhooks, and what was sent to them.
 
-pub(crate) mod queries;
-
 use std::fmt::Debug;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use strum::{EnumString, IntoStaticStr};
 
 use crate::base::error::StoreError;
 use crate::base::ids::{PerformanceId, ReceiverId, Sequence, UnixMillis};
@@ -24,27 +23,14 @@ pub struct ReceiverRow {
 }
 
 /// What became of a change at a receiver.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, EnumString, IntoStaticStr)]
+#[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub enum DeliveryState {
     Delivered,
     /// It is tried again.
     Failed,
     /// It is not tried any more.
     Skipped,
-}
-
-impl DeliveryState {
-    pub(crate) fn as_str(self) -> &'static str {
-        match self {
-            Self::Delivered => "DELIVERED",
-            Self::Failed => "FAILED",
-            Self::Skipped => "SKIPPED",
-        }
-    }
-
-    pub(crate) fn parse(text: &str) -> Option<Self> {
-        [Self::Delivered, Self::Failed, Self::Skipped].into_iter().find(|state| state.as_str() == text)
-    }
 }
 
 /// The last try to send a change, which is a part of an entry.

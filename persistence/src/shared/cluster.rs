@@ -119,7 +119,7 @@ for_both_stores!(
                 let state = if draining { NodeState::Draining } else { NodeState::Active };
                 let query = sqlx::query_as(change!("shared/set_node_state.sql"))
                     .bind(node.as_str())
-                    .bind(rows::state_column(state));
+                    .bind(<&str>::from(state));
                 Ok(!queries::changed::<(String,)>(connection, query).await?.is_empty())
             })
         }

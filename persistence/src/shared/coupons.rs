@@ -5,12 +5,12 @@ use std::collections::{BTreeSet, HashMap};
 use async_trait::async_trait;
 use earlybird_text::codes::fold_code_key;
 use serde_json::json;
-use sqlx::Connection as _;
+use sqlx::{Connection as _, Row as _};
 
-use crate::base::columns::{page_limit, saturating, unsigned};
+use crate::base::columns::{corrupt, page_limit, request_id, saturating, stamp, state, unsigned};
 use crate::base::error::StoreError;
-use crate::base::ids::{BuyerId, CampaignId, CouponId, UnixMillis};
-use crate::base::requests::{CreateOutcome, RequestId};
+use crate::base::ids::{BuyerId, CampaignId, CouponId, HoldId, OrderId, PerformanceId, UnixMillis};
+use crate::base::requests::{CreateOutcome, Fingerprint, RequestId};
 use crate::commits::queries;
 use crate::coupons::issue::{Before, Verdict, decide};
 use crate::coupons::rows::outcomes;
@@ -18,6 +18,61 @@ use crate::coupons::{CampaignRow, CouponRow, CouponStore, HoldToken, IssueBatch,
 use crate::coupons::{CouponState, rows};
 
 for_both_stores!(
+    fn read_campaign(row: &SqlRow) -> Result<CampaignRow, StoreError> {
+        let id: &str = row.try_get("campaign_id")?;
+        let number = |column: &str| unsigned(row.try_get(column)?, id);
+        let optional = |column: &str| {
+            row.try_get::<Option<i64>, _>(column)?.map(|number| unsigned(number, id)).transpose()
+        };
+        let per_member_max = row.try_get::<Option<i64>, _>("per_member_max")?.map(|max| {
+            u32::try_from(max).map_err(|_| corrupt(id, format_args!("grants {max} coupons to a member")))
+        });
+        let campaign = NewCampaign {
+            id: id.into(),
+            request_id: request_id(row.try_get("request_id")?, id)?,
+            fingerprint: Fingerprint(row.try_get::<i64, _>("fingerprint")?.cast_unsigned()),
+            display_name: row.try_get("display_name")?,
+            terms: row.try_get::<Vec<u8>, _>("terms")?.into(),
+            stock: optional("stock")?,
+            per_member_max: per_member_max.transpose()?,
+            opens_at: UnixMillis(number("opens_at_ms")?),
+            ends_at: optional("ends_at_ms")?.map(UnixMillis),
+            returns_on_refund: row.try_get("returns_on_refund")?,
+            is_birthday: row.try_get("is_birthday")?,
+            promo_key: row.try_get("promo_key")?,
+            created_at: UnixMillis(number("created_at_ms")?),
+        };
+        Ok(CampaignRow {
+            campaign,
+            issued: number("issued")?,
+            updated_at: UnixMillis(number("updated_at_ms")?),
+        })
+    }
+
+    fn read_coupon(row: &SqlRow) -> Result<CouponRow, StoreError> {
+        let of = format!("coupon {}", row.try_get::<i64, _>("coupon_id")?);
+        let number = |column: &str| unsigned(row.try_get(column)?, &of);
+        let optional = |column: &str| {
+            row.try_get::<Option<i64>, _>(column)?.map(|number| unsigned(number, &of)).transpose()
+        };
+        let performance =
+            |column: &str| row.try_get::<Option<&str>, _>(column).map(|id| id.map(PerformanceId::from));
+        let reserved_for = performance("reserved_performance")?.zip(optional("reserved_hold")?.map(HoldId));
+        Ok(CouponRow {
+            id: CouponId(number("coupon_id")?),
+            campaign: row.try_get::<&str, _>("campaign_id")?.into(),
+            member: row.try_get::<&str, _>("member_id")?.into(),
+            request: stamp(row.try_get("request_id")?, row.try_get("fingerprint")?, &of)?,
+            state: state(row.try_get("state")?, &of)?,
+            returns_on_refund: row.try_get("returns_on_refund")?,
+            issued_at: UnixMillis(number("issued_at_ms")?),
+            expires_at: UnixMillis(number("expires_at_ms")?),
+            reserved_for: reserved_for.map(|(performance, hold)| HoldToken { performance, hold }),
+            reserved_at: optional("reserved_at_ms")?.map(UnixMillis),
+            order: performance("order_performance")?.zip(optional("order_id")?.map(OrderId)),
+        })
+    }
+
     #[async_trait]
     impl CouponStore for SqlStore {
         async fn create_campaign(&self, new: &NewCampaign) -> Result<CreateOutcome<CampaignRow>, StoreError> {
@@ -51,14 +106,14 @@ for_both_stores!(
         }
 
         async fn campaign(&self, id: &CampaignId) -> Result<Option<CampaignRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/campaign.sql")).bind(id.as_str());
-            run!(self.readers, query.fetch_optional)?.map(rows::campaign).transpose()
+            let query = sqlx::query(include_str!("../../sql/shared/campaign.sql")).bind(id.as_str());
+            run!(self.readers, query.fetch_optional)?.as_ref().map(read_campaign).transpose()
         }
 
         async fn campaign_by_promo_key(&self, key: &str) -> Result<Option<CampaignRow>, StoreError> {
             let sql = include_str!(concat!("../../sql/", dialect!(), "/campaign_by_promo_key.sql"));
-            let query = sqlx::query_as(sql).bind(key).bind(fold_code_key(key));
-            run!(self.readers, query.fetch_optional)?.map(rows::campaign).transpose()
+            let query = sqlx::query(sql).bind(key).bind(fold_code_key(key));
+            run!(self.readers, query.fetch_optional)?.as_ref().map(read_campaign).transpose()
         }
 
         async fn list_campaigns(
@@ -66,10 +121,10 @@ for_both_stores!(
             after: Option<&CampaignId>,
             limit: usize,
         ) -> Result<Vec<CampaignRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/list_campaigns.sql"))
+            let query = sqlx::query(include_str!("../../sql/shared/list_campaigns.sql"))
                 .bind(after.map_or("", CampaignId::as_str))
                 .bind(page_limit(limit));
-            run!(self.readers, query.fetch_all)?.into_iter().map(rows::campaign).collect()
+            run!(self.readers, query.fetch_all)?.iter().map(read_campaign).collect()
         }
 
         async fn birthday_campaigns(
@@ -78,11 +133,11 @@ for_both_stores!(
             after: Option<&CampaignId>,
             limit: usize,
         ) -> Result<Vec<CampaignRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/birthday_campaigns.sql"))
+            let query = sqlx::query(include_str!("../../sql/shared/birthday_campaigns.sql"))
                 .bind(saturating(now.0))
                 .bind(after.map_or("", CampaignId::as_str))
                 .bind(page_limit(limit));
-            run!(self.readers, query.fetch_all)?.into_iter().map(rows::campaign).collect()
+            run!(self.readers, query.fetch_all)?.iter().map(read_campaign).collect()
         }
 
         async fn campaign_by_request(&self, request: RequestId) -> Result<Option<CampaignRow>, StoreError> {
@@ -115,11 +170,11 @@ for_both_stores!(
             before: Option<CouponId>,
             limit: usize,
         ) -> Result<Vec<CouponRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/list_coupons_of_member.sql"))
+            let query = sqlx::query(include_str!("../../sql/shared/list_coupons_of_member.sql"))
                 .bind(member.as_str())
                 .bind(before.map_or(i64::MAX, |id| saturating(id.0)))
                 .bind(page_limit(limit));
-            run!(self.readers, query.fetch_all)?.into_iter().map(rows::coupon).collect()
+            run!(self.readers, query.fetch_all)?.iter().map(read_coupon).collect()
         }
 
         async fn reserve_coupon(
@@ -191,8 +246,8 @@ for_both_stores!(
         request: RequestId,
     ) -> Result<Option<CampaignRow>, StoreError> {
         let sql = include_str!("../../sql/shared/campaign_by_request.sql");
-        let query = sqlx::query_as(sql).bind(&request.0[..]);
-        query.fetch_optional(connection).await?.map(rows::campaign).transpose()
+        let query = sqlx::query(sql).bind(&request.0[..]);
+        query.fetch_optional(connection).await?.as_ref().map(read_campaign).transpose()
     }
 
     /// Locks the campaign, looks at what was issued before, decides, writes.
@@ -203,9 +258,9 @@ for_both_stores!(
         rows::check_batch(batch)?;
         let mut transaction = connection.begin().await?;
         let sql = include_str!(concat!("../../sql/", dialect!(), "/lock_campaign.sql"));
-        let query = sqlx::query_as(sql).bind(batch.campaign.as_str());
+        let query = sqlx::query(sql).bind(batch.campaign.as_str());
         let found = query.fetch_optional(&mut *transaction).await?;
-        let Some(campaign) = found.map(rows::campaign).transpose()? else {
+        let Some(campaign) = found.as_ref().map(read_campaign).transpose()? else {
             return Ok(batch.wishes.iter().map(|_| IssueOutcome::NoCampaign).collect());
         };
         let before = issued_before(&mut transaction, &campaign, batch).await?;
@@ -238,31 +293,31 @@ for_both_stores!(
         let requests: Vec<String> = requests.map(|(id, _)| rows::hexadecimal(id)).collect();
         if !requests.is_empty() {
             let sql = include_str!(concat!("../../sql/", dialect!(), "/coupons_by_request.sql"));
-            let query = sqlx::query_as(sql).bind(serde_json::Value::from(requests).to_string());
+            let query = sqlx::query(sql).bind(serde_json::Value::from(requests).to_string());
             for columns in query.fetch_all(&mut *connection).await? {
-                let row = rows::coupon(columns)?;
+                let row = read_coupon(&columns)?;
                 before.by_request.extend(row.request.map(|(id, _)| (id, row)));
             }
         }
         let asked = batch.wishes.iter().map(|wish| json!([wish.member.as_str(), wish.occasion]));
         let sql = include_str!(concat!("../../sql/", dialect!(), "/coupons_by_key.sql"));
-        let query = sqlx::query_as(sql)
+        let query = sqlx::query(sql)
             .bind(batch.campaign.as_str())
             .bind(serde_json::Value::from_iter(asked).to_string());
         for columns in query.fetch_all(&mut *connection).await? {
-            let (occasion, row) = rows::coupon_of_occasion(columns)?;
+            let (occasion, row) = (columns.try_get("issue_key")?, read_coupon(&columns)?);
             before.by_occasion.insert((row.member.clone(), occasion), row);
         }
         let reusing = batch.wishes.iter().filter(|wish| wish.reuses_unused);
         let members: BTreeSet<&str> = reusing.map(|wish| wish.member.as_str()).collect();
         if !members.is_empty() {
             let sql = include_str!(concat!("../../sql/", dialect!(), "/unused_coupons_of_members.sql"));
-            let query = sqlx::query_as(sql)
+            let query = sqlx::query(sql)
                 .bind(batch.campaign.as_str())
                 .bind(serde_json::Value::from_iter(members).to_string())
                 .bind(saturating(batch.now.0));
             for columns in query.fetch_all(&mut *connection).await? {
-                let row = rows::coupon(columns)?;
+                let row = read_coupon(&columns)?;
                 before.unused.insert(row.member.clone(), row);
             }
         }
@@ -303,8 +358,8 @@ for_both_stores!(
     }
 
     async fn coupon(connection: &mut SqlConnection, id: CouponId) -> Result<Option<CouponRow>, StoreError> {
-        let query = sqlx::query_as(include_str!("../../sql/shared/coupon.sql")).bind(saturating(id.0));
-        query.fetch_optional(connection).await?.map(rows::coupon).transpose()
+        let query = sqlx::query(include_str!("../../sql/shared/coupon.sql")).bind(saturating(id.0));
+        query.fetch_optional(connection).await?.as_ref().map(read_coupon).transpose()
     }
 
     async fn reserve_coupon(
@@ -314,13 +369,13 @@ for_both_stores!(
         token: &HoldToken,
         now: UnixMillis,
     ) -> Result<Option<CouponRow>, StoreError> {
-        let query = sqlx::query_as(include_str!("../../sql/shared/reserve_coupon.sql"))
+        let query = sqlx::query(include_str!("../../sql/shared/reserve_coupon.sql"))
             .bind(saturating(id.0))
             .bind(member.as_str())
             .bind(token.performance.as_str())
             .bind(saturating(token.hold.0))
             .bind(saturating(now.0));
-        query.fetch_optional(connection).await?.map(rows::coupon).transpose()
+        query.fetch_optional(connection).await?.as_ref().map(read_coupon).transpose()
     }
 
     async fn count_coupon_orders(

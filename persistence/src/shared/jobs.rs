@@ -1,71 +1,13 @@
 //! Jobs.
 
 use async_trait::async_trait;
+use sqlx::Row as _;
 
-use crate::base::columns::{corrupt, page_limit, readable, request_id, saturating, unsigned};
+use crate::base::columns::{page_limit, readable, saturating, stamp, state, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{JobId, NodeId, UnixMillis};
-use crate::base::requests::{CreateOutcome, Fingerprint};
-use crate::jobs::{JobCursor, JobEnd, JobProgress, JobRow, JobState, JobStore, NewJob};
-
-type JobColumns = (
-    String,
-    String,
-    String,
-    String,
-    Option<String>,
-    i64,
-    i64,
-    String,
-    i64,
-    Option<i64>,
-    Option<String>,
-    bool,
-    Option<Vec<u8>>,
-    Option<i64>,
-    i64,
-    i64,
-);
-
-fn read_job(columns: JobColumns) -> Result<JobRow, StoreError> {
-    let (id, kind, arguments, state, holder, attempt, lease_until, cursor, done, total, ..) = columns;
-    let (.., error, cancel_requested, request, fingerprint, created_at, updated_at) = columns;
-    let request = request.zip(fingerprint).map(|(request, fingerprint)| {
-        request_id(&request, &id).map(|request| (request, Fingerprint(fingerprint.cast_unsigned())))
-    });
-    let number = |number| unsigned(number, &id);
-    let progress =
-        JobProgress { cursor: cursor.into(), done: number(done)?, total: total.map(number).transpose()? };
-    let job = NewJob {
-        kind: kind.into(),
-        arguments: arguments.into(),
-        request: request.transpose()?,
-        created_at: UnixMillis(number(created_at)?),
-        id: id.as_str().into(),
-    };
-    Ok(JobRow {
-        job,
-        state: self::state(&state, &id)?,
-        holder: holder.map(Into::into),
-        attempt: number(attempt)?,
-        lease_until: UnixMillis(number(lease_until)?),
-        progress,
-        error: error.map(Into::into),
-        cancel_requested,
-        updated_at: UnixMillis(number(updated_at)?),
-    })
-}
-
-fn state(text: &str, of: &str) -> Result<JobState, StoreError> {
-    Ok(match text {
-        "PENDING" => JobState::Pending,
-        "RUNNING" => JobState::Running,
-        "SUCCEEDED" => JobState::Succeeded,
-        "FAILED" => JobState::Failed,
-        "CANCELLED" => JobState::Cancelled,
-        _ => return Err(corrupt(of, format_args!("has the state {text:?}"))),
-    })
-}
+use crate::base::requests::CreateOutcome;
+use crate::jobs::{JobCursor, JobEnd, JobProgress, JobRow, JobStore, NewJob};
 
 /// State and error of an ended job.
 fn end_columns(end: &JobEnd) -> (&'static str, Option<&str>) {
@@ -77,6 +19,30 @@ fn end_columns(end: &JobEnd) -> (&'static str, Option<&str>) {
 }
 
 with_own_statements!(
+    fn read_job(row: &SqlRow) -> Result<JobRow, StoreError> {
+        let id: &str = row.try_get("job_id")?;
+        let number = |column: &str| unsigned(row.try_get(column)?, id);
+        let job = NewJob {
+            id: id.into(),
+            kind: row.try_get("kind")?,
+            arguments: row.try_get("arguments")?,
+            request: stamp(row.try_get("request_id")?, row.try_get("fingerprint")?, id)?,
+            created_at: UnixMillis(number("created_at_ms")?),
+        };
+        let total = row.try_get::<Option<i64>, _>("total")?.map(|total| unsigned(total, id)).transpose()?;
+        Ok(JobRow {
+            job,
+            state: state(row.try_get("state")?, id)?,
+            holder: row.try_get::<Option<&str>, _>("holder")?.map(Into::into),
+            attempt: number("attempt")?,
+            lease_until: UnixMillis(number("lease_until_ms")?),
+            progress: JobProgress { cursor: row.try_get("cursor_at")?, done: number("done")?, total },
+            error: row.try_get("error")?,
+            cancel_requested: row.try_get("cancel_requested")?,
+            updated_at: UnixMillis(number("updated_at_ms")?),
+        })
+    }
+
     #[async_trait]
     impl JobStore for SqlStore {
         async fn create_job(&self, new: &NewJob) -> Result<CreateOutcome<JobRow>, StoreError> {
@@ -96,12 +62,12 @@ with_own_statements!(
                 let Some((request, fingerprint)) = new.request else {
                     return Ok(CreateOutcome::AlreadyExists);
                 };
-                let query = sqlx::query_as(include_str!("../../sql/shared/job_by_request.sql"))
-                    .bind(request.0.to_vec());
+                let query =
+                    sqlx::query(include_str!("../../sql/shared/job_by_request.sql")).bind(request.0.to_vec());
                 let earlier = query.fetch_optional(connection).await?;
                 let same =
                     [fingerprint, fingerprint.shortened()].map(|fingerprint| Some((request, fingerprint)));
-                Ok(match earlier.map(read_job).transpose()? {
+                Ok(match earlier.as_ref().map(read_job).transpose()? {
                     Some(row) if same.contains(&row.job.request) => CreateOutcome::Replayed(row),
                     Some(_) => CreateOutcome::RequestIdReused,
                     None => CreateOutcome::AlreadyExists,
@@ -110,8 +76,8 @@ with_own_statements!(
         }
 
         async fn job(&self, id: &JobId) -> Result<Option<JobRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/job.sql")).bind(id.as_str());
-            run!(self.readers, query.fetch_optional)?.map(read_job).transpose()
+            let query = sqlx::query(include_str!("../../sql/shared/job.sql")).bind(id.as_str());
+            run!(self.readers, query.fetch_optional)?.as_ref().map(read_job).transpose()
         }
 
         async fn list_jobs(
@@ -119,26 +85,24 @@ with_own_statements!(
             after: Option<&JobCursor>,
             limit: usize,
         ) -> Result<Vec<JobRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/list_jobs.sql"))
+            let query = sqlx::query(include_str!("../../sql/shared/list_jobs.sql"))
                 .bind(after.map_or(i64::MAX, |cursor| saturating(cursor.created_at.0)))
                 .bind(after.map_or("", |cursor| cursor.id.as_str()))
                 .bind(page_limit(limit));
-            run!(self.readers, query.fetch_all)?.into_iter().map(read_job).collect()
+            run!(self.readers, query.fetch_all)?.iter().map(read_job).collect()
         }
 
         async fn begun_jobs(&self) -> Result<Vec<JobRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/begun_jobs.sql"))
+            let query = sqlx::query(include_str!("../../sql/shared/begun_jobs.sql"))
                 .bind(page_limit(crate::base::columns::PAGE_ROWS_MAX));
-            Ok(readable(run!(self.readers, query.fetch_all)?.into_iter().map(read_job)))
+            Ok(readable(run!(self.readers, query.fetch_all)?.iter().map(read_job)))
         }
 
         async fn count_open_jobs(&self, kind: &str, arguments_start: &str) -> Result<u64, StoreError> {
-            on!(self.readers, |connection| async {
-                let query = sqlx::query_scalar(include_str!("../../sql/shared/count_open_jobs.sql"))
-                    .bind(kind)
-                    .bind(arguments_start);
-                query.fetch_one(connection).await.map(i64::unsigned_abs).map_err(StoreError::from)
-            })
+            let query = sqlx::query_scalar(include_str!("../../sql/shared/count_open_jobs.sql"))
+                .bind(kind)
+                .bind(arguments_start);
+            run!(self.readers, query.fetch_one).map(i64::unsigned_abs)
         }
 
         async fn take_job(
@@ -149,7 +113,7 @@ with_own_statements!(
             lease_until: UnixMillis,
             lapsed: Option<&JobRow>,
         ) -> Result<Option<JobRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/take_job.sql"))
+            let query = sqlx::query(include_str!("../../sql/shared/take_job.sql"))
                 .bind(holder.as_str())
                 .bind(saturating(now.0))
                 .bind(saturating(lease_until.0))
@@ -157,7 +121,7 @@ with_own_statements!(
                 .bind(lapsed.map(|lapsed| lapsed.job.id.as_str()))
                 .bind(lapsed.map(|lapsed| saturating(lapsed.attempt)))
                 .bind(lapsed.map(|lapsed| saturating(lapsed.lease_until.0)));
-            run!(self.workers, query.fetch_optional)?.map(read_job).transpose()
+            run!(self.workers, query.fetch_optional)?.as_ref().map(read_job).transpose()
         }
 
         async fn keep_job(
@@ -166,7 +130,7 @@ with_own_statements!(
             now: UnixMillis,
             lease_until: UnixMillis,
         ) -> Result<Option<JobRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/keep_job.sql"))
+            let query = sqlx::query(include_str!("../../sql/shared/keep_job.sql"))
                 .bind(held.job.id.as_str())
                 .bind(saturating(held.attempt))
                 .bind(saturating(lease_until.0))
@@ -176,7 +140,7 @@ with_own_statements!(
                 .bind(held.error.as_deref())
                 .bind(saturating(now.0))
                 .bind(held.holder.as_ref().map(NodeId::as_str));
-            run!(self.workers, query.fetch_optional)?.map(read_job).transpose()
+            run!(self.workers, query.fetch_optional)?.as_ref().map(read_job).transpose()
         }
 
         async fn end_job(&self, held: &JobRow, end: &JobEnd, now: UnixMillis) -> Result<bool, StoreError> {
@@ -210,10 +174,10 @@ with_own_statements!(
         }
 
         async fn cancel_job(&self, id: &JobId, now: UnixMillis) -> Result<Option<JobRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/cancel_job.sql"))
+            let query = sqlx::query(include_str!("../../sql/shared/cancel_job.sql"))
                 .bind(id.as_str())
                 .bind(saturating(now.0));
-            run!(self.workers, query.fetch_optional)?.map(read_job).transpose()
+            run!(self.workers, query.fetch_optional)?.as_ref().map(read_job).transpose()
         }
 
         async fn prune_jobs(&self, before: UnixMillis, limit: usize) -> Result<u64, StoreError> {

@@ -1,51 +1,18 @@
 //! The queue of mail.
 
 use async_trait::async_trait;
-use sqlx::Connection as _;
+use sqlx::{Connection as _, Row as _};
 
-use crate::base::columns::{PAGE_ROWS_MAX, corrupt, page_limit, readable, saturating, unsigned};
+use crate::base::columns::{PAGE_ROWS_MAX, page_limit, readable, saturating, state, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, PerformanceId, UnixMillis};
 use crate::base::json_rows::encode_rows;
-use crate::mail::{MailBatch, MailFilter, MailProgress, MailRow, MailState, MailStore};
+use crate::mail::{MailBatch, MailFilter, MailProgress, MailRow, MailStore};
 
 const SUBJECT: &str = "a row of mail";
 
-type MailColumns =
-    (String, String, String, String, String, i64, String, i64, i64, String, i64, String, i64, i64);
-
 fn read_time(ms: i64) -> Result<UnixMillis, StoreError> {
     unsigned(ms, SUBJECT).map(UnixMillis)
-}
-
-fn read_mail(columns: MailColumns) -> Result<MailRow, StoreError> {
-    let (
-        id,
-        kind,
-        organiser,
-        performance,
-        buyer,
-        order,
-        details,
-        queue,
-        created_at,
-        state,
-        tries,
-        answer,
-        ready_at,
-        due_at,
-    ) = columns;
-    let progress = MailProgress {
-        state: MailState::parse(&state)
-            .ok_or_else(|| corrupt(SUBJECT, format_args!("has the state {state:?}")))?,
-        tries: unsigned(tries, SUBJECT)?,
-        answer,
-        ready_at: read_time(ready_at)?,
-        due_at: read_time(due_at)?,
-    };
-    let (order, queue, created_at) =
-        (unsigned(order, SUBJECT)?, unsigned(queue, SUBJECT)?, read_time(created_at)?);
-    Ok(MailRow { id, kind, organiser, performance, buyer, order, details, queue, created_at, progress })
 }
 
 fn encode_mail(rows: &[MailRow]) -> String {
@@ -57,6 +24,28 @@ fn encode_mail(rows: &[MailRow]) -> String {
 }
 
 with_own_statements!(
+    fn read_mail(row: &SqlRow) -> Result<MailRow, StoreError> {
+        let number = |column: &str| unsigned(row.try_get(column)?, SUBJECT);
+        Ok(MailRow {
+            id: row.try_get("mail_id")?,
+            kind: row.try_get("kind")?,
+            organiser: row.try_get("organiser")?,
+            performance: row.try_get("performance_id")?,
+            buyer: row.try_get("buyer_id")?,
+            order: number("order_id")?,
+            details: row.try_get("details")?,
+            queue: number("queue")?,
+            created_at: UnixMillis(number("created_at_ms")?),
+            progress: MailProgress {
+                state: state(row.try_get("state")?, SUBJECT)?,
+                tries: number("tries")?,
+                answer: row.try_get("answer")?,
+                ready_at: UnixMillis(number("ready_at_ms")?),
+                due_at: UnixMillis(number("due_at_ms")?),
+            },
+        })
+    }
+
     #[async_trait]
     impl MailStore for SqlStore {
         async fn mail_cursor(&self) -> Result<Option<String>, StoreError> {
@@ -106,12 +95,12 @@ with_own_statements!(
             until: UnixMillis,
             limit: usize,
         ) -> Result<Vec<MailRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/lease_mail.sql"))
+            let query = sqlx::query(include_str!("../../sql/shared/lease_mail.sql"))
                 .bind(saturating(queue))
                 .bind(saturating(now.0))
                 .bind(saturating(until.0))
                 .bind(page_limit(limit));
-            Ok(readable(run!(self.workers, query.fetch_all)?.into_iter().map(read_mail)))
+            Ok(readable(run!(self.workers, query.fetch_all)?.iter().map(read_mail)))
         }
 
         async fn settle_mail(
@@ -120,7 +109,7 @@ with_own_statements!(
             rows: &[(String, MailProgress)],
         ) -> Result<(), StoreError> {
             let rows = rows.iter().map(|(id, new)| {
-                (id, new.state.as_str(), new.tries, &new.answer, new.ready_at.0, new.due_at.0)
+                (id, <&str>::from(new.state), new.tries, &new.answer, new.ready_at.0, new.due_at.0)
             });
             let sql = with_rows(include_str!("../../sql/shared/settle_mail.sql"));
             let query = sqlx::query(&sql).bind(encode_rows(rows)).bind(saturating(until.0));
@@ -156,8 +145,8 @@ with_own_statements!(
         }
 
         async fn mail(&self, id: &str) -> Result<Option<MailRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/mail.sql")).bind(id);
-            run!(self.readers, query.fetch_optional)?.map(read_mail).transpose()
+            let query = sqlx::query(include_str!("../../sql/shared/mail.sql")).bind(id);
+            run!(self.readers, query.fetch_optional)?.as_ref().map(read_mail).transpose()
         }
 
         async fn list_mail(
@@ -169,15 +158,15 @@ with_own_statements!(
             // Two statements, so that each has the plan of its own index.
             let condition = if filter.buyer.is_empty() { "$1 = ''" } else { "buyer_id = $1" };
             let sql = include_str!("../../sql/shared/list_mail.sql").replace("{buyer}", condition);
-            let query = sqlx::query_as(&sql)
+            let query = sqlx::query(&sql)
                 .bind(&filter.buyer)
                 .bind(&filter.performance)
                 .bind(&filter.organiser)
-                .bind(filter.state.map_or("", MailState::as_str))
+                .bind(filter.state.map_or("", <&str>::from))
                 .bind(saturating(created_at.0))
                 .bind(id)
                 .bind(page_limit(limit));
-            run!(self.readers, query.fetch_all)?.into_iter().map(read_mail).collect()
+            run!(self.readers, query.fetch_all)?.iter().map(read_mail).collect()
         }
 
         async fn count_ready_mail(&self, queue: u64, ready_by: UnixMillis) -> Result<u64, StoreError> {

@@ -58,6 +58,7 @@ mod cluster;
 mod contacts;
 mod coupons;
 mod differences;
+mod erasures;
 mod jobs;
 mod mail;
 mod members;

@@ -6,9 +6,9 @@ use async_trait::async_trait;
 use serde_json::{Value, json};
 use sqlx::{FromRow as _, Row as _};
 
-use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating};
+use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating, unsigned};
 use crate::base::error::StoreError;
-use crate::base::ids::{HoldId, OrderId, PerformanceId, UnixMillis};
+use crate::base::ids::{HoldId, OrderId, PerformanceId, Sequence, UnixMillis};
 use crate::base::json_rows::encode_rows;
 use crate::orders::list::{OrderList, SEARCHED_MAX};
 use crate::orders::{
@@ -40,8 +40,27 @@ macro_rules! bind_order_list {
 
 with_own_statements!(
     fn read_order(row: &SqlRow) -> Result<OrderRow, StoreError> {
-        let columns = rows::OrderColumns::from_row(row)?;
-        rows::order(columns, row.try_get("reference")?)
+        let performance: &str = row.try_get("performance_id")?;
+        let number = |column: &str| unsigned(row.try_get(column)?, performance);
+        Ok(OrderRow {
+            performance: performance.into(),
+            order: OrderId(number("order_id")?),
+            buyer: row.try_get::<&str, _>("buyer_id")?.into(),
+            state: row.try_get::<String, _>("state")?.into(),
+            amount_minor: row.try_get("amount_minor")?,
+            refunded_minor: row.try_get("refunded_minor")?,
+            currency: row.try_get::<String, _>("currency")?.into(),
+            seats: rows::seats(row.try_get("seats")?, performance)?,
+            payment_key: row.try_get("payment_key")?,
+            reference: row.try_get("reference")?,
+            created_at: UnixMillis(number("created_at_ms")?),
+            updated_at: UnixMillis(number("updated_at_ms")?),
+            sequence: Sequence(number("sequence")?),
+            hold: HoldId(number("hold_id")?),
+            seats_left: rows::seats(row.try_get("seats_left")?, performance)?,
+            decline_reason: row.try_get("decline_reason")?,
+            details: rows::details(row.try_get("details")?, performance)?,
+        })
     }
 
     /// An order of a list. Only its key must be readable.

@@ -98,15 +98,10 @@ with_own_statements!(
         }
 
         async fn organiser_accounts(&self, first: &str, limit: usize) -> Result<Vec<String>, StoreError> {
-            on!(self.readers, |connection| async {
-                let query = sqlx::query_scalar(include_str!("../../sql/shared/organiser_accounts.sql"));
-                query
-                    .bind(first)
-                    .bind(page_limit(limit))
-                    .fetch_all(connection)
-                    .await
-                    .map_err(StoreError::from)
-            })
+            let query = sqlx::query_scalar(include_str!("../../sql/shared/organiser_accounts.sql"))
+                .bind(first)
+                .bind(page_limit(limit));
+            run!(self.readers, query.fetch_all)
         }
 
         async fn put_deposit_account(&self, row: &DepositAccountRow) -> Result<(), StoreError> {

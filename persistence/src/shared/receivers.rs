@@ -3,11 +3,11 @@
 use async_trait::async_trait;
 use sqlx::Connection as _;
 
-use crate::base::columns::{PAGE_ROWS_MAX, corrupt, page_limit, saturating, unsigned};
+use crate::base::columns::{self, PAGE_ROWS_MAX, corrupt, page_limit, saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{ReceiverId, Sequence, UnixMillis};
-use crate::receivers::{DELIVERIES_MAX, queries};
-use crate::receivers::{DeliveryRow, DeliveryState, ReceiverRow, ReceiverStore};
+use crate::base::json_rows::encode_rows;
+use crate::receivers::{DELIVERIES_MAX, DeliveryRow, DeliveryState, ReceiverRow, ReceiverStore};
 
 type ReceiverColumns = (String, i64, Vec<u8>);
 type DeliveryColumns = (String, i64, i64, String, i64, String, i64);
@@ -24,8 +24,7 @@ fn delivery_of(columns: DeliveryColumns) -> Result<DeliveryRow, StoreError> {
             .map_err(|_| corrupt(&performance, format_args!("has a delivery with the number {number}")))
     };
     let (part, tries) = (small(part)?, small(tries)?);
-    let state = DeliveryState::parse(&state)
-        .ok_or_else(|| corrupt(&performance, format_args!("has a delivery in the state {state:?}")))?;
+    let state = columns::state(&state, &performance)?;
     let (sequence, tried_at) = (unsigned(sequence, &performance)?, unsigned(tried_at, &performance)?);
     Ok(DeliveryRow {
         performance: performance.into(),
@@ -38,10 +37,25 @@ fn delivery_of(columns: DeliveryColumns) -> Result<DeliveryRow, StoreError> {
     })
 }
 
+fn encode_deliveries(rows: &[DeliveryRow]) -> String {
+    encode_rows(rows.iter().map(|row| {
+        let (sequence, tried_at) = (saturating(row.sequence.0), saturating(row.tried_at.0));
+        (
+            row.performance.as_str(),
+            sequence,
+            row.part,
+            <&str>::from(row.state),
+            row.tries,
+            &row.answer,
+            tried_at,
+        )
+    }))
+}
+
 /// How long it is known what became of a change, in milliseconds.
 const DELIVERY_KNOWN_MS: u64 = 30 * 24 * 3_600_000;
 
-for_both_stores!(
+with_own_statements!(
     #[async_trait]
     impl ReceiverStore for SqlStore {
         async fn receivers(&self) -> Result<Vec<ReceiverRow>, StoreError> {
@@ -88,7 +102,10 @@ for_both_stores!(
                     return Ok(false);
                 }
                 if let Some(last) = deliveries.last() {
-                    queries::write_deliveries(&mut transaction, id, deliveries).await?;
+                    // In one statement: all who follow the journals wait for the end of the transaction.
+                    let sql = with_rows(include_str!("../../sql/shared/put_deliveries.sql"));
+                    let put = sqlx::query(&sql).bind(encode_deliveries(deliveries)).bind(id.as_str());
+                    put.execute(&mut *transaction).await?;
                     // Two for each that is new, so that they become fewer whatever is sent.
                     let forget = sqlx::query(include_str!("../../sql/shared/forget_deliveries.sql"))
                         .bind(id.as_str())
@@ -110,7 +127,7 @@ for_both_stores!(
         ) -> Result<Vec<DeliveryRow>, StoreError> {
             let query = sqlx::query_as(include_str!("../../sql/shared/list_deliveries.sql"))
                 .bind(id.as_str())
-                .bind(state.as_str())
+                .bind(<&str>::from(state))
                 .bind(after.map_or(i64::MAX, |row| saturating(row.tried_at.0)))
                 .bind(after.map_or("", |row| row.performance.as_str()))
                 .bind(after.map_or(0, |row| saturating(row.sequence.0)))

@@ -10,35 +10,22 @@ use crate::base::ids::{BuyerId, UnixMillis};
 use crate::base::json_rows::encode_rows;
 use crate::sign_ins::{AddressRow, SignInRow, SignInStore};
 
-type SignInColumns = (i64, String, String, String, i64, i64, i64, i64, i64);
-
-fn read_sign_in(columns: SignInColumns) -> Result<SignInRow, StoreError> {
-    let (
-        revision,
-        email,
-        language,
-        mail_id,
-        issued_at,
-        attempts_left,
-        counted_since,
-        codes_counted,
-        wrong_codes,
-    ) = columns;
-    let number = |column: i64| unsigned(column, "a row of sign_in");
-    Ok(SignInRow {
-        revision: number(revision)?,
-        email,
-        language,
-        mail_id,
-        issued_at: UnixMillis(number(issued_at)?),
-        attempts_left: number(attempts_left)?,
-        counted_since: UnixMillis(number(counted_since)?),
-        codes_counted: number(codes_counted)?,
-        wrong_codes: number(wrong_codes)?,
-    })
-}
-
 with_own_statements!(
+    fn read_sign_in(row: &SqlRow) -> Result<SignInRow, StoreError> {
+        let number = |column: &str| unsigned(row.try_get(column)?, "a row of sign_in");
+        Ok(SignInRow {
+            revision: number("revision")?,
+            email: row.try_get("email")?,
+            language: row.try_get("language")?,
+            mail_id: row.try_get("mail_id")?,
+            issued_at: UnixMillis(number("issued_at_ms")?),
+            attempts_left: number("attempts_left")?,
+            counted_since: UnixMillis(number("counted_since_ms")?),
+            codes_counted: number("codes_counted")?,
+            wrong_codes: number("wrong_codes")?,
+        })
+    }
+
     impl FromRow<'_, SqlRow> for AddressRow {
         fn from_row(row: &SqlRow) -> sqlx::Result<Self> {
             Ok(Self {
@@ -54,8 +41,8 @@ with_own_statements!(
     #[async_trait]
     impl SignInStore for SqlStore {
         async fn sign_in(&self, id: &str) -> Result<Option<SignInRow>, StoreError> {
-            let query = sqlx::query_as(include_str!("../../sql/shared/sign_in.sql")).bind(id);
-            run!(self.readers, query.fetch_optional)?.map(read_sign_in).transpose()
+            let query = sqlx::query(include_str!("../../sql/shared/sign_in.sql")).bind(id);
+            run!(self.readers, query.fetch_optional)?.as_ref().map(read_sign_in).transpose()
         }
 
         async fn put_sign_in(&self, id: &str, row: &SignInRow) -> Result<bool, StoreError> {

@@ -6,7 +6,6 @@
 mod append;
 mod commits;
 mod connection;
-mod erasures;
 mod errors;
 mod open;
 mod snapshots;
@@ -19,7 +18,7 @@ use crate::base::columns::{PAGE_ROWS_MAX, unsigned};
 use crate::base::error::{AppendError, OpenError, StoreError};
 use crate::base::ids::{Bucket, Epoch, Incarnation, PerformanceId, RoomLogId, Sequence, UnixMillis};
 use crate::base::options::StoreOptions;
-use crate::base::wait::answer_within;
+use crate::base::wait::{answer_within, run};
 use crate::catalog::AwakePerformances;
 use crate::clock::ClockStore;
 use crate::journal::JournalStore;
@@ -52,9 +51,9 @@ macro_rules! on {
         on!($store, |$connection| $call)
     };
     ($store:ident, |$connection:ident| $call:expr) => {
-        on!($store, $store.options.call_timeout, |$connection| $call)
+        on!($store.connection, $store.options.call_timeout, |$connection| $call)
     };
-    ($store:ident, $limit:expr, |$connection:ident| $call:expr) => {{
+    ($store:ident.$lanes:ident, $limit:expr, |$connection:ident| $call:expr) => {{
         let unavailable = |source| StoreError::Unavailable { source };
         let mut borrowed = $store.connection.acquire(&$store.options).await.map_err(unavailable)?;
         let $connection = borrowed.connection();
@@ -90,6 +89,12 @@ impl SqliteStore {
         Ok(Self { file, options, connection })
     }
 
+    /// The write-ahead log has the pages as they were, until others are written over them.
+    pub(crate) async fn empty_log(&self) -> Result<(), StoreError> {
+        let query = sqlx::query("PRAGMA wal_checkpoint(TRUNCATE)");
+        run!(self.workers, query.execute).map(drop)
+    }
+
     /// FTS5 is filled together with its table, so nothing is left to build.
     pub(crate) async fn build_search_indexes(&self) -> Result<(), StoreError> {
         Ok(())
@@ -116,8 +121,7 @@ impl SqliteStore {
 impl ClockStore for SqliteStore {
     async fn now(&self) -> Result<UnixMillis, StoreError> {
         let query = sqlx::query_scalar(include_str!("../../sql/sqlite/now.sql"));
-        let now =
-            on!(self, |connection| async { query.fetch_one(connection).await.map_err(StoreError::from) })?;
+        let now = run!(self.readers, query.fetch_one)?;
         Ok(UnixMillis(unsigned(now, "the clock")?))
     }
 }

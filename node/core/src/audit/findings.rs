@@ -1,5 +1,7 @@
 //! Counts checks and violations by rule.
 
+use strum::VariantArray as _;
+
 use super::report::Check;
 use super::rule::Rule;
 
@@ -11,7 +13,7 @@ const EXAMPLES_MAX: usize = 20;
 pub(super) struct Findings {
     /// The current entry; none before the first and after the last.
     entry: Option<u64>,
-    by_rule: [RuleFindings; Rule::ALL.len()],
+    by_rule: [RuleFindings; Rule::VARIANTS.len()],
 }
 
 #[derive(Debug, Default)]
@@ -62,7 +64,7 @@ impl Findings {
             let RuleFindings { checked, violations, examples } = findings;
             Check { id: id.to_owned(), description: description.to_owned(), checked, violations, examples }
         };
-        Rule::ALL.into_iter().zip(self.by_rule).map(check).collect()
+        Rule::VARIANTS.iter().copied().zip(self.by_rule).map(check).collect()
     }
 }
 
@@ -72,7 +74,7 @@ mod tests {
 
     #[test]
     fn each_rule_has_its_own_tally() {
-        assert!(Rule::ALL.iter().enumerate().all(|(place, rule)| *rule as usize == place));
+        assert!(Rule::VARIANTS.iter().enumerate().all(|(place, rule)| *rule as usize == place));
     }
 
     #[test]

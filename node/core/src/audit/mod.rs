@@ -28,7 +28,7 @@ pub use report::{AuditError, AuditReport, Check, Lateness, MoneySum};
 
 /// The ids of all checked invariants. An id occurs once for each of its checks.
 pub fn invariants() -> impl Iterator<Item = &'static str> {
-    rule::Rule::ALL.iter().map(|rule| rule.id_and_description().0)
+    <rule::Rule as strum::VariantArray>::VARIANTS.iter().map(|rule| rule.id_and_description().0)
 }
 
 #[cfg(test)]

@@ -1,7 +1,9 @@
 //! The rules that the audit checks.
 
-/// One check of the audit. An invariant can have several.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+use strum::VariantArray;
+
+/// One check of the audit. An invariant can have several. They are reported in this order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub(super) enum Rule {
     OneClaim,
     StaysSold,
@@ -34,38 +36,6 @@ pub(super) enum Rule {
 }
 
 impl Rule {
-    /// All rules, in the order in which they are reported.
-    pub(super) const ALL: [Self; 28] = [
-        Self::OneClaim,
-        Self::StaysSold,
-        Self::Money,
-        Self::Coupons,
-        Self::PaymentInTime,
-        Self::HoldInTime,
-        Self::ExpiryInTime,
-        Self::JoinOrder,
-        Self::NobodyPassedOver,
-        Self::OneEffect,
-        Self::Epochs,
-        Self::AllOrNothing,
-        Self::Counts,
-        Self::Journal,
-        Self::Agreement,
-        Self::Snapshot,
-        Self::Replays,
-        Self::OrdersTable,
-        Self::LiveState,
-        Self::Limits,
-        Self::Allotments,
-        Self::Exchanges,
-        Self::Tickets,
-        Self::CheckIns,
-        Self::Admissions,
-        Self::Resale,
-        Self::Transfers,
-        Self::Ballots,
-    ];
-
     /// The id of the invariant, and a description of the check.
     pub(super) fn id_and_description(self) -> (&'static str, &'static str) {
         match self {

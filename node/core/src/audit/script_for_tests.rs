@@ -5,6 +5,7 @@ use std::sync::Arc;
 use earlybird_engine::*;
 use earlybird_persistence as store;
 use earlybird_persistence::{Epoch, JournalRecord, UnixMillis};
+use strum::VariantArray as _;
 
 use crate::audit::journal::finish_replay;
 use crate::audit::replay::Replay;
@@ -228,7 +229,7 @@ pub(super) fn assert_violation(replay: Replay, rule: Rule, count: u64, text: &st
 /// What was found: the rules with their examples.
 pub(super) fn violations(replay: Replay) -> Vec<(Rule, Vec<String>)> {
     let checks = replay.findings.into_checks();
-    let broken = Rule::ALL.into_iter().zip(checks).filter(|(_, check)| check.violations > 0);
+    let broken = Rule::VARIANTS.iter().copied().zip(checks).filter(|(_, check)| check.violations > 0);
     broken.map(|(rule, check)| (rule, check.examples)).collect()
 }
 

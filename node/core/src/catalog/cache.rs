@@ -6,9 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_persistence::{
-    CatalogCacheStore, ChangeOutcome, ChangeRequest, CreateOutcome, NewPerformance, NewVenue,
-    PerformanceChangesRow, PerformanceId, PerformanceRow, StoreError, UnixMillis, VenueChangesRow, VenueId,
-    VenueRow,
+    CatalogCacheStore, ChangeOutcome, ChangeRequest, PerformanceChangesRow, PerformanceId, PerformanceRow,
+    StoreError, UnixMillis, VenueChangesRow, VenueId, VenueRow,
 };
 use earlybird_plans::{NamedFront, SeatingHints, StandingShape, Venue, VenueArea};
 use prost::Message;
@@ -407,25 +406,6 @@ impl Catalog {
         self.store.performance_changes(first, last).await?.into_iter().map(decode).collect()
     }
 
-    /// Creates a venue, once per request id.
-    ///
-    /// # Errors
-    /// The store does not answer: repeat it with the same request id.
-    pub async fn create_venue(&self, venue: &NewVenue) -> Result<CreateOutcome<VenueRow>, StoreError> {
-        self.store.create_venue(venue).await
-    }
-
-    /// Creates a performance, once per request id.
-    ///
-    /// # Errors
-    /// As [`Catalog::create_venue`].
-    pub async fn create_performance(
-        &self,
-        performance: &NewPerformance,
-    ) -> Result<CreateOutcome<PerformanceRow>, StoreError> {
-        self.store.create_performance(performance).await
-    }
-
     async fn load_performance(&self, id: &PerformanceId) -> Result<Arc<PerformanceInfo>, LoadError> {
         let row = self.store.performance(id).await?.ok_or(LoadError::NotFound)?;
         let what = format!("performance {id}");
@@ -471,7 +451,7 @@ pub(super) fn corrupt_body(what: &str, error: &BodyError) -> StoreError {
 
 #[cfg(test)]
 mod tests {
-    use earlybird_persistence::{Fingerprint, RequestId};
+    use earlybird_persistence::{Fingerprint, NewVenue, RequestId};
 
     use super::*;
     use crate::runtime::real_machine::RealMachine;

@@ -22,11 +22,8 @@ pub struct AuthConfig {
     #[serde(with = "text")]
     pub issuer: String,
     pub audience: NameList,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub hs256_secret_file: Option<PathBuf>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub jwks_file: Option<PathBuf>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub jwks_url: Option<String>,
     pub discovery: bool,
     #[serde(with = "duration")]

@@ -15,7 +15,6 @@ use super::value::{duration, optional_address};
 pub struct BrowsersConfig {
     #[serde(with = "optional_address", skip_serializing_if = "Option::is_none")]
     pub listen: Option<SocketAddr>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub public_url: Option<String>,
     pub origins: Vec<String>,
     #[serde(with = "duration")]

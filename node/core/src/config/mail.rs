@@ -19,9 +19,7 @@ use super::value::duration;
 #[serde(default, deny_unknown_fields)]
 pub struct MailConfig {
     pub smtp_url: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub password_file: Option<PathBuf>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub ca_file: Option<PathBuf>,
     pub from: String,
     pub reply_to: String,
@@ -30,9 +28,7 @@ pub struct MailConfig {
     pub transfer_url: String,
     pub ballot_url: String,
     pub language: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub templates_dir: Option<PathBuf>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub fonts_dir: Option<PathBuf>,
     pub connections: usize,
     pub messages_per_minute_max: usize,

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use secrecy::{ExposeSecret as _, SecretString};
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 
 use super::check::Checks;
 use super::provider::ProviderSettings;
@@ -29,7 +30,8 @@ pub struct PaymentsConfig {
     pub stripe: StripeConfig,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
 #[serde(rename_all = "lowercase")]
 pub enum Gateway {
     Off,
@@ -45,11 +47,7 @@ impl Gateway {
     /// The name in settings, in orders, and in the path of its webhooks.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Off => "off",
-            Self::Toss => "toss",
-            Self::Stripe => "stripe",
-        }
+        self.into()
     }
 }
 
@@ -59,7 +57,6 @@ const TOSS_URL: &str = "https://api.tosspayments.com";
 #[serde(default, deny_unknown_fields)]
 pub struct TossConfig {
     pub base_url: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub secret_key_file: Option<PathBuf>,
     #[serde(skip_serializing_if = "Option::is_none", with = "secret")]
     pub secret_key: Option<SecretString>,

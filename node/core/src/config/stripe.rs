@@ -35,11 +35,9 @@ const UNFIT_METHODS: [&str; 13] = [
 #[serde(default, deny_unknown_fields)]
 pub struct StripeConfig {
     pub base_url: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub secret_key_file: Option<PathBuf>,
     #[serde(skip_serializing_if = "Option::is_none", with = "secret")]
     pub secret_key: Option<SecretString>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub webhook_secret_file: Option<PathBuf>,
     #[serde(skip_serializing_if = "Option::is_none", with = "secret")]
     pub webhook_secret: Option<SecretString>,

@@ -50,10 +50,11 @@ pub enum IssueError {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum ClaimKind {
+pub enum ClaimKind {
     /// The member has named the campaign, which is not enough for a campaign with a promo code.
     Named,
-    /// The member has typed the campaign's promo code.
+    /// The member has typed the campaign's promo code, which [`Coupons::find_promo_code`] has found. A member who has an
+    /// unused coupon of it gets that one again.
     Typed,
     /// An administrator may issue coupons of every campaign to every member.
     Granted,
@@ -90,45 +91,6 @@ impl Coupons {
     /// # Errors
     /// See [`IssueError`].
     pub async fn claim_coupon(
-        &self,
-        campaign: CampaignId,
-        member: BuyerId,
-        request: (RequestId, Fingerprint),
-        by: &str,
-    ) -> Result<CouponRow, IssueError> {
-        self.queue_claim(campaign, member, request, by, ClaimKind::Named).await
-    }
-
-    /// Like [`Coupons::claim_coupon`], for a campaign that [`Coupons::find_promo_code`] has found. A member who has an unused
-    /// coupon of it gets that one again.
-    ///
-    /// # Errors
-    /// See [`IssueError`].
-    pub async fn claim_promo_coupon(
-        &self,
-        campaign: CampaignId,
-        member: BuyerId,
-        request: (RequestId, Fingerprint),
-        by: &str,
-    ) -> Result<CouponRow, IssueError> {
-        self.queue_claim(campaign, member, request, by, ClaimKind::Typed).await
-    }
-
-    /// Issues a coupon for an administrator, who may issue coupons of every campaign to every member.
-    ///
-    /// # Errors
-    /// See [`IssueError`].
-    pub async fn issue_coupon(
-        &self,
-        campaign: CampaignId,
-        member: BuyerId,
-        request: (RequestId, Fingerprint),
-        by: &str,
-    ) -> Result<CouponRow, IssueError> {
-        self.queue_claim(campaign, member, request, by, ClaimKind::Granted).await
-    }
-
-    async fn queue_claim(
         &self,
         campaign: CampaignId,
         member: BuyerId,

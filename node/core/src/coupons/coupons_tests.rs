@@ -8,8 +8,8 @@ use async_trait::async_trait;
 use earlybird_engine::CategoryIndex;
 use earlybird_persistence::testing::{TempPostgres, skips_postgres};
 use earlybird_persistence::{
-    BirthDate, Fingerprint, HoldId, IssueBatch, IssueOutcome, IssueWish, JobId, JobRow, JobState, MemberRow,
-    MonthDay, RequestId, Store,
+    BirthDate, CreateOutcome, Fingerprint, HoldId, IssueBatch, IssueOutcome, IssueWish, JobId, JobRow,
+    JobState, MemberRow, MonthDay, NewCampaign, RequestId, Store,
 };
 use parking_lot::Mutex;
 use tempfile::TempDir;
@@ -214,7 +214,9 @@ async fn ten_thousand_claims_take_exactly_the_stock(house: Option<House>) {
         let coupons = Arc::clone(&people.coupons);
         // Every other member claims twice.
         let member = BuyerId::from(format!("m{}", number - number % 4 / 3));
-        tokio::spawn(async move { coupons.claim_coupon("rush".into(), member, request(), "caller").await })
+        tokio::spawn(async move {
+            coupons.claim_coupon("rush".into(), member, request(), "caller", ClaimKind::Named).await
+        })
     });
     let (mut ids, mut members, mut refused) = (BTreeSet::new(), BTreeSet::new(), 0);
     for claim in claims.collect::<Vec<_>>() {
@@ -243,10 +245,11 @@ async fn a_claim_is_answered_once_and_the_same(house: Option<House>) {
     let coupons = CouponsConfig { claims_waiting_max: 1, ..CouponsConfig::default() };
     let people = house.people("a", &Config { coupons, ..config() });
     let first = (RequestId([7; 16]), Fingerprint(1));
-    let mut first = Box::pin(people.coupons.claim_coupon("rush".into(), "ann".into(), first, "caller"));
+    let mut first =
+        Box::pin(people.coupons.claim_coupon("rush".into(), "ann".into(), first, "caller", ClaimKind::Named));
     assert!(futures::poll!(&mut first).is_pending(), "it waits in the queue");
     let claim = async |campaign: &str, member: &str, request| {
-        people.coupons.claim_coupon(campaign.into(), member.into(), request, "caller").await
+        people.coupons.claim_coupon(campaign.into(), member.into(), request, "caller", ClaimKind::Named).await
     };
     assert!(matches!(claim("rush", "ben", request()).await, Err(IssueError::Overloaded)));
     let _desk = decide_claims(&people);
@@ -262,11 +265,15 @@ async fn a_claim_is_answered_once_and_the_same(house: Option<House>) {
     assert!(matches!(claim("given", "ann", request()).await, Err(IssueError::NotClaimable(_))));
     // What an administrator has issued is answered again, also to the same request sent as a claim.
     let issue = request();
-    let issued =
-        people.coupons.issue_coupon("given".into(), "ann".into(), issue, "caller").await.expect("a coupon");
+    let issued = people
+        .coupons
+        .claim_coupon("given".into(), "ann".into(), issue, "caller", ClaimKind::Granted)
+        .await
+        .expect("a coupon");
     assert_eq!(claim("given", "ann", issue).await.expect("the same answer"), issued);
     // A caller that is gone before the desk looks gets nothing.
-    let waiting = people.coupons.claim_coupon("rush".into(), "cid".into(), request(), "caller");
+    let waiting =
+        people.coupons.claim_coupon("rush".into(), "cid".into(), request(), "caller", ClaimKind::Named);
     drop(waiting);
     assert_eq!(house.issued("rush").await, 1);
 }
@@ -278,7 +285,7 @@ async fn a_coupon_is_one_payments_at_a_time(house: Option<House>) {
     let _desk = decide_claims(&people);
     let coupon = people
         .coupons
-        .claim_coupon("rush".into(), "ann".into(), request(), "caller")
+        .claim_coupon("rush".into(), "ann".into(), request(), "caller", ClaimKind::Named)
         .await
         .expect("a coupon")
         .id;

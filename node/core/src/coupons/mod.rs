@@ -24,8 +24,8 @@ use std::sync::Arc;
 
 use earlybird_engine::{CouponUse, ReservedCoupon, Timestamp};
 use earlybird_persistence::{
-    BuyerId, CampaignId, CampaignRow, CouponExpiryStore, CouponId, CouponRow, CouponState, CreateOutcome,
-    HoldToken, MemberCouponStore, NewCampaign, StoreError, UnixMillis,
+    BuyerId, CampaignId, CampaignRow, CouponExpiryStore, CouponId, CouponRow, CouponState, HoldToken,
+    MemberCouponStore, StoreError, UnixMillis,
 };
 use parking_lot::Mutex;
 use tokio::sync::MutexGuard;
@@ -35,7 +35,7 @@ use birthday::BirthdayJob;
 pub use bulk::{AUDIENCE_EVERYONE, AUDIENCE_GRADE, AUDIENCE_MEMBERS};
 use bulk::{BulkIssueJob, Issuer};
 use claims::ClaimQueue;
-pub use claims::IssueError;
+pub use claims::{ClaimKind, IssueError};
 pub use error::CouponError;
 use expiry::CouponExpiryJob;
 use hold_locks::HoldLocks;
@@ -86,17 +86,6 @@ impl Coupons {
             }),
             Arc::new(CouponExpiryJob { store: expiry_store, clock: clock(), config: config(), chunk_rows }),
         ]
-    }
-
-    /// Creates a campaign, once per request (I8).
-    ///
-    /// # Errors
-    /// The store does not answer.
-    pub async fn create_campaign(
-        &self,
-        campaign: &NewCampaign,
-    ) -> Result<CreateOutcome<CampaignRow>, StoreError> {
-        self.store.create_campaign(campaign).await
     }
 
     /// The terms of a campaign, which an administrator may have changed a moment ago; none when there is no such campaign.

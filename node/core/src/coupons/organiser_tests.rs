@@ -17,8 +17,10 @@ async fn coupons_of_an_organiser_are_for_its_own_performances(house: Option<Hous
     let _desk = decide_claims(&people);
     let now = house.clock.now();
     let quote = async |campaign: &str, performance: &str| {
-        let claimed =
-            people.coupons.claim_coupon(campaign.into(), performance.into(), request(), "caller").await;
+        let claimed = people
+            .coupons
+            .claim_coupon(campaign.into(), performance.into(), request(), "caller", ClaimKind::Named)
+            .await;
         let coupon = claimed.expect("a coupon").id;
         let line = PriceLine { index: CategoryIndex(0), amount_minor: 12_000, fee_minor: 0 };
         let price = Price { performance, currency: "KRW", categories: &[], lines: vec![line] };

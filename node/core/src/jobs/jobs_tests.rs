@@ -380,6 +380,6 @@ async fn what_the_calendar_asks_for_is_done_once_by_all_nodes() {
     let (first, second) = (house.jobs("a", Duration::from_secs(5)), house.jobs("b", Duration::from_secs(5)));
     let _running = [run(&first), run(&second)];
     house.until("it ends", |row| row.state == JobState::Succeeded).await;
-    assert_eq!(first.list_jobs(None, 10).await.expect("the store answers").len(), 1);
+    assert_eq!(first.store.list_jobs(None, 10).await.expect("the store answers").len(), 1);
     assert_eq!(house.kind.steps.load(Ordering::SeqCst), 3);
 }

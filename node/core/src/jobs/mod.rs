@@ -20,8 +20,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_persistence::{
-    Cause, CreateOutcome, Fingerprint, JobCursor, JobId, JobRow, JobRunnerStore, NewJob, NodeId, RequestId,
-    StoreError, UnixMillis,
+    Cause, CreateOutcome, Fingerprint, JobId, JobRow, JobRunnerStore, NewJob, NodeId, RequestId, StoreError,
+    UnixMillis,
 };
 use tokio::sync::{Notify, Semaphore};
 use tokio_util::sync::CancellationToken;
@@ -190,18 +190,6 @@ impl Jobs {
     /// The store does not answer.
     pub async fn get(&self, id: &JobId) -> Result<Option<JobRow>, StoreError> {
         self.store.job(id).await
-    }
-
-    /// Up to `limit` jobs, newest first.
-    ///
-    /// # Errors
-    /// The store does not answer.
-    pub async fn list_jobs(
-        &self,
-        after: Option<&JobCursor>,
-        limit: usize,
-    ) -> Result<Vec<JobRow>, StoreError> {
-        self.store.list_jobs(after, limit).await
     }
 
     /// Stops a job after its present step. Returns none when there is no such job.

@@ -9,16 +9,17 @@
 //! and those of many buyers share a statement.
 
 use std::collections::HashMap;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use earlybird_engine::Grade;
-use earlybird_persistence::{BuyerId, MemberStore};
+use earlybird_persistence::BuyerId;
 use parking_lot::Mutex;
 use quick_cache::sync::Cache;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
+
+use super::Members;
 
 /// Cached grades: some hundred bytes each.
 const KNOWN_MAX: usize = 200_000;
@@ -51,36 +52,19 @@ struct GradeRequest {
 }
 
 pub(super) struct Grades {
-    store: Arc<dyn MemberStore>,
     known: Cache<BuyerId, KnownGrade>,
     /// Grows whenever cached grades are removed because of a write.
     forgotten: AtomicU64,
     requests: mpsc::Sender<GradeRequest>,
-    /// Taken by [`Grades::run`].
+    /// Taken by [`Members::run_grades`].
     waiting: Mutex<Option<mpsc::Receiver<GradeRequest>>>,
 }
 
 impl Grades {
-    pub(super) fn new(store: Arc<dyn MemberStore>) -> Self {
+    pub(super) fn new() -> Self {
         let (requests, waiting) = mpsc::channel(WAITING_MAX);
         let (known, forgotten) = (Cache::new(KNOWN_MAX), AtomicU64::new(0));
-        Self { store, known, forgotten, requests, waiting: Mutex::new(Some(waiting)) }
-    }
-
-    /// The cached grade of a buyer; none when there is none, or when it is too old.
-    pub(super) fn known_grade(&self, buyer: &str) -> Option<Option<Grade>> {
-        let known = self.known.get(buyer)?;
-        (known.since.elapsed() < KNOWN_FOR).then_some(known.grade)
-    }
-
-    pub(super) async fn look_up(&self, buyer: &str) -> GradeResult {
-        if let Some(grade) = self.known_grade(buyer) {
-            return Ok(grade);
-        }
-        let (reply, answer) = oneshot::channel();
-        let request = GradeRequest { buyer: buyer.into(), reply };
-        self.requests.try_send(request).map_err(|_| GradesBusy::Overloaded)?;
-        answer.await.unwrap_or(Err(GradesBusy::Unavailable))
+        Self { known, forgotten, requests, waiting: Mutex::new(Some(waiting)) }
     }
 
     /// Removes buyers from the cache. Call it after their data was written.
@@ -90,9 +74,33 @@ impl Grades {
             self.known.remove(buyer);
         }
     }
+}
 
-    pub(super) async fn run(&self) {
-        let taken = self.waiting.lock().take();
+impl Members {
+    /// The grade of a buyer from the cache; none if it has to be looked up. The inner none is a buyer without a grade.
+    #[must_use]
+    pub fn known_grade(&self, buyer: &str) -> Option<Option<Grade>> {
+        let known = self.grades.known.get(buyer)?;
+        (known.since.elapsed() < KNOWN_FOR).then_some(known.grade)
+    }
+
+    /// Looks up the grade of a buyer; none for a member without a grade, and for buyers who are no members.
+    ///
+    /// # Errors
+    /// See [`GradesBusy`].
+    pub async fn look_up_grade(&self, buyer: &str) -> GradeResult {
+        if let Some(grade) = self.known_grade(buyer) {
+            return Ok(grade);
+        }
+        let (reply, answer) = oneshot::channel();
+        let request = GradeRequest { buyer: buyer.into(), reply };
+        self.grades.requests.try_send(request).map_err(|_| GradesBusy::Overloaded)?;
+        answer.await.unwrap_or(Err(GradesBusy::Unavailable))
+    }
+
+    /// Looks up grades until it is dropped. Call it once: a second call returns immediately.
+    pub async fn run_grades(&self) {
+        let taken = self.grades.waiting.lock().take();
         let Some(mut waiting) = taken else { return };
         let mut batch = Vec::with_capacity(BATCH_MAX);
         while waiting.recv_many(&mut batch, BATCH_MAX).await > 0 {
@@ -102,7 +110,7 @@ impl Grades {
 
     async fn look_up_batch(&self, batch: Vec<GradeRequest>) {
         let ids: Vec<BuyerId> = batch.iter().map(|request| request.buyer.clone()).collect();
-        let (since, forgotten) = (Instant::now(), self.forgotten.load(Ordering::Acquire));
+        let (since, forgotten) = (Instant::now(), self.grades.forgotten.load(Ordering::Acquire));
         let found = match self.store.grades_of(&ids).await {
             Ok(found) => found,
             Err(error) => {
@@ -117,14 +125,14 @@ impl Grades {
             found.into_iter().map(|(id, grade)| (id, grade.map(Grade))).collect();
         for GradeRequest { buyer, reply } in batch {
             let grade = grades.get(&buyer).cloned().flatten();
-            self.known.insert(buyer, KnownGrade { grade: grade.clone(), since });
+            self.grades.known.insert(buyer, KnownGrade { grade: grade.clone(), since });
             drop(reply.send(Ok(grade)));
         }
         // Members may have been written since the look-up, and then their old grades were just cached. This check comes
         // after the insert, as the writer's removal comes after its write. So one of the two removes the old grade.
-        if self.forgotten.load(Ordering::Acquire) != forgotten {
+        if self.grades.forgotten.load(Ordering::Acquire) != forgotten {
             for id in &ids {
-                self.known.remove(id);
+                self.grades.known.remove(id);
             }
         }
     }

@@ -16,9 +16,8 @@
 //!
 //! Everything else agrees. The node repairs the first four by itself.
 
-use std::fmt;
-
 use earlybird_engine::{OrderStateName, ProviderRoute};
+use strum::{Display, IntoStaticStr, VariantArray};
 
 use super::reference::REVERSION_MARK;
 use super::{BankRefund, PaymentName, PaymentRecord, PaymentState};
@@ -66,7 +65,8 @@ pub struct Difference {
     pub provider_code: Box<str>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Display, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub enum DifferenceKind {
     /// Captured, and the order is still being paid: its settlement goes on.
     Unsettled,
@@ -130,54 +130,18 @@ impl Difference {
 }
 
 impl DifferenceKind {
-    pub const ALL: [Self; 14] = [
-        Self::Unsettled,
-        Self::CapturedLate,
-        Self::CapturedOtherwise,
-        Self::DepositReverted,
-        Self::CapturedWithoutOrder,
-        Self::OrderWithoutCapture,
-        Self::Amount,
-        Self::RefundUnknownToUs,
-        Self::RefundUnknownToProvider,
-        Self::RefundRefused,
-        Self::NotCompared,
-        Self::BankRefundFailed,
-        Self::Disputed,
-        Self::RefundAwaitsFunds,
-    ];
+    pub const ALL: &[Self] = Self::VARIANTS;
 
     /// The name in reports and metrics.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Unsettled => "UNSETTLED",
-            Self::CapturedLate => "CAPTURED_LATE",
-            Self::CapturedOtherwise => "CAPTURED_OTHERWISE",
-            Self::DepositReverted => "DEPOSIT_REVERTED",
-            Self::CapturedWithoutOrder => "CAPTURED_WITHOUT_ORDER",
-            Self::OrderWithoutCapture => "ORDER_WITHOUT_CAPTURE",
-            Self::Amount => "AMOUNT",
-            Self::RefundUnknownToUs => "REFUND_UNKNOWN_TO_US",
-            Self::RefundUnknownToProvider => "REFUND_UNKNOWN_TO_PROVIDER",
-            Self::RefundRefused => "REFUND_REFUSED",
-            Self::NotCompared => "NOT_COMPARED",
-            Self::BankRefundFailed => "BANK_REFUND_FAILED",
-            Self::Disputed => "DISPUTED",
-            Self::RefundAwaitsFunds => "REFUND_AWAITS_FUNDS",
-        }
+        self.into()
     }
 
     /// Whether the node can repair it by itself. For the others a person has to find out which side is wrong.
     #[must_use]
     pub fn is_repairable(self) -> bool {
         matches!(self, Self::Unsettled | Self::CapturedLate | Self::CapturedOtherwise | Self::DepositReverted)
-    }
-}
-
-impl fmt::Display for DifferenceKind {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str(self.as_str())
     }
 }
 

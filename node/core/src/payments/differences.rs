@@ -118,7 +118,7 @@ impl Payments {
             match self.store.count_differences().await {
                 Ok(counts) => {
                     self.has_differences.store(!counts.is_empty(), Ordering::Relaxed);
-                    for kind in DifferenceKind::ALL.map(DifferenceKind::as_str) {
+                    for kind in DifferenceKind::ALL.iter().map(|kind| kind.as_str()) {
                         let count = counts
                             .iter()
                             .find(|(counted, _)| &**counted == kind)

@@ -8,7 +8,7 @@ use earlybird_persistence as store;
 use earlybird_persistence::{CouponId, Fingerprint, HoldToken, NewCampaign, RequestId, UnixMillis};
 use tokio::time::Instant;
 
-use crate::coupons::{ClaimableBy, Discount, Terms, Validity};
+use crate::coupons::{ClaimKind, ClaimableBy, Discount, Terms, Validity};
 use crate::node::Node;
 use crate::node::node_tests::{House, command, held, hold, provider, until};
 use crate::payments::PaymentOutcome;
@@ -46,9 +46,13 @@ async fn issue_coupon(node: &Node) -> CouponId {
         promo_key: None,
         created_at: UnixMillis(0),
     };
-    node.coupons.create_campaign(&campaign).await.expect("it is stored");
+    node.store.create_campaign(&campaign).await.expect("it is stored");
     let request = (RequestId([2; 16]), Fingerprint(2));
-    node.coupons.issue_coupon("spring".into(), "ann".into(), request, "caller").await.expect("a coupon").id
+    node.coupons
+        .claim_coupon("spring".into(), "ann".into(), request, "caller", ClaimKind::Granted)
+        .await
+        .expect("a coupon")
+        .id
 }
 
 /// Has the provider say no to a payment, and take the money all the same.

@@ -70,7 +70,7 @@ impl Api {
                 .map(wire_contact)
                 .collect(),
             sign_in_emails: if organiser.is_none() { store.addresses_of(buyer).await? } else { Vec::new() },
-            member: self.node.members.get(buyer).await?.map(|member| show_member(caller, member)),
+            member: self.node.store.member(buyer).await?.map(|member| show_member(caller, member)),
             coupons: coupons
                 .iter()
                 .filter(|row| caller.sees(row.campaign.as_str()))

@@ -158,7 +158,7 @@ fn register_labelled() {
         "earlybird_webhooks_total",
         "webhooks by what became of them",
         "outcome",
-        WebhookOutcome::names(),
+        WebhookOutcome::NAMES.iter().copied(),
     );
     register_counters(
         "earlybird_mail_total",
@@ -172,18 +172,18 @@ fn register_labelled() {
         "outcome",
         ["delivered", "failed", "stuck", "skipped"],
     );
-    let kinds = DifferenceKind::ALL.map(DifferenceKind::as_str);
+    let kinds = DifferenceKind::ALL.iter().map(|kind| kind.as_str());
     register_counters(
         "earlybird_payments_repaired_total",
         "orders that differed from the provider's record and were set right, by kind",
         "kind",
-        kinds,
+        kinds.clone(),
     );
     register_counters(
         "earlybird_reconcile_differences_total",
         "differences that reconciliations found and did not repair, by kind",
         "kind",
-        kinds,
+        kinds.clone(),
     );
     describe_gauge!(
         "earlybird_payment_differences",

@@ -20,6 +20,7 @@ use earlybird_persistence as store;
 use earlybird_persistence::{PaymentStore, PerformanceId, StoreError, WebhookRow};
 use http::HeaderMap;
 use parking_lot::Mutex;
+use strum::{IntoStaticStr, VariantNames};
 use subtle::ConstantTimeEq as _;
 use tokio::sync::{Notify, Semaphore};
 use tokio::time::Instant;
@@ -37,7 +38,8 @@ use crate::sale::directory::Directory;
 /// Webhooks whose order is looked for at a time. Anybody can send them, and the store may have one connection for everything.
 const LOOKUPS_MAX: usize = 4;
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "lowercase")]
 pub enum WebhookOutcome {
     /// Its order will be reviewed, or shows the change already.
     Taken,
@@ -53,29 +55,8 @@ pub enum WebhookOutcome {
 }
 
 impl WebhookOutcome {
-    pub fn names() -> [&'static str; 6] {
-        [
-            Self::Taken,
-            Self::Repeated,
-            Self::Ignored,
-            Self::Malformed(String::new()),
-            Self::Forbidden,
-            Self::Unavailable,
-        ]
-        .map(|received| received.as_str())
-    }
-
-    /// The name in metrics.
-    fn as_str(&self) -> &'static str {
-        match self {
-            Self::Taken => "taken",
-            Self::Repeated => "repeated",
-            Self::Ignored => "ignored",
-            Self::Malformed(_) => "malformed",
-            Self::Forbidden => "forbidden",
-            Self::Unavailable => "unavailable",
-        }
-    }
+    /// The names in metrics.
+    pub const NAMES: &[&str] = Self::VARIANTS;
 }
 
 pub struct Webhooks {
@@ -134,7 +115,7 @@ impl Webhooks {
                 Err(WebhookFault::Forged) => self.refuse_signature(provider),
                 Err(WebhookFault::Unavailable) => WebhookOutcome::Unavailable,
             };
-        metrics::counter!("earlybird_webhooks_total", "outcome" => received.as_str()).increment(1);
+        metrics::counter!("earlybird_webhooks_total", "outcome" => <&str>::from(&received)).increment(1);
         received
     }
 

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::sync::OnceLock;
 use std::sync::atomic::AtomicI32;
 
+use strum::IntoStaticStr;
 use tokio::sync::mpsc;
 
 use super::context::TraceContext;
@@ -30,7 +31,8 @@ pub struct Sampling {
 }
 
 /// A part of a call.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
 pub enum Part {
     /// All of it, until its response was sent.
     Call,
@@ -42,18 +44,6 @@ pub enum Part {
     Forward,
     /// The payment provider answers.
     Provider,
-}
-
-impl Part {
-    pub(super) fn name(self) -> &'static str {
-        match self {
-            Self::Call => "call",
-            Self::Decision => "decision",
-            Self::Commit => "commit",
-            Self::Forward => "forward",
-            Self::Provider => "provider",
-        }
-    }
 }
 
 /// The data of a span that is known from its start.

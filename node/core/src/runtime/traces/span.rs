@@ -47,12 +47,13 @@ impl Span {
         let trace = TraceContext::new_trace(u128::from_be_bytes(request_id), above.is_some());
         let span_id = above.unwrap_or_default();
         let trace = TraceContext { span_id, is_remote: span_id != 0, ..trace };
-        Self::open(trace, part, || part.name().into())
+        Self::open(trace, part, || Cow::Borrowed(part.into()))
     }
 
     /// Begins a part of the call that this thread works for.
     pub fn begin(part: Part) -> Self {
-        context::current().map_or_else(Self::default, |trace| Self::open(trace, part, || part.name().into()))
+        context::current()
+            .map_or_else(Self::default, |trace| Self::open(trace, part, || Cow::Borrowed(part.into())))
     }
 
     fn open(parent: TraceContext, part: Part, name: impl FnOnce() -> Cow<'static, str>) -> Self {
@@ -83,7 +84,7 @@ impl Span {
         let span_id = if record.parent_id == 0 { trace.span_id } else { record.parent_id };
         let parent = TraceContext { span_id, is_remote: record.is_parent_remote, ..trace.clone() };
         drop(self);
-        Self::open(parent, part, || part.name().into())
+        Self::open(parent, part, || Cow::Borrowed(part.into()))
     }
 
     /// Its id, under which another node goes on; none if it is not recorded.

@@ -64,23 +64,16 @@ pub(super) struct PaymentObject {
     pub(super) currency: String,
     pub(super) total_amount: Number,
     pub(super) balance_amount: Number,
-    #[serde(default)]
     pub(super) method: Option<String>,
     /// The tax-free part of `balance_amount`.
-    #[serde(default)]
     pub(super) tax_free_amount: Option<Number>,
-    #[serde(default)]
     pub(super) virtual_account: Option<VirtualAccount>,
-    #[serde(default)]
     pub(super) cancels: Option<Vec<CancelObject>>,
-    #[serde(default)]
     pub(super) failure: Option<FailureObject>,
-    #[serde(default)]
     pub(super) secret: Option<String>,
     /// The merchant account.
     #[serde(default)]
     pub(super) m_id: String,
-    #[serde(default)]
     pub(super) receipt: Option<ReceiptObject>,
 }
 
@@ -98,12 +91,9 @@ pub(super) struct VirtualAccount {
     pub(super) bank_code: String,
     #[serde(default)]
     pub(super) account_number: String,
-    #[serde(default)]
     pub(super) due_date: Option<String>,
-    #[serde(default)]
     pub(super) expired: Option<bool>,
     /// `NONE`, `PENDING`, `FAILED`, `PARTIAL_FAILED` or `COMPLETED`.
-    #[serde(default)]
     pub(super) refund_status: Option<String>,
 }
 
@@ -113,9 +103,7 @@ pub(super) struct VirtualAccount {
 pub(super) struct CancelObject {
     pub(super) transaction_key: String,
     pub(super) cancel_amount: Number,
-    #[serde(default)]
     pub(super) cancel_reason: Option<String>,
-    #[serde(default)]
     pub(super) cancel_status: Option<String>,
 }
 
