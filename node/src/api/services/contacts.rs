@@ -150,7 +150,6 @@ impl Api {
         caller: &Caller,
         request: v1::RequestErasureRequest,
     ) -> Result<v1::ErasureRequest, Problem> {
-        caller.require_bff()?;
         let (buyer, node) = (check_buyer(request.buyer_id)?, &self.node);
         self.require_customer(caller, &buyer).await?;
         self.require_format_10("a request for erasure")?;
@@ -160,10 +159,9 @@ impl Api {
 
     pub(super) async fn list_erasure_requests(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::ListErasureRequestsRequest,
     ) -> Result<v1::ListErasureRequestsResponse, Problem> {
-        caller.require_admin()?;
         let (size, first) = ERASURE_REQUESTS.check_page("", request.page_size, &request.page_token)?;
         let mut rows = self.node.store.erasure_requests(&first.unwrap_or_default(), size + 1).await?;
         let next_page_token = rows
@@ -179,10 +177,9 @@ impl Api {
 
     pub(super) async fn dismiss_erasure_request(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::DismissErasureRequestRequest,
     ) -> Result<v1::DismissErasureRequestResponse, Problem> {
-        caller.require_admin()?;
         let buyer = check_buyer(request.buyer_id)?;
         self.node.store.dismiss_erasure_request(&buyer).await?;
         Ok(v1::DismissErasureRequestResponse {})
@@ -206,7 +203,7 @@ impl Api {
         let contacts = self.node.contacts.of_buyers(std::slice::from_ref(buyer)).await?;
         let mut addresses = self.node.store.addresses_of(buyer).await?;
         addresses.extend(contacts.get(buyer, "").map(|house| email_key(&house.email)));
-        if addresses.is_empty() && self.node.members.get(buyer).await?.is_none()
+        if addresses.is_empty() && self.node.store.member(buyer).await?.is_none()
             || contacts
                 .get(buyer, organiser)
                 .is_some_and(|own| !own.email.is_empty() && addresses.contains(&email_key(&own.email)))

@@ -72,7 +72,6 @@ impl Api {
         caller: &Caller,
         request: v1::GetJobRequest,
     ) -> Result<v1::Job, Problem> {
-        caller.require_admin()?;
         let id = JobId::from(names::job("name", &request.name)?);
         let row = self.node.jobs.get(&id).await?;
         job_response(row.filter(|row| may_see_job(caller, row)))
@@ -80,17 +79,16 @@ impl Api {
 
     pub(super) async fn list_jobs(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::ListJobsRequest,
     ) -> Result<v1::ListJobsResponse, Problem> {
-        caller.require_admin()?;
         let (size, after) = JOBS.check_page("", request.page_size, &request.page_token)?;
         // `check_page` has verified the token, so its content was written below.
         let after = after.as_deref().and_then(|last| {
             let (created_at, id) = last.split_once(' ')?;
             Some(JobCursor { created_at: UnixMillis(created_at.parse().ok()?), id: id.into() })
         });
-        let mut rows = self.node.jobs.list_jobs(after.as_ref(), size + 1).await?;
+        let mut rows = self.node.store.list_jobs(after.as_ref(), size + 1).await?;
         let last = |row: &JobRow| format!("{} {}", row.job.created_at, row.job.id);
         let next_page_token = JOBS.cut_page("", &mut rows, size, last);
         Ok(v1::ListJobsResponse { jobs: rows.iter().map(wire_job).collect(), next_page_token })
@@ -101,7 +99,6 @@ impl Api {
         caller: &Caller,
         request: v1::StartJobRequest,
     ) -> Result<v1::Job, Problem> {
-        caller.require_admin()?;
         let by = caller.subject().unwrap_or_default();
         let request_id = validate::stored_request_id(&request.request_id)?;
         let arguments: Arguments = request.arguments.into_iter().collect();
@@ -119,10 +116,9 @@ impl Api {
 
     pub(super) async fn cancel_job(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::CancelJobRequest,
     ) -> Result<v1::Job, Problem> {
-        caller.require_admin()?;
         let id = JobId::from(names::job("name", &request.name)?);
         job_response(self.node.jobs.cancel_job(&id).await?)
     }

@@ -26,11 +26,10 @@ impl Api {
         caller: &Caller,
         request: v1::ListMailRequest,
     ) -> Result<v1::ListMailResponse, Problem> {
-        caller.require_admin()?;
         let state = State::try_from(request.state)
             .map_err(|_| Problem::invalid_field("state", "must be a state of a message, such as FAILED"))?;
         let mut filter = MailFilter {
-            state: MailState::parse(state.as_str_name()),
+            state: state.as_str_name().parse::<MailState>().ok(),
             organiser: caller.organiser().unwrap_or_default().to_owned(),
             ..MailFilter::default()
         };
@@ -63,7 +62,6 @@ impl Api {
         caller: &Caller,
         request: v1::PreviewMailRequest,
     ) -> Result<v1::MailPreview, Problem> {
-        caller.require_admin()?;
         let row = self.find_mail(caller, &request.name).await?;
         Ok(self.node.mail.preview(&row, caller.as_reader()).await?)
     }
@@ -73,7 +71,6 @@ impl Api {
         caller: &Caller,
         request: v1::ResendMailRequest,
     ) -> Result<v1::MailMessage, Problem> {
-        caller.require_admin()?;
         let row = self.find_mail(caller, &request.name).await?;
         let request_id = validate::stored_request_id(&request.request_id)?;
         Ok(wire_mail(self.node.mail.resend(row, request_id).await?))
@@ -84,7 +81,6 @@ impl Api {
         caller: &Caller,
         request: v1::ResendFailedMailRequest,
     ) -> Result<v1::ResendFailedMailResponse, Problem> {
-        caller.require_admin()?;
         let mut performance: &str = &request.performance;
         if !performance.is_empty() {
             performance = names::performance("performance", performance)?;
@@ -103,9 +99,7 @@ impl Api {
         caller: &Caller,
         request: v1::SendAnnouncementRequest,
     ) -> Result<v1::MailMessage, Problem> {
-        caller.require_admin()?;
-        let id = PerformanceId::from(names::performance("performance", &request.performance)?);
-        caller.may_see(id.as_str())?;
+        let id = PerformanceId::from(caller.see_performance("performance", &request.performance)?);
         validate::display_name("subject", &request.subject)?;
         let text = request.text.replace("\r\n", "\n").trim().to_owned();
         if !(1..=TEXT_CHARS_MAX).contains(&text.chars().count())
@@ -130,7 +124,6 @@ impl Api {
         caller: &Caller,
         request: v1::SendTestMailRequest,
     ) -> Result<v1::SendTestMailResponse, Problem> {
-        caller.require_admin()?;
         let v1::SendTestMailRequest { email, language, organiser } = request;
         let organiser = caller.choose_organiser("organiser", organiser)?;
         let answer =
@@ -171,7 +164,7 @@ pub(super) fn wire_mail(row: MailRow) -> v1::MailMessage {
     v1::MailMessage {
         name: name_mail(&row),
         kind: Kind::from_str_name(&row.kind).unwrap_or_default().into(),
-        state: State::from_str_name(progress.state.as_str()).unwrap_or_default().into(),
+        state: State::from_str_name(progress.state.into()).unwrap_or_default().into(),
         order: if row.order == 0 {
             String::new()
         } else {

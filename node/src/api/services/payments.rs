@@ -78,10 +78,9 @@ impl Api {
 
     pub(super) async fn reconcile(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::ReconcileRequest,
     ) -> Result<BoxStream<'static, Result<v1::ReconcileResponse, Status>>, Problem> {
-        caller.require_admin()?;
         let from = required_time("from_time", request.from_time)?;
         let to = required_time("to_time", request.to_time)?;
         let window =
@@ -123,7 +122,6 @@ impl Api {
         caller: &Caller,
         request: v1::GetReportRequest,
     ) -> Result<v1::Report, Problem> {
-        caller.require_admin()?;
         // Without a performance it is about all of them.
         caller.may_see(names::performance_in(&request.performance).unwrap_or_default())?;
         self.build_report(caller, request).await
@@ -131,10 +129,9 @@ impl Api {
 
     pub(super) async fn list_differences(
         &self,
-        caller: &Caller,
+        _: &Caller,
         request: v1::ListDifferencesRequest,
     ) -> Result<v1::ListDifferencesResponse, Problem> {
-        caller.require_admin()?;
         let asked_for = request.show_closed.to_string();
         let (size, last) = DIFFERENCES.check_page(&asked_for, request.page_size, &request.page_token)?;
         // `check_page` has verified the token, so its content was written below.
@@ -156,7 +153,6 @@ impl Api {
         caller: &Caller,
         request: v1::CloseDifferenceRequest,
     ) -> Result<v1::PaymentDifference, Problem> {
-        caller.require_admin()?;
         let by = caller.subject().unwrap_or_default();
         validate::reason(&request.reason)?;
         let closure = DifferenceClosure {
@@ -309,7 +305,7 @@ mod tests {
 
     #[test]
     fn every_kind_has_its_number() {
-        for kind in DifferenceKind::ALL {
+        for &kind in DifferenceKind::ALL {
             assert_ne!(super::wire_kind(kind), v1::payment_difference::Kind::Unspecified, "{kind}");
         }
     }

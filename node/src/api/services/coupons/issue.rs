@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::time::Duration;
 
-use earlybird_core::coupons::{AUDIENCE_EVERYONE, AUDIENCE_GRADE, AUDIENCE_MEMBERS, IssueError};
+use earlybird_core::coupons::{AUDIENCE_EVERYONE, AUDIENCE_GRADE, AUDIENCE_MEMBERS, ClaimKind, IssueError};
 use earlybird_core::jobs::Arguments;
 use earlybird_core::members::stored_buyer_id;
 use earlybird_core::runtime::time::from_store;
@@ -30,13 +30,13 @@ impl Api {
         caller: &Caller,
         mut request: v1::IssueCouponRequest,
     ) -> Result<v1::Coupon, Problem> {
-        caller.require_admin()?;
         see_campaign(caller, "campaign", &request.campaign)?;
         let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
         let stamp = (request_id, hash_request(CouponMethod::IssueCoupon, &request));
         let (campaign, member) = check_receiver(&request.campaign, request.member_id)?;
         let by = caller.name_as_cause(Some(member.as_str()));
-        self.await_coupon(self.node.coupons.issue_coupon(campaign, member, stamp, by)).await
+        self.await_coupon(self.node.coupons.claim_coupon(campaign, member, stamp, by, ClaimKind::Granted))
+            .await
     }
 
     pub(in crate::api::services) async fn claim_coupon(
@@ -65,12 +65,12 @@ impl Api {
             };
             let by = caller.name_as_cause(Some(member.as_str()));
             return self
-                .await_coupon(self.node.coupons.claim_promo_coupon(campaign, member, stamp, by))
+                .await_coupon(self.node.coupons.claim_coupon(campaign, member, stamp, by, ClaimKind::Typed))
                 .await;
         }
         let (campaign, member) = check_receiver(&request.campaign, request.member_id)?;
         let by = caller.name_as_cause(Some(member.as_str()));
-        self.await_coupon(self.node.coupons.claim_coupon(campaign, member, stamp, by)).await
+        self.await_coupon(self.node.coupons.claim_coupon(campaign, member, stamp, by, ClaimKind::Named)).await
     }
 
     async fn await_coupon(
@@ -91,7 +91,6 @@ impl Api {
         caller: &Caller,
         mut request: v1::IssueCouponsRequest,
     ) -> Result<v1::Job, Problem> {
-        caller.require_admin()?;
         see_campaign(caller, "campaign", &request.campaign)?;
         let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
         let fingerprint = hash_request(CouponMethod::IssueCoupons, &request);
