@@ -51,6 +51,7 @@ use earlybird_core::node::Node;
 use tokio_util::sync::CancellationToken;
 
 use audits::Audits;
+use earlybird_engine::Form;
 use metrics::Meters;
 #[cfg(any(test, fuzzing))]
 pub use session::fuzz::check_session_message;
@@ -68,16 +69,15 @@ pub struct Api {
 impl Api {
     /// Refuses data that an older node would neither check nor erase.
     fn require_format_10(&self, what: &str) -> Result<(), errors::Problem> {
-        let is_begun = self.node.cluster.journal_form().form_to_write() >= earlybird_engine::Form::V10;
-        if is_begun { Ok(()) } else { Err(errors::Problem::needs_format_10(what)) }
+        errors::require_form_for(what, self.node.cluster.journal_form().form_to_write(), Form::V10)
     }
 
     fn has_format_11(&self) -> bool {
-        self.node.cluster.journal_form().form_to_write() >= earlybird_engine::Form::V11
+        self.node.cluster.journal_form().form_to_write() >= Form::V11
     }
 
     fn require_format_11(&self, what: &str) -> Result<(), errors::Problem> {
-        if self.has_format_11() { Ok(()) } else { Err(errors::Problem::needs_format(11, what)) }
+        errors::require_form_for(what, self.node.cluster.journal_form().form_to_write(), Form::V11)
     }
 }
 

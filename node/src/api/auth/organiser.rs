@@ -9,6 +9,7 @@ use tonic::Status;
 
 use super::{Access, Caller, permission_denied};
 use crate::api::errors::{Problem, Reason};
+use crate::api::wire::names;
 
 impl Caller {
     /// The organiser that the token names; none if it is for all of them, and while authentication is off.
@@ -54,6 +55,13 @@ impl Caller {
             }
             _ => Ok(()),
         }
+    }
+
+    /// The id in the name of a performance that the caller may see.
+    pub(crate) fn see_performance<'a>(&self, field: &'static str, name: &'a str) -> Result<&'a str, Problem> {
+        let id = names::performance(field, name)?;
+        self.may_see(id)?;
+        Ok(id)
     }
 
     /// The organiser that a request is for: the one that it names, or else the caller's. Empty for the house.

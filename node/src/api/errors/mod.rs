@@ -24,7 +24,7 @@ use std::borrow::Cow;
 use std::fmt::Display;
 use std::time::Duration;
 
-use earlybird_engine::SeatList;
+use earlybird_engine::{Form, Rejection, SeatList};
 use tonic::{Code, Status};
 
 pub(crate) use details::StatusDetails;
@@ -71,6 +71,21 @@ pub(crate) fn denies_execution(reason: &str) -> bool {
         || [Reason::DeadlineExceeded, Reason::Overloaded].iter().any(|undone| reason == undone)
 }
 
+/// Refuses a change that older nodes cannot read. `written` is the format that the cluster writes.
+pub(crate) fn require_form(written: Form, needed: Form) -> Result<(), Problem> {
+    if written < needed { Err(Problem::from_rejection(Rejection::OlderNodes, "")) } else { Ok(()) }
+}
+
+/// The same for an option that the caller can leave out.
+pub(crate) fn require_form_for(option: &str, written: Form, needed: Form) -> Result<(), Problem> {
+    if written >= needed {
+        return Ok(());
+    }
+    let version = needed.number();
+    let remedy = "upgrade all nodes and remove store.form_max from their settings, or leave it out";
+    Err(Problem::new(Reason::OlderNodes, format!("{option} needs format version {version}: {remedy}")))
+}
+
 impl Problem {
     #[must_use]
     pub fn new(reason: Reason, message: impl Into<Cow<'static, str>>) -> Self {
@@ -113,17 +128,6 @@ impl Problem {
         let mut problem = Self::new(Reason::LimitReached, description.clone()).with_fact("limit", subject);
         problem.detail = Some(Box::new(Detail::Quota { subject, description }));
         problem
-    }
-
-    /// The refusal of an option that older nodes cannot read.
-    pub fn needs_format_10(option: &str) -> Self {
-        Self::needs_format(10, option)
-    }
-
-    #[must_use]
-    pub fn needs_format(version: u8, option: &str) -> Self {
-        let remedy = "upgrade all nodes and remove store.form_max from their settings, or leave it out";
-        Self::new(Reason::OlderNodes, format!("{option} needs format version {version}: {remedy}"))
     }
 
     /// Adds the invalid field, which also becomes the message.

@@ -111,138 +111,99 @@ impl Problem {
                 Self::new(Reason::SeatListed, "these seats are listed for resale, or resold")
                     .with_seats(seats)
             }
-            door @ (Rejection::TicketUsed(_)
-            | Rejection::TicketNotFound(_)
-            | Rejection::ScanNotFound
-            | Rejection::ScanNotUndoable
-            | Rejection::ScannerNotFound
-            | Rejection::ScannerRevoked
-            | Rejection::ZoneNotFound(_)) => about_door(door),
-            money @ (Rejection::AmountMismatch { .. }
-            | Rejection::InvalidDiscount { .. }
-            | Rejection::RefundDeadlinePassed { .. }
-            | Rejection::InvalidFee { .. }
-            | Rejection::DepositAwaited { .. }
-            | Rejection::OrderState(_)) => about_money(money),
-            plain @ (Rejection::WaitlistNotOpen
-            | Rejection::HoldNotFound
-            | Rejection::HoldExpired
-            | Rejection::NotHolder
-            | Rejection::AmountOverflow
-            | Rejection::VirtualAccountNotAllowed
-            | Rejection::RefundNotAllowed
-            | Rejection::RefundAccountRequired
-            | Rejection::PerformanceCancelled
-            | Rejection::PerformanceDeleted
-            | Rejection::Draft
-            | Rejection::PerformanceInUse
-            | Rejection::SaleNotPaused
-            | Rejection::TermsChanged
-            | Rejection::OlderNodes
-            | Rejection::OrderNotFound
-            | Rejection::RefundNotFound
-            | Rejection::AlreadyWaiting
-            | Rejection::NotWaiting
-            | Rejection::SeatFree
-            | Rejection::AlreadyHolder
-            | Rejection::NotDue) => without_facts(&plain),
+            Rejection::TicketUsed(seats) => {
+                Self::new(Reason::TicketUsed, "a buyer cannot give back a ticket that was used at the door")
+                    .with_seats(seats)
+            }
+            Rejection::TicketNotFound(seat) => {
+                Self::new(Reason::TicketNotFound, rejection.to_string()).with_seats(smallvec![seat])
+            }
+            Rejection::ScanNotFound => Self::new(Reason::ScanNotFound, rejection.to_string()),
+            Rejection::ScanNotUndoable => Self::new(Reason::ScanNotUndoable, rejection.to_string()),
+            Rejection::ScannerNotFound => Self::new(Reason::ScannerNotFound, rejection.to_string()),
+            Rejection::ScannerRevoked => {
+                Self::new(Reason::ScannerRevoked, format!("{rejection}; pair it again"))
+            }
+            Rejection::ZoneNotFound(_) => Self::invalid_field("scanner.zones", rejection.to_string()),
+            Rejection::AmountMismatch { expected_minor, discount_minor, ref currency } => {
+                Self::new(Reason::AmountMismatch, rejection.to_string())
+                    .with_fact("expected_minor", expected_minor.to_string())
+                    .with_fact("discount_minor", discount_minor.to_string())
+                    .with_fact("currency_code", &**currency)
+            }
+            Rejection::InvalidDiscount { discount_minor, price_minor } => {
+                Self::new(Reason::InvalidDiscount, rejection.to_string())
+                    .with_fact("discount_minor", discount_minor.to_string())
+                    .with_fact("price_minor", price_minor.to_string())
+            }
+            Rejection::RefundDeadlinePassed { closed_at } => {
+                Self::new(Reason::RefundDeadlinePassed, rejection.to_string())
+                    .with_fact("close_time", rfc3339(closed_at))
+            }
+            Rejection::InvalidFee { fee_minor, paid_minor } => {
+                Self::new(Reason::InvalidFee, rejection.to_string())
+                    .with_fact("fee_minor", fee_minor.to_string())
+                    .with_fact("paid_minor", paid_minor.to_string())
+            }
+            Rejection::OrderState(state) => {
+                Self::new(Reason::OrderState, rejection.to_string()).with_fact("state", state_text(state))
+            }
+            Rejection::DepositAwaited { .. } => {
+                let message = "the order awaits its deposit, so there is nothing to refund: call CancelDeposit to cancel it";
+                Self::new(Reason::OrderState, message).with_fact("state", state_text(OrderStateName::Paying))
+            }
+            Rejection::WaitlistNotOpen => Self::new(Reason::WaitlistNotOpen, "the waitlist is not open"),
+            Rejection::HoldNotFound => Self::new(Reason::HoldNotFound, "no such hold"),
+            Rejection::HoldExpired => Self::new(Reason::HoldExpired, "the hold has expired"),
+            Rejection::NotHolder => {
+                Self::new(Reason::NotHolder, "the hold or order belongs to another buyer")
+            }
+            Rejection::AmountOverflow => {
+                Self::new(Reason::AmountOverflow, "the seats cost more than can be charged at once")
+            }
+            Rejection::RefundNotAllowed => {
+                Self::new(Reason::RefundNotAllowed, "the performance does not allow refunds by buyers")
+            }
+            Rejection::RefundAccountRequired => Self::new(
+                Reason::RefundAccountRequired,
+                "refund_account is required to refund a bank deposit",
+            ),
+            Rejection::PerformanceCancelled => {
+                Self::new(Reason::PerformanceCancelled, "the performance is cancelled")
+            }
+            Rejection::Draft => Self::new(Reason::PerformanceNotFound, "the performance is not published"),
+            Rejection::PerformanceDeleted => {
+                Self::new(Reason::PerformanceNotFound, "the performance was deleted")
+            }
+            Rejection::PerformanceInUse => Self::new(
+                Reason::PerformanceInUse,
+                "the performance cannot be deleted because seats have been held; cancel it instead",
+            ),
+            Rejection::SaleNotPaused => Self::new(Reason::SaleNotPaused, "the sale is not paused"),
+            Rejection::TermsChanged => {
+                Self::new(Reason::EtagMismatch, "the performance was changed since it was read")
+            }
+            Rejection::OlderNodes => Self::new(
+                Reason::OlderNodes,
+                "this change needs a newer data format: upgrade all nodes, and remove store.form_max from their settings",
+            ),
+            Rejection::OrderNotFound => Self::new(Reason::OrderNotFound, "no such order"),
+            Rejection::AlreadyWaiting => {
+                Self::new(Reason::AlreadyWaiting, "the buyer is already on the waitlist for the seat")
+            }
+            Rejection::NotWaiting => {
+                Self::new(Reason::NotWaiting, "the buyer is not on the waitlist for the seat")
+            }
+            Rejection::SeatFree => Self::new(Reason::SeatFree, "the seat is free: hold it"),
+            Rejection::AlreadyHolder => Self::new(Reason::AlreadyHolder, "the buyer has the seat already"),
+            // A failover of the store has lost the refund since `SettleRefund` found it.
+            Rejection::RefundNotFound => Self::invalid_field("refund", "the order has no such refund"),
+            // These are rejections of commands from the node's timers and payments. No request gets them.
+            Rejection::VirtualAccountNotAllowed | Rejection::NotDue => {
+                Self::new(Reason::Internal, "internal error: the server issued an invalid command")
+            }
         }
     }
-}
-
-/// The rejections with amounts or times in their metadata.
-fn about_money(rejection: Rejection) -> Problem {
-    let message = rejection.to_string();
-    match rejection {
-        Rejection::AmountMismatch { expected_minor, discount_minor, currency } => {
-            Problem::new(Reason::AmountMismatch, message)
-                .with_fact("expected_minor", expected_minor.to_string())
-                .with_fact("discount_minor", discount_minor.to_string())
-                .with_fact("currency_code", currency)
-        }
-        Rejection::InvalidDiscount { discount_minor, price_minor } => {
-            Problem::new(Reason::InvalidDiscount, message)
-                .with_fact("discount_minor", discount_minor.to_string())
-                .with_fact("price_minor", price_minor.to_string())
-        }
-        Rejection::RefundDeadlinePassed { closed_at } => {
-            Problem::new(Reason::RefundDeadlinePassed, message).with_fact("close_time", rfc3339(closed_at))
-        }
-        Rejection::InvalidFee { fee_minor, paid_minor } => Problem::new(Reason::InvalidFee, message)
-            .with_fact("fee_minor", fee_minor.to_string())
-            .with_fact("paid_minor", paid_minor.to_string()),
-        Rejection::OrderState(state) => {
-            Problem::new(Reason::OrderState, message).with_fact("state", state_text(state))
-        }
-        Rejection::DepositAwaited { .. } => {
-            let message = "the order awaits its deposit, so there is nothing to refund: call CancelDeposit to cancel it";
-            Problem::new(Reason::OrderState, message).with_fact("state", state_text(OrderStateName::Paying))
-        }
-        other => without_facts(&other),
-    }
-}
-
-fn about_door(rejection: Rejection) -> Problem {
-    let message = rejection.to_string();
-    match rejection {
-        Rejection::TicketUsed(seats) => {
-            Problem::new(Reason::TicketUsed, "a buyer cannot give back a ticket that was used at the door")
-                .with_seats(seats)
-        }
-        Rejection::TicketNotFound(seat) => {
-            Problem::new(Reason::TicketNotFound, message).with_seats(smallvec![seat])
-        }
-        Rejection::ScanNotFound => Problem::new(Reason::ScanNotFound, message),
-        Rejection::ScanNotUndoable => Problem::new(Reason::ScanNotUndoable, message),
-        Rejection::ScannerNotFound => Problem::new(Reason::ScannerNotFound, message),
-        Rejection::ScannerRevoked => Problem::new(Reason::ScannerRevoked, message + "; pair it again"),
-        Rejection::ZoneNotFound(_) => Problem::invalid_field("scanner.zones", message),
-        other => without_facts(&other),
-    }
-}
-
-/// The rejections without metadata.
-fn without_facts(rejection: &Rejection) -> Problem {
-    let (reason, message) = match rejection {
-        Rejection::WaitlistNotOpen => (Reason::WaitlistNotOpen, "the waitlist is not open"),
-        Rejection::HoldNotFound => (Reason::HoldNotFound, "no such hold"),
-        Rejection::HoldExpired => (Reason::HoldExpired, "the hold has expired"),
-        Rejection::NotHolder => (Reason::NotHolder, "the hold or order belongs to another buyer"),
-        Rejection::AmountOverflow => {
-            (Reason::AmountOverflow, "the seats cost more than can be charged at once")
-        }
-        Rejection::RefundNotAllowed => {
-            (Reason::RefundNotAllowed, "the performance does not allow refunds by buyers")
-        }
-        Rejection::RefundAccountRequired => {
-            (Reason::RefundAccountRequired, "refund_account is required to refund a bank deposit")
-        }
-        Rejection::PerformanceCancelled => (Reason::PerformanceCancelled, "the performance is cancelled"),
-        Rejection::Draft => (Reason::PerformanceNotFound, "the performance is not published"),
-        Rejection::PerformanceDeleted => (Reason::PerformanceNotFound, "the performance was deleted"),
-        Rejection::PerformanceInUse => (
-            Reason::PerformanceInUse,
-            "the performance cannot be deleted because seats have been held; cancel it instead",
-        ),
-        Rejection::SaleNotPaused => (Reason::SaleNotPaused, "the sale is not paused"),
-        Rejection::TermsChanged => (Reason::EtagMismatch, "the performance was changed since it was read"),
-        Rejection::OlderNodes => (
-            Reason::OlderNodes,
-            "this change needs a newer data format: upgrade all nodes, and remove store.form_max from their settings",
-        ),
-        Rejection::OrderNotFound => (Reason::OrderNotFound, "no such order"),
-        Rejection::AlreadyWaiting => {
-            (Reason::AlreadyWaiting, "the buyer is already on the waitlist for the seat")
-        }
-        Rejection::NotWaiting => (Reason::NotWaiting, "the buyer is not on the waitlist for the seat"),
-        Rejection::SeatFree => (Reason::SeatFree, "the seat is free: hold it"),
-        Rejection::AlreadyHolder => (Reason::AlreadyHolder, "the buyer has the seat already"),
-        // A failover of the store has lost the refund since `SettleRefund` found it.
-        Rejection::RefundNotFound => return Problem::invalid_field("refund", "the order has no such refund"),
-        // The rest are rejections of commands from the node's timers and payments. No request gets them.
-        _ => (Reason::Internal, "internal error: the server issued an invalid command"),
-    };
-    Problem::new(reason, message)
 }
 
 fn invalid_seats(what: impl Into<std::borrow::Cow<'static, str>>, seats: SeatList) -> Problem {

@@ -30,8 +30,7 @@ impl Api {
         caller: &Caller,
         request: v1::AuditPerformanceRequest,
     ) -> Result<v1::AuditReport, Problem> {
-        let id = names::performance("name", &request.name)?;
-        caller.may_see(id)?;
+        let id = caller.see_performance("name", &request.name)?;
         let _turn = self.audits.turn_of(caller).try_lock_owned().map_err(|_| {
             Problem::new(Reason::Overloaded, "another audit is under way").retry_after(AUDIT_AGAIN_AFTER)
         })?;
@@ -47,8 +46,7 @@ impl Api {
         caller: &Caller,
         request: v1::CancelPerformanceRequest,
     ) -> Result<v1::CancelPerformanceResponse, Problem> {
-        let id = names::performance("name", &request.name)?;
-        caller.may_see(id)?;
+        let id = caller.see_performance("name", &request.name)?;
         validate::reason(&request.reason)?;
         let by = caller.subject().unwrap_or_default();
         let reason = &request.reason;
@@ -91,8 +89,7 @@ impl Api {
         request: v1::GetSaleFiguresRequest,
     ) -> Result<v1::SaleFigures, Problem> {
         let v1::GetSaleFiguresRequest { performance, show_requests } = request;
-        let id = names::performance("performance", &performance)?;
-        caller.may_see(id)?;
+        let id = caller.see_performance("performance", &performance)?;
         let shard = self.find_shard(id).await?;
         let figures = shard.figures();
         let answered = figures.count_answered_by_time().map(|(below, count)| v1::AnswerTimes {

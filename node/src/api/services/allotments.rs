@@ -7,7 +7,7 @@ use crate::api::Api;
 use crate::api::auth::{Caller, Role};
 use crate::api::errors::Problem;
 use crate::api::wire::time::wire_time;
-use crate::api::wire::{names, validate};
+use crate::api::wire::validate;
 
 impl Api {
     pub(super) async fn list_allotments(
@@ -16,8 +16,7 @@ impl Api {
         request: v1::ListAllotmentsRequest,
     ) -> Result<v1::ListAllotmentsResponse, Problem> {
         let v1::ListAllotmentsRequest { parent, buyer_id, grade, access_code } = request;
-        let id = names::performance("parent", &parent)?;
-        caller.may_see(id)?;
+        let id = caller.see_performance("parent", &parent)?;
         let buyer = (!buyer_id.is_empty()).then(|| validate::buyer(buyer_id)).transpose()?;
         match &buyer {
             Some(buyer) => caller.may_serve_in(id, &buyer.0)?,

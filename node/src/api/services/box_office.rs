@@ -62,8 +62,7 @@ impl Api {
         request: v1::ListLongHoldsRequest,
     ) -> Result<v1::ListLongHoldsResponse, Problem> {
         let v1::ListLongHoldsRequest { parent, page_size, page_token } = &request;
-        let id = names::performance("parent", parent)?;
-        caller.may_see(id)?;
+        let id = caller.see_performance("parent", parent)?;
         let (size, after) = LONG_HOLDS.check_page(parent, *page_size, page_token)?;
         let shard = self.find_shard(id).await?;
         let now = shard.now();

@@ -11,7 +11,7 @@ use crate::api::auth::{BrowserSessions, Caller};
 use crate::api::errors::{Problem, Reason};
 use crate::api::viewers::Viewers;
 use crate::api::wire::time::{remaining, wire_time};
-use crate::api::wire::{names, validate};
+use crate::api::wire::validate;
 
 pub(crate) struct BrowsersService {
     pub(crate) node: Arc<Node>,
@@ -27,8 +27,7 @@ impl BrowsersService {
         request: v1::CreateBrowserSessionRequest,
     ) -> Result<v1::BrowserSession, Problem> {
         let v1::CreateBrowserSessionRequest { performance, buyer_id, origin } = request;
-        let id = PerformanceId::from(names::performance("performance", &performance)?);
-        caller.may_see(id.as_str())?;
+        let id = PerformanceId::from(caller.see_performance("performance", &performance)?);
         let buyer = validate::buyer(buyer_id)?;
         if !self.config.origins.contains(&origin) {
             return Err(Problem::invalid_field("origin", "is not among browsers.origins of the node"));

@@ -19,10 +19,10 @@ use crate::api::commands::{CHECK_IN, REVOKE_SCANNER, UNDO_CHECK_IN};
 use crate::api::errors::{Problem, Reason};
 use crate::api::metrics::CommandKind;
 use crate::api::response::{FOREIGN_ANSWER, wire_scanner};
+use crate::api::wire::deadline;
 use crate::api::wire::page::Listing;
 use crate::api::wire::scans::{UnverifiedScan, check_scan_id, check_scans};
 use crate::api::wire::time::wire_time;
-use crate::api::wire::{deadline, names};
 
 const CHECK_INS: Listing = Listing { name: "check-ins", size_default: 100, size_max: 5_000 };
 /// More codes take longer to verify than an async thread should be busy.
@@ -66,8 +66,7 @@ impl Api {
         request: v1::ListCheckInsRequest,
     ) -> Result<v1::ListCheckInsResponse, Problem> {
         let v1::ListCheckInsRequest { parent, conflicts_only, seat, page_size, page_token } = request;
-        let id = names::performance("parent", &parent)?;
-        caller.may_see(id)?;
+        let id = caller.see_performance("parent", &parent)?;
         let list = format!("{parent} {conflicts_only} {seat:?}");
         let (size, last) = CHECK_INS.check_page(&list, page_size, &page_token)?;
         let shard = self.find_shard(id).await?;
@@ -99,8 +98,7 @@ impl Api {
         caller: &Caller,
         request: v1::GetDoorStatusRequest,
     ) -> Result<v1::DoorStatus, Problem> {
-        let id = names::performance("performance", &request.performance)?;
-        caller.may_see(id)?;
+        let id = caller.see_performance("performance", &request.performance)?;
         let shard = self.find_shard(id).await?;
         let contacts = shard.scanner_contacts();
         let (counts, scanners) = shard.read_state(|state| {
@@ -157,8 +155,7 @@ impl Api {
         performance: &str,
     ) -> Result<DoorCall, Problem> {
         let caller = Caller::of_request(request);
-        let id = names::performance("performance", performance)?;
-        caller.may_see(id)?;
+        let id = caller.see_performance("performance", performance)?;
         Ok(DoorCall {
             kind,
             performance: id.to_owned(),

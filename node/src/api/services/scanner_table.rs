@@ -8,7 +8,6 @@ use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::response::wire_scanner;
-use crate::api::wire::names;
 use crate::api::wire::time::wire_time;
 
 impl Api {
@@ -17,8 +16,7 @@ impl Api {
         caller: &Caller,
         request: v1::GetScannerTableRequest,
     ) -> Result<v1::ScannerTable, Problem> {
-        let id = names::performance("performance", &request.performance)?;
-        caller.may_see(id)?;
+        let id = caller.see_performance("performance", &request.performance)?;
         let shard = self.find_shard(id).await?;
         let info = shard.performance();
         let scanner =

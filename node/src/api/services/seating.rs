@@ -30,8 +30,7 @@ impl Api {
         request: v1::GetSeatMapRequest,
     ) -> Result<v1::SeatMap, Problem> {
         let name = request.performance;
-        let id = names::performance("performance", &name)?;
-        caller.may_see(id)?;
+        let id = caller.see_performance("performance", &name)?;
         let shard = self.find_shard(id).await?;
         self.hide_draft(caller, id).await?;
         Ok(wire_seat_map(&name, &shard.performance().layout, &shard.seat_map()))
@@ -50,8 +49,7 @@ impl Api {
             .map(|viewers| viewers.open_stream(request.get_ref().can_poll).ok_or_else(crowded))
             .transpose()?;
         let request = request.into_inner();
-        let id = PerformanceId::from(names::performance("performance", &request.performance)?);
-        origin.caller.may_see(id.as_str())?;
+        let id = PerformanceId::from(origin.caller.see_performance("performance", &request.performance)?);
         self.hide_draft(&origin.caller, id.as_str()).await?;
         // Versions count from 1, so 0 is "none yet".
         let resume =

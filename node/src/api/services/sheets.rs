@@ -95,8 +95,7 @@ impl Api {
         request: v1::GetSettlementRequest,
     ) -> Result<v1::Settlement, Problem> {
         let name = &request.performance;
-        let id = names::performance("performance", name)?;
-        caller.may_see(id)?;
+        let id = caller.see_performance("performance", name)?;
         let shard = self.find_shard(id).await?;
         let (info, door) =
             (shard.performance(), self.read_durably(&shard, |state| state.door_counts()).await?);
@@ -117,8 +116,7 @@ impl Api {
         }
         let mut dates = Vec::new();
         for name in &performances {
-            let id = names::performance("name", name)?;
-            caller.may_see(id)?;
+            let id = caller.see_performance("name", name)?;
             let info = self.node.catalog.performance(&id.into()).await?;
             let info = info.ok_or_else(|| {
                 Problem::new(Reason::PerformanceNotFound, format!("there is no performance named {name}"))

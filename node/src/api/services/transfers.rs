@@ -54,8 +54,7 @@ impl Api {
         caller: &Caller,
         request: v1::GetTransferRequest,
     ) -> Result<v1::TicketTransfer, Problem> {
-        let id = names::performance("performance", &request.performance)?;
-        caller.may_see(id)?;
+        let id = caller.see_performance("performance", &request.performance)?;
         let (order, secret) = validate::transfer_token(&request.token)?;
         let shard = self.find_shard(id).await?;
         let find = |state: &State| state.find_open_transfer(shard.now(), order, &secret).cloned();

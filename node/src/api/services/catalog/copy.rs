@@ -38,8 +38,7 @@ impl Api {
         request: v1::CopyPerformanceRequest,
     ) -> Result<v1::Performance, Problem> {
         let (catalog, shows) = (CatalogService::new(Arc::clone(&self.node)), &self.node.shows);
-        let original = PerformanceId::from(names::performance("name", &request.name)?);
-        caller.may_see(original.as_str())?;
+        let original = PerformanceId::from(caller.see_performance("name", &request.name)?);
         let copy = catalog.create_copy(&original, request).await?;
         let id = PerformanceId::from(names::performance("name", &copy.name)?);
         shows.read_changes().await?;

@@ -5,7 +5,7 @@
 //! These are methods, not a `validate_only` field: a node of an earlier release would ignore the field and make the change.
 
 use earlybird_core::catalog::{PerformanceInfo, PerformanceSpec};
-use earlybird_engine::{CategoryIndex, Form, Layout, LimitsOverTime, Rejection, RowIndex, SeatPlace};
+use earlybird_engine::{CategoryIndex, Form, Layout, LimitsOverTime, RowIndex, SeatPlace};
 use earlybird_persistence::{PerformanceId, VenueChangesRow, VenueId};
 use earlybird_plans::SEATS_MAX;
 use earlybird_proto::v1;
@@ -19,7 +19,7 @@ use super::relative_times::{MoveCause, StartMove};
 use super::rooms::{check_organiser, named_rooms};
 use super::update_venue::change_fields;
 use super::{CatalogService, update};
-use crate::api::errors::{Problem, Reason};
+use crate::api::errors::{Problem, Reason, require_form};
 use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
@@ -130,10 +130,7 @@ impl CatalogService {
     }
 
     fn require_form(&self, needed: Form) -> Result<(), Problem> {
-        if self.node.cluster.journal_form().form_to_write() < needed {
-            return Err(Problem::from_rejection(Rejection::OlderNodes, ""));
-        }
-        Ok(())
+        require_form(self.node.cluster.journal_form().form_to_write(), needed)
     }
 }
 

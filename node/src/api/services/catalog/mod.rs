@@ -40,7 +40,7 @@ use tokio::sync::Semaphore;
 use tokio::time::Instant;
 
 use crate::api::auth::Caller;
-use crate::api::errors::{Problem, Reason};
+use crate::api::errors::{Problem, Reason, require_form_for};
 use crate::api::wire::names;
 use crate::api::wire::page::Listing;
 use crate::api::wire::time::required_time;
@@ -70,8 +70,7 @@ impl CatalogService {
     }
 
     fn require_format_11(&self, what: &str) -> Result<(), Problem> {
-        let is_begun = self.node.cluster.journal_form().form_to_write() >= earlybird_engine::Form::V11;
-        if is_begun { Ok(()) } else { Err(Problem::needs_format(11, what)) }
+        require_form_for(what, self.node.cluster.journal_form().form_to_write(), earlybird_engine::Form::V11)
     }
 
     /// A venue with its seats.
@@ -234,8 +233,7 @@ impl CatalogService {
         request: v1::ValidatePerformanceRequest,
     ) -> Result<v1::ValidatePerformanceResponse, Problem> {
         let name = request.performance.as_ref().map_or("", |it| &it.name);
-        let id = PerformanceId::from(names::performance("performance.name", name)?);
-        caller.may_see(id.as_str())?;
+        let id = PerformanceId::from(caller.see_performance("performance.name", name)?);
         self.dry_run_performance(&id, request).await?;
         Ok(v1::ValidatePerformanceResponse {})
     }
@@ -246,16 +244,14 @@ impl CatalogService {
         request: v1::GetPerformanceRequest,
     ) -> Result<v1::Performance, Problem> {
         let name = &request.name;
-        let id = PerformanceId::from(names::performance("name", name)?);
-        caller.may_see(id.as_str())?;
+        let id = PerformanceId::from(caller.see_performance("name", name)?);
         // A performance on sale is in memory.
         let shard = self.node.directory.active_shard(id.as_str());
         let found = match &shard {
             Some(shard) => Some(Arc::clone(shard.performance())),
             None => self.node.catalog.performance(&id).await?,
         };
-        let not_found =
-            || Problem::new(Reason::PerformanceNotFound, format!("there is no performance named {name}"));
+        let not_found = || dry_run::performance_not_found(&id);
         let info = found.ok_or_else(not_found)?;
         let mut performance = vec![wire_performance(id.as_str(), info.venue.as_str(), &info.spec)];
         // The store need only be asked for what the shard does not know.

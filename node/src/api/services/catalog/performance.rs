@@ -15,7 +15,7 @@ use super::limits::{check_limits, check_long_offers, wire_limits};
 use super::phases::check_phases;
 use super::prices::{add_ticket_rules, check_booking_fee, check_prices, check_ticket_types};
 use super::refund_steps::read_step_hours;
-use super::refunds::{check_deposit_ttl, check_refund_policy, wire_deposit_ttl, wire_refund_policy};
+use super::refunds::{check_deposit_ttl, check_refund_policy, wire_refund_policy};
 use super::relative_times::{store_relative_times, wire_relative_times};
 use super::returns::{check_return_policy, wire_return_policy};
 use super::seat_prices::{check_seat_prices, wire_seat_prices};
@@ -167,7 +167,7 @@ fn show_terms(
         settings.refund_step_hours(),
     ));
     shown.return_policy = wire_return_policy(settings.returns);
-    shown.deposit_ttl = wire_deposit_ttl(settings.deposit_ttl_ms);
+    shown.deposit_ttl = settings.deposit_ttl_ms.map(wire_span);
     shown.allotments = settings.allotments().iter().map(wire_allotment).collect();
     shown.companion_release_time = settings.companion_release_time().map(wire_time);
     shown.exchanges_max = settings.exchanges_max();

@@ -14,7 +14,7 @@ use crate::api::auth::Caller;
 use crate::api::errors::Problem;
 use crate::api::wire::fingerprint::fingerprint_postponement;
 use crate::api::wire::time::required_time;
-use crate::api::wire::{deadline, names, validate};
+use crate::api::wire::{deadline, validate};
 
 const FULL_REFUND_DAYS: i64 = 14;
 
@@ -30,8 +30,7 @@ impl Api {
             id: validate::request_id(&request.request_id)?,
             fingerprint: fingerprint_postponement(request),
         };
-        let id = names::performance("name", &request.name)?;
-        caller.may_see(id)?;
+        let id = caller.see_performance("name", &request.name)?;
         validate::reason(&request.reason)?;
         self.require_format_10("a postponement")?;
         let shard = self.find_shard(id).await?;

@@ -6,8 +6,8 @@ use earlybird_engine::{Form, Millis, RefundFee, RefundPolicy, Settings, Timestam
 use earlybird_proto::v1::{self, refund_policy::Fee};
 
 use super::refund_steps::{check_schedule, wire_close, wire_step};
-use crate::api::errors::Problem;
-use crate::api::wire::time::{parse_span, parse_time, wire_span, wire_time};
+use crate::api::errors::{Problem, require_form_for};
+use crate::api::wire::time::{parse_span, parse_time, wire_time};
 use crate::api::wire::validate::AMOUNT_MINOR_MAX;
 use crate::api::wire::violations::Violations;
 
@@ -41,31 +41,18 @@ pub(super) fn check_refund_policy(
 
 /// Refuses `remaining_seats_must_qualify` while the cluster writes an older format.
 pub(super) fn check_policy_format(settings: &Settings, form: Form) -> Result<(), Problem> {
-    if settings.remaining_seats_must_qualify() && form < Form::V10 {
-        return Err(Problem::needs_format_10("refund_policy.remaining_seats_must_qualify"));
-    }
-    if !settings.refund_step_hours().is_empty() && form < Form::V10 {
-        return Err(Problem::needs_format_10("refund_policy.steps.hours_after_payment_max"));
-    }
-    if settings.transfer_policy().is_some() && form < Form::V10 {
-        return Err(Problem::needs_format_10("transfer_policy"));
-    }
-    if settings.resale_policy().is_some() && form < Form::V10 {
-        return Err(Problem::needs_format_10("resale_policy"));
-    }
-    if settings.long_offers().is_some() && form < Form::V11 {
-        return Err(Problem::needs_format(11, "offer_ttl_max"));
-    }
-    if settings.is_draft() && form < Form::V11 {
-        return Err(Problem::needs_format(11, "draft"));
-    }
-    if settings.requires_sign_in() && form < Form::V11 {
-        return Err(Problem::needs_format(11, "sign_in_required"));
-    }
-    if settings.tax().is_some() && form < Form::V10 {
-        return Err(Problem::needs_format_10("tax_rates"));
-    }
-    Ok(())
+    let options = [
+        ("refund_policy.remaining_seats_must_qualify", settings.remaining_seats_must_qualify(), Form::V10),
+        ("refund_policy.steps.hours_after_payment_max", !settings.refund_step_hours().is_empty(), Form::V10),
+        ("transfer_policy", settings.transfer_policy().is_some(), Form::V10),
+        ("resale_policy", settings.resale_policy().is_some(), Form::V10),
+        ("offer_ttl_max", settings.long_offers().is_some(), Form::V11),
+        ("draft", settings.is_draft(), Form::V11),
+        ("sign_in_required", settings.requires_sign_in(), Form::V11),
+        ("tax_rates", settings.tax().is_some(), Form::V10),
+    ];
+    let mut used = options.into_iter().filter(|(_, is_used, _)| *is_used);
+    used.try_for_each(|(option, _, needed)| require_form_for(option, form, needed))
 }
 
 fn check_fee(wire: Option<Fee>, wrong: &mut Violations) -> RefundFee {
@@ -119,8 +106,4 @@ pub(super) fn wire_refund_policy(
         close_before_start: schedule.and_then(|schedule| schedule.close).map(wire_close),
         time_zone: schedule.map(|schedule| schedule.clock.time_zone.to_string()).unwrap_or_default(),
     }
-}
-
-pub(super) fn wire_deposit_ttl(ttl: Option<Millis>) -> Option<prost_types::Duration> {
-    ttl.map(wire_span)
 }

@@ -85,8 +85,7 @@ impl Api {
         let stamp = RequestStamp { id, fingerprint: fingerprint_update(&request) };
         let fields = validate::update_mask(request.update_mask, &FIELDS)?;
         let mut wanted = request.performance.unwrap_or_default();
-        let name = names::performance("performance.name", &wanted.name)?;
-        caller.may_see(name)?;
+        let name = caller.see_performance("performance.name", &wanted.name)?;
         let shard = self.find_shard(name).await?;
         let info = shard.performance();
         let is_new_policy = fields.iter().any(|field| field == "refund_policy");

@@ -2,7 +2,7 @@
 
 use earlybird_core::coupons::{ClaimableBy, Discount, Terms, Validity, decode_terms, is_organiser_prefix};
 use earlybird_core::runtime::time::{from_store, to_store};
-use earlybird_engine::{Form, Rejection};
+use earlybird_engine::Form;
 use earlybird_persistence::{
     CampaignId, CampaignRow, CreateOutcome, Fingerprint, NewCampaign, RequestId, UnixMillis,
 };
@@ -13,7 +13,7 @@ use super::promo_code::check_promo_code;
 use super::{CouponMethod, hash_request};
 use crate::api::Api;
 use crate::api::auth::Caller;
-use crate::api::errors::{Problem, Reason};
+use crate::api::errors::{Problem, Reason, require_form, require_form_for};
 use crate::api::wire::names;
 use crate::api::wire::time::{parse_time, wire_time};
 use crate::api::wire::validate::{self, AMOUNT_MINOR_MAX};
@@ -32,7 +32,6 @@ impl Api {
         caller: &Caller,
         mut request: v1::CreateCampaignRequest,
     ) -> Result<v1::Campaign, Problem> {
-        caller.require_admin()?;
         caller.may_see(&request.campaign_id)?;
         let now = to_store(self.node.clock.now());
         let request_id = validate::stored_request_id(&std::mem::take(&mut request.request_id))?;
@@ -55,7 +54,7 @@ impl Api {
         let row = CampaignRow { campaign: new, issued: 0, updated_at: now };
         self.check_campaign_format(&row)?;
         self.check_code_is_free(&row.campaign).await?;
-        match self.node.coupons.create_campaign(&row.campaign).await? {
+        match self.node.store.create_campaign(&row.campaign).await? {
             CreateOutcome::Created => Ok(wire_campaign(&row)?),
             CreateOutcome::Replayed(row) => Ok(wire_first_answer(request, row)?),
             CreateOutcome::RequestIdReused => Err(Problem::request_id_reused()),
@@ -80,11 +79,11 @@ impl Api {
     /// Refuses a campaign whose terms a node of an older release would misread.
     pub(super) fn check_campaign_format(&self, row: &CampaignRow) -> Result<(), Problem> {
         let (terms, form) = (decode_terms(row)?, self.node.cluster.journal_form().form_to_write());
-        if terms.orders_max.is_some() && form < Form::V10 {
-            return Err(Problem::needs_format_10("orders_max"));
+        if terms.orders_max.is_some() {
+            require_form_for("orders_max", form, Form::V10)?;
         }
-        if terms.needs_format_9() && form < Form::V9 {
-            return Err(Problem::from_rejection(Rejection::OlderNodes, ""));
+        if terms.needs_format_9() {
+            require_form(form, Form::V9)?;
         }
         Ok(())
     }

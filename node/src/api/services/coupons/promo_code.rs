@@ -57,8 +57,7 @@ impl Api {
         if !request.campaign.is_empty() {
             return Err(Problem::invalid_field("campaign", "must be empty when promo_code is set"));
         }
-        let performance = names::performance("performance", &request.performance)?;
-        caller.may_see(performance)?;
+        let performance = caller.see_performance("performance", &request.performance)?;
         let key = validate::access_code("promo_code", &request.promo_code)?;
         let key = key.ok_or_else(|| Problem::invalid_field("promo_code", "must not be blank"))?;
         let search =

@@ -38,8 +38,7 @@ impl Api {
         let purchases = if parent.starts_with("ballots/") {
             self.read_applicants(see_ballot(caller, "parent", parent)?).await?
         } else {
-            let id = names::performance("parent", parent)?;
-            caller.may_see(id)?;
+            let id = caller.see_performance("parent", parent)?;
             self.read_purchasers(id.into()).await?
         };
         let (mut first_buyers, mut shared) = (BTreeMap::new(), BTreeSet::new());

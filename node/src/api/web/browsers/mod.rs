@@ -44,6 +44,7 @@ use crate::api::pipeline::Pipeline;
 use crate::api::viewers::Viewers;
 use crate::tls::Tls;
 use entrance::Entrance;
+use found::send_found;
 use performances::{PublicPerformances, part_in_path};
 use resources::Resources;
 use room_status::{RoomStatuses, room_in_path};
@@ -111,10 +112,10 @@ impl BrowserServer {
                 let performances = Arc::clone(&performances);
                 async move {
                     if let Some((id, part)) = part_in_path(request.uri().path()) {
-                        return performances.send_part(id, part, request.headers(), calls).await;
+                        return send_found(performances.read_part(id, part, calls).await, request.headers());
                     }
                     if let Some(room) = room_in_path(request.uri().path()) {
-                        return rooms.send_status(room, request.headers(), calls).await;
+                        return send_found(rooms.read_status(room, calls).await, request.headers());
                     }
                     match find_scanner_file(&request) {
                         Some(file) => file,

@@ -5,16 +5,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use earlybird_proto::v1;
 use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::seating_client::SeatingClient;
-use http::{HeaderMap, Response};
 use prost::Message as _;
 use serde::Serialize;
 use tonic::{Code, Status};
 
-use super::found::{Found, Packing, send_found};
+use super::found::{Found, Packing};
 use super::resources::{Resources, write_json};
 use crate::api::pipeline::Calls;
 use crate::api::viewers::Viewers;
@@ -72,17 +70,12 @@ impl PublicPerformances {
         Self { resources, viewers }
     }
 
-    pub(super) async fn send_part(
+    pub(super) async fn read_part(
         &self,
         id: &str,
         part: PerformancePart,
-        request: &HeaderMap,
         calls: Calls,
-    ) -> Response<Bytes> {
-        send_found(self.read_part(id, part, calls).await, request)
-    }
-
-    async fn read_part(&self, id: &str, part: PerformancePart, calls: Calls) -> Result<Found, Status> {
+    ) -> Result<Found, Status> {
         let packing = match part {
             PerformancePart::Seats => Packing::Json,
             PerformancePart::Terms => Packing::Binary,

@@ -5,18 +5,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use earlybird_core::waiting_rooms::WaitingRoomError;
 use earlybird_persistence::WaitingRoomStore;
 use earlybird_proto::reflection::DESCRIPTORS;
 use earlybird_proto::v1;
 use earlybird_proto::v1::waiting_rooms_client::WaitingRoomsClient;
-use http::{HeaderMap, Response};
 use prost_reflect::DynamicMessage;
 use quick_cache::sync::Cache;
 use tonic::{Code, Status};
 
-use super::found::{Found, Packing, send_found};
+use super::found::{Found, Packing};
 use super::resources::{Resources, write_json};
 use super::shared_read::SharedRead;
 use crate::api::errors::Problem;
@@ -42,11 +40,7 @@ impl RoomStatuses {
         Self { resources, store, rooms: Cache::new(ROOMS_MAX) }
     }
 
-    pub(super) async fn send_status(&self, room: &str, request: &HeaderMap, calls: Calls) -> Response<Bytes> {
-        send_found(self.read_status(room, calls).await, request)
-    }
-
-    async fn read_status(&self, room: &str, calls: Calls) -> Result<Found, Status> {
+    pub(super) async fn read_status(&self, room: &str, calls: Calls) -> Result<Found, Status> {
         let encode = |tag, body| self.resources.encode_resource(tag, Packing::Json, body);
         let result = self.find_room(room).await?.read(self.fetch_status(room, calls), encode).await;
         if result.as_ref().is_err_and(|error| error.code() == Code::NotFound) {
