@@ -3,19 +3,23 @@
 use earlybird_proto::v1::campaign::Discount;
 use earlybird_proto::v1::issue_coupons_request::Audience;
 use earlybird_proto::v1::{
-    Campaign, CreateCampaignRequest, GetCampaignRequest, IssueCouponRequest, IssueCouponsRequest,
-    ListCampaignsRequest, ListCouponsRequest, ListMembersRequest, MemberList,
+    Campaign, CreateCampaignRequest, GetCampaignRequest, GetContactRequest, GetMemberRequest,
+    IssueCouponRequest, IssueCouponsRequest, ListCampaignsRequest, ListCouponsRequest, ListMembersRequest,
+    ListOrdersRequest, MemberList,
 };
+use earlybird_tables::Notes;
 use earlybird_text::money::parse_amount;
+use tonic::{Code, Status};
 use uuid::Uuid;
 
 use super::jobs::print_started;
 use super::pages::read_first;
 use super::target::find_performances;
 use crate::cli::{CampaignTerms, CouponsCommand, Manner, Recipients};
-use crate::confirm::confirm;
+use crate::confirm::{confirm, confirm_despite};
 use crate::connect::Node;
 use crate::failure::Failure;
+use crate::list_flags::print_notes;
 use crate::names::id_of;
 use crate::output::{Listing, Output};
 use crate::rows::{CampaignRow, CouponRow};
@@ -75,7 +79,9 @@ async fn create(on: &Node, output: Output, terms: CampaignTerms) -> Result<(), F
 async fn issue(on: &Node, manner: Manner, recipients: Recipients) -> Result<(), Failure> {
     let Recipients { campaign, mut members, grade, waiting, .. } = recipients;
     let request_id = Uuid::new_v4().to_string();
+    let warnings = warn_of_unknown_ids(on, &members).await;
     if let [member] = members.as_slice() {
+        confirm_despite(manner, &warnings, "Issue the coupon anyway?")?;
         let request = IssueCouponRequest { campaign, member_id: member.clone(), request_id };
         let coupon = on.coupons().issue_coupon(on.quick(request)).await?.into_inner();
         return manner.output.print(&CouponRow::from(coupon));
@@ -92,6 +98,7 @@ async fn issue(on: &Node, manner: Manner, recipients: Recipients) -> Result<(), 
     };
     let found = on.coupons().get_campaign(on.quick(GetCampaignRequest { name: campaign.clone() })).await?;
     let discount = CampaignRow::from(found.into_inner()).describe_discount();
+    print_notes(&warnings);
     confirm(manner, &format!("Issue a coupon of {} ({discount} off) to {described}?", id_of(&campaign)))?;
     let request = IssueCouponsRequest { campaign, audience: Some(audience), request_id };
     let job = on.coupons().issue_coupons(on.quick(request)).await?.into_inner();
@@ -107,4 +114,32 @@ async fn require_members(on: &Node, grade: &str) -> Result<(), Failure> {
         }
         _ => Ok(()),
     }
+}
+
+/// The node issues a coupon to any id, also to a mistyped one or to an address.
+async fn warn_of_unknown_ids(on: &Node, ids: &[String]) -> Vec<String> {
+    let (mut notes, is_missing) = (Notes::default(), |status: Status| status.code() == Code::NotFound);
+    for id in ids {
+        let member = GetMemberRequest { member_id: id.clone() };
+        let contact = GetContactRequest { buyer_id: id.clone(), ..Default::default() };
+        let orders = ListOrdersRequest {
+            parent: "performances/-".into(),
+            buyer_id: id.clone(),
+            page_size: 1,
+            ..Default::default()
+        };
+        if on.members().get_member(on.quick(member)).await.is_err_and(is_missing)
+            && on.contacts().get_contact(on.quick(contact)).await.is_err_and(is_missing)
+            && on
+                .orders()
+                .list_orders(on.quick(orders))
+                .await
+                .is_ok_and(|page| page.get_ref().orders.is_empty())
+        {
+            notes.add("ids of no member, contact or order; `contacts search` finds a buyer's id", || {
+                id.clone()
+            });
+        }
+    }
+    notes.into_lines()
 }

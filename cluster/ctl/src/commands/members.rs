@@ -10,12 +10,14 @@ use indicatif::ProgressBar;
 use tokio::sync::mpsc::{self, Receiver, Sender};
 use tokio_stream::wrappers::ReceiverStream;
 
-use crate::cli::Connection;
+use super::member_losses::ListedIds;
+use crate::cli::{Connection, Manner};
+use crate::confirm::confirm_despite;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::list_flags::print_notes;
 use crate::member_list::{MemberList, MemberListReport};
-use crate::output::{Output, progress};
+use crate::output::progress;
 use crate::rows::MemberImport;
 
 /// Rows of one message, which is one transaction.
@@ -35,16 +37,16 @@ struct SentBatch {
 /// Reads the file twice: first to refuse an unreadable or ambiguous file before anything is sent, then to send it.
 pub(crate) async fn import(
     connection: &Connection,
-    output: Output,
+    manner: Manner,
     list: &MemberList,
 ) -> Result<(), Failure> {
     let mut list = list.clone();
-    let (mut rows, mut report) = check_list(&list)?;
+    let (mut rows, mut ids, mut report) = check_list(&list)?;
     if !report.skipped_ids.is_empty() {
         list.known_ids = find_stored_members(connection, &report.skipped_ids).await?;
     }
     if !list.known_ids.is_empty() {
-        (rows, report) = check_list(&list)?;
+        (rows, ids, report) = check_list(&list)?;
     }
     list.has_both_name_parts = report.has_both_name_parts;
     print_notes(&report.notes);
@@ -52,6 +54,11 @@ pub(crate) async fn import(
         return Err(Failure::usage("the file has a header, but no members"));
     }
     let on = Node::connect(connection).await?;
+    confirm_despite(
+        manner,
+        &ids.find_losses(&on, report.has_member_columns).await?,
+        "Import the list anyway?",
+    )?;
     let bar = progress(rows, "importing {wide_bar} {human_pos}/{human_len} rows, {eta} left");
     let (requests, request_stream) = mpsc::channel(BATCHES_AHEAD);
     let (batches, sent) = mpsc::channel(BATCHES_AHEAD);
@@ -65,7 +72,7 @@ pub(crate) async fn import(
     import.skipped = report.skipped_ids.len() as u64;
     import.contact_cells_left_out = report.left_out;
     reader.await.map_err(Failure::failed)??;
-    output.print(&import)?;
+    manner.output.print(&import)?;
     match import.rejected() {
         0 => Ok(()),
         count => Err(Failure::failed(format!("{count} of {rows} rows were left out"))),
@@ -86,17 +93,19 @@ async fn find_stored_members(connection: &Connection, ids: &[String]) -> Result<
     Ok(stored)
 }
 
-/// Returns the number of rows, and the report.
-fn check_list(list: &MemberList) -> Result<(u64, MemberListReport), Failure> {
+/// Returns the number of rows, their ids, and the report.
+fn check_list(list: &MemberList) -> Result<(u64, ListedIds, MemberListReport), Failure> {
     let spinner = progress(0, "{spinner} checking the file: {human_pos} rows");
     spinner.enable_steady_tick(Duration::from_millis(100));
-    let report = list.read(|_| {
+    let mut ids = ListedIds::default();
+    let report = list.read(|row| {
+        row.iter().for_each(|(_, member)| ids.add(member));
         spinner.inc(1);
         Ok(())
     });
     let rows = spinner.position();
     spinner.finish_and_clear();
-    Ok((rows, report?))
+    Ok((rows, ids, report?))
 }
 
 fn send_list(

@@ -27,6 +27,7 @@ mod list;
 mod look;
 mod mail;
 mod member_lookup;
+mod member_losses;
 mod members;
 mod order_contact;
 mod orders;
@@ -105,7 +106,7 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
         return Err(Failure::usage("watch needs a terminal; status prints once"));
     }
     if let Command::Members(MembersCommand::Import(list)) = &command {
-        return members::import(&connection, manner.output, list).await;
+        return members::import(&connection, manner, list).await;
     }
     let on = Node::connect(&connection).await?;
     let typed = command.typed_names();

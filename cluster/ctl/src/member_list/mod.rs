@@ -103,6 +103,8 @@ pub(crate) struct MemberListReport {
     /// The number of cells of each contact field that are left out.
     pub(crate) left_out: BTreeMap<&'static str, u64>,
     pub(crate) has_both_name_parts: bool,
+    /// Whether a column has the grade, and whether one has the birth date.
+    pub(crate) has_member_columns: [bool; 2],
 }
 
 /// A member with its line, or a wrong row.
@@ -191,9 +193,10 @@ impl MemberList {
                 "{SKIPPED_KEYS_MAX} or more rows look like totals or notes; delete them, or read them with --all-rows"
             )));
         }
+        let has_member_columns = [report.has_columns[1], report.has_columns[2]];
         for (has_column, what, flag) in [
-            (report.has_columns[1], "grade", "--grade-column"),
-            (report.has_columns[2], "birth date", "--birth-date-column"),
+            (has_member_columns[0], "grade", "--grade-column"),
+            (has_member_columns[1], "birth date", "--birth-date-column"),
         ] {
             if !has_column {
                 notes.push(format!(
@@ -212,7 +215,7 @@ impl MemberList {
             (has_column("first_name") && has_column("last_name"), contacts.left_out.clone());
         let of_contacts = contacts.into_lines(has_column("email"));
         notes.extend(list_notes(report).into_iter().chain(of_contacts));
-        Ok(MemberListReport { notes, skipped_ids, left_out, has_both_name_parts })
+        Ok(MemberListReport { notes, skipped_ids, left_out, has_both_name_parts, has_member_columns })
     }
 
     fn to_options(&self) -> ListOptions {
