@@ -46,6 +46,7 @@ fn live_settings_have_the_domain_and_one_provider() {
             assert!(text.contains("tickets.hall.example") && text.contains(provider), "{text}");
             assert!(!text.to_lowercase().contains(other) && !text.contains("\n@"), "{text}");
             assert!(!name.ends_with(".toml") || text.parse::<toml_edit::DocumentMut>().is_ok(), "{text}");
+            assert!(name != "earlybird.toml" || text.contains("\nlanguage = "), "{text}");
         }
     }
 }
