@@ -54,7 +54,10 @@ fn the_example_names_every_key_with_its_default() {
         keys
     };
     let mut config = Config::default();
-    assert_eq!(keys(EXAMPLE), keys(&config.to_toml().unwrap()));
+    // An installed copy that set `form_max` would hold every later release at this format.
+    let mut with_default = keys(&config.to_toml().unwrap());
+    assert!(with_default.remove("store.form_max"));
+    assert_eq!(keys(EXAMPLE), with_default);
     // Keys without a default are in comments.
     config.auth.hs256_secret_file = Some("x".into());
     config.auth.jwks_file = Some("x".into());
