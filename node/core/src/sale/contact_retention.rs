@@ -1,6 +1,7 @@
 //! Decides how long the contact of an order is needed: it deletes those of unpaid holds and past waitlists, and protects those of valid
 //! tickets from an erasure.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -79,30 +80,35 @@ impl ContactRetention {
         Ok(self.contacts.list_orders_of(row).await?.iter().map(judge_order).max().unwrap_or(Retention::Over))
     }
 
-    /// A performance in which the buyer has tickets or money under another buyer id. A gift from an account does not count, because it
-    /// stays with that account.
+    /// The performances in which the buyer has tickets or money, also under another buyer id. A gift from an account does not count,
+    /// because it stays with that account.
     pub(crate) async fn find_open_business(
         &self,
         buyer: &BuyerId,
-    ) -> Result<Option<PerformanceId>, StoreError> {
+    ) -> Result<BTreeSet<PerformanceId>, StoreError> {
         let ids = self.contacts.find_account(buyer).await?.ids;
+        let own = self.contacts.list_latest_orders(buyer).await?;
+        let mut orders: Vec<_> = own.into_iter().map(|order| (order, false)).collect();
         for row in self.contacts.list_order_contacts(buyer).await? {
-            if row.key.buyer == *buyer
-                || row.payer.as_ref().is_some_and(|payer| payer.is_account && !ids.contains(&payer.id))
-            {
-                continue;
-            }
-            let is_coming = self.is_coming(&row.key.performance, self.clock.now()).await?;
-            let is_open = |order: &OrderRow| match &*order.state {
-                _ if row.received_order.is_some() => is_coming && !order.details.transferred_seats.is_empty(),
-                "PAYING" | "AWAITING_DEPOSIT" | "REFUNDING" => true,
-                _ => is_coming && !(order.seats_left.is_empty() && order.details.resales.is_empty()),
-            };
-            if self.contacts.list_orders_of(&row).await?.iter().any(is_open) {
-                return Ok(Some(row.key.performance));
+            let is_gift =
+                row.payer.as_ref().is_some_and(|payer| payer.is_account && !ids.contains(&payer.id));
+            if row.key.buyer != *buyer && !is_gift {
+                let of_row = self.contacts.list_orders_of(&row).await?;
+                orders.extend(of_row.into_iter().map(|order| (order, row.received_order.is_some())));
             }
         }
-        Ok(None)
+        let mut open_in = BTreeSet::new();
+        for (order, is_received) in orders {
+            let is_coming = self.is_coming(&order.performance, self.clock.now()).await?;
+            let is_open = match &*order.state {
+                _ if is_received => is_coming && !order.details.transferred_seats.is_empty(),
+                "PAYING" | "AWAITING_DEPOSIT" | "REFUNDING" => true,
+                "DECLINED" => false,
+                _ => is_coming && !(order.seats_left.is_empty() && order.details.resales.is_empty()),
+            };
+            open_in.extend(is_open.then_some(order.performance));
+        }
+        Ok(open_in)
     }
 
     /// A performance without a start may still be to come.

@@ -133,6 +133,11 @@ impl JobKind for BuyerErasureJob {
             let what = "nodes of an older release could not read the journals then: upgrade all of them, and start the job again";
             return Err(StepError::Fatal(what.to_owned()));
         }
+        // An erasure cannot be undone, so the obstacles that the store shows stop it before it begins.
+        if job.progress.cursor.is_empty() {
+            let what = "a ticket or an open payment or refund there, so nothing was erased";
+            self.require_unneeded(&buyer, BTreeSet::new(), what).await?;
+        }
         let mut cursor = ErasureCursor::parse(&job.progress.cursor)?;
         let progress =
             |cursor: &ErasureCursor, done| JobProgress { cursor: cursor.encode(), done, total: None };
@@ -173,16 +178,8 @@ impl JobKind for BuyerErasureJob {
         }
 
         // 4. After the last one, erase what is kept beside performances, unless the name is still needed.
-        cursor.needed_in.extend(self.retention.find_open_business(&buyer).await?);
-        if !cursor.needed_in.is_empty() {
-            let names = join_names(&cursor.needed_in, ", ");
-            let what = "the buyer has a ticket, a hold, an admission or a refund there: start the job again when that is over";
-            return Err(StepError::Fatal(format!("{names}: {what}")));
-        }
-        if let Some(ballot) = find_running_ballot(&*self.store, &buyer).await? {
-            let what = "the buyer has an application there: start the job again when it is withdrawn, or the ballot has finished";
-            return Err(StepError::Fatal(format!("{}: {what}", names::of_ballot(ballot))));
-        }
+        self.require_unneeded(&buyer, cursor.needed_in, "a ticket, a hold, an admission or a refund there")
+            .await?;
         self.store
             .erase_person(&buyer, &new_alias(self.directory()?.machine().draw_uuid()), &job.job.id)
             .await?;
@@ -191,6 +188,27 @@ impl JobKind for BuyerErasureJob {
 }
 
 impl BuyerErasureJob {
+    /// Fails the job if `needed_in` has a performance, or the store shows an open order or application.
+    async fn require_unneeded(
+        &self,
+        buyer: &BuyerId,
+        mut needed_in: BTreeSet<PerformanceId>,
+        what: &str,
+    ) -> Result<(), StepError> {
+        needed_in.extend(self.retention.find_open_business(buyer).await?);
+        if !needed_in.is_empty() {
+            let names = join_names(&needed_in, ", ");
+            return Err(StepError::Fatal(format!(
+                "{names}: the buyer has {what}: start the job again when that is over"
+            )));
+        }
+        if let Some(ballot) = find_running_ballot(&*self.store, buyer).await? {
+            let what = "the buyer has an application there: start the job again when it is withdrawn, or the ballot has finished";
+            return Err(StepError::Fatal(format!("{}: {what}", names::of_ballot(ballot))));
+        }
+        Ok(())
+    }
+
     fn directory(&self) -> Result<Arc<Directory>, StepError> {
         self.directory.upgrade().ok_or_else(|| StepError::Retry("the node is going down".to_owned()))
     }

@@ -258,7 +258,12 @@ async fn a_buyer_keeps_the_name_where_a_performance_has_no_start_time() {
     assert_eq!(node.payments.settle_payment(&shard, OrderId(1)).await, PaymentOutcome::Paid);
     let join = Action::JoinWaitlist { buyer: BuyerId::from(GUEST), grade: None, seat: SeatIndex(1) };
     shard.submit_and_wait(command(4, join), None).await.expect("the guest queues");
-    assert_eq!(erase(&node, 1).await.state, JobState::Failed);
+    let later = house.create(&*node.store, "carmen-2026-11-22").await;
+    let later = node.directory.get_shard(&later).await.expect("the performance activates");
+    release(&later, 2, held(later.submit_and_wait(hold(1, GUEST, 1), None).await)).await;
+    let refused = erase(&node, 1).await;
+    assert_eq!((refused.state, later.erasures()), (JobState::Failed, 0), "no other date is erased");
+    assert!(refused.error.expect("it says why").starts_with("carmen: the buyer has a ticket"));
     assert_eq!(
         shard.read_state(|state| state.waiter_count(SeatIndex(1))),
         1,
