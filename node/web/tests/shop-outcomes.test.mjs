@@ -7,6 +7,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { Order_DeclineCause } from "@earlybird/sdk";
 import { eventually, openShopHouse, PLANS, PROGRAMS } from "./house.mjs";
 import { HttpBrowser, readField } from "./http-browser.mjs";
 import { payThroughStripe, sell } from "./sales.mjs";
@@ -101,6 +102,15 @@ test("a refund that waits for funds is owed, and the other ticket stays usable",
   for (const part of [/We owe you ₩198,000/, /href="\/transfer/, /href="\/exchange/, /name="seat" value="1"/]) assert.match(text, part);
   assert.doesNotMatch(text, />Refunded<|name="seat" value="0"/);
   assert.match((await browser.open("orders")).text, /Still owed to you/);
+});
+
+test("a total below Stripe's minimum is named, and is no fault of the account", async context => {
+  const house = await openStripeShop(context, {});
+  const performance = await sell(house.api, join(PLANS, "club.json"), "cheap", "Cheap", prices => ({ currencyCode: "EUR", prices: prices.map(price => ({ ...price, amountMinor: 30n })) }));
+  const browser = new HttpBrowser(house);
+  assert.match((await browser.waitForPayment(await (await prepare(browser, performance, [0]))("card"))).text, /too small to pay online/);
+  const { declineReason, declineCause } = await house.api.orders.getOrder({ name: `${performance}/orders/1` });
+  assert.deepEqual([declineReason, declineCause], ["amount_too_small", Order_DeclineCause.OTHER]);
 });
 
 test("a key of another mode is the seller's fault, and doctor finds it", async context => {

@@ -49,7 +49,6 @@ pub fn classify_decline(reason: &str) -> DeclineCause {
         | "payment_method_unactivated"
         | "payment_intent_incompatible_payment_method"
         | "payment_intent_redirect_confirmation_without_return_url"
-        | "amount_too_small"
         | "amount_too_large"
         | "NOT_A_CONFIRMATION_TOKEN"
         | "FORBIDDEN_REQUEST"
@@ -58,7 +57,7 @@ pub fn classify_decline(reason: &str) -> DeclineCause {
         | "NOT_REGISTERED_BUSINESS"
         | INVALID_REQUEST
         | KEY_REFUSED => DeclineCause::SetUp,
-        ALREADY_PAID => DeclineCause::AlreadyPaid,
+        ALREADY_PAID | "ALREADY_PROCESSED_PAYMENT" => DeclineCause::AlreadyPaid,
         _ => DeclineCause::Other,
     }
 }

@@ -121,6 +121,7 @@ async fn money_that_goes_back_pays_no_other_order() {
     shop.until(1, State::Refunding).await;
     // The provider takes no second payment of an order.
     assert_eq!(provider_reason(second.await.expect("no panic")), "ALREADY_PROCESSED_PAYMENT");
+    assert_eq!(shop.until(2, State::Declined).await.decline_cause(), v1::order::DeclineCause::AlreadyPaid);
     assert_eq!(provider_reason(shop.pay(&hold, key).await), "PAYMENT_RETURNED");
     shop.until(1, State::Refunding).await;
     assert_eq!(shop.house.seat_map().await.counts.expect("counts").sold, 0);

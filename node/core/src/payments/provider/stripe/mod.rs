@@ -134,6 +134,7 @@ impl StripeGateway {
         let code = refusal.read_code();
         let is_buyers = refusal.kind != INVALID_REQUEST
             || refusal.decline_code.is_some()
+            || code == "amount_too_small"
             || ["payment_intent_", "payment_method_"].iter().any(|start| code.starts_with(start));
         let reason =
             if is_buyers || classify_decline(code) != DeclineCause::Other { code } else { INVALID_REQUEST };
