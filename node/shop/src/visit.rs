@@ -135,6 +135,12 @@ impl Visit {
         })
     }
 
+    /// This page, with the coupon and the ticket types of a checkout.
+    pub(crate) fn link_back(&self) -> String {
+        let fields = self.form.fields().iter().map(|(name, value)| (name.as_str(), value.as_str()));
+        add_query(&self.path, &Vec::from_iter(fields.filter(|(name, _)| ["coupon", "ticket"].contains(name))))
+    }
+
     /// The link to the sign-in, if that could help the visitor.
     pub(crate) fn offer_sign_in(&self, next: &str) -> Option<String> {
         (self.account.is_none() && self.shop.settings.sign_in != SignInRule::Off)
@@ -204,14 +210,9 @@ impl Visit {
         let name_language = |other: Language| context! { name => fill_in(&other.templates, "words.language_name", context! {}).ok(), tag => other.tag };
         let (ShownSeller { shown, stored }, files) = (&*self.seller, self.shop.hashed_folder.as_str());
         // Only a page of the purchase is one to come back to.
-        let next = if self.path.starts_with("/performances/")
-            || self.path.starts_with("/queue/")
-            || self.path.starts_with("/pay/")
-        {
-            &*self.path
-        } else {
-            ""
-        };
+        let is_purchase =
+            ["/performances/", "/queue/", "/pay/"].iter().any(|start| self.path.starts_with(start));
+        let next = if is_purchase { self.link_back() } else { String::new() };
         context! {
             seller => context! { name => stored.display_name.as_str(), address => stored.address.as_str(), tax_number => stored.tax_number.as_str() },
             style => shown.colour.strip_prefix('#').filter(|_| settings.accent.is_empty()).map(|digits| format!("/seller-style?colour={digits}&of={files}")),
@@ -219,7 +220,7 @@ impl Visit {
             files,
             typed => self.describe_typed(),
             terms_link => add_query("/terms", &[("organiser", &stored.organiser)]),
-            sign_in_link => self.offer_sign_in(next).filter(|_| !self.path.starts_with("/sign-in")),
+            sign_in_link => self.offer_sign_in(&next).filter(|_| !self.path.starts_with("/sign-in")),
             name => shown.display_name.as_str(),
             url => settings.url.as_str(),
             logo => shown.logo.as_str(),

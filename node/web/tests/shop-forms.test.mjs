@@ -40,6 +40,21 @@ test("the account, a code, a transfer and its acceptance keep their fields", asy
   assert.equal(readField(await new HttpBrowser(house).open(`${performance}/${link}`, { buyerName: "Olaf", email: TYPO }), "email"), TYPO);
 });
 
+test("a sign-in at the checkout keeps the promo code and the typed fields, and fills the empty ones", async () => {
+  await importMember(house, "1002", "uma@example.org");
+  await house.api.contacts.updateContact({ contact: { buyerId: "1002", name: "Uma", email: "uma@example.org", phone: "555 0100" } });
+  const campaign = { displayName: "Half", promoCode: "HALF", discount: { case: "percentBasisPoints", value: 5000 }, validDays: 1, perMemberMax: 1, claimable: true };
+  await house.api.coupons.createCampaign({ campaignId: "half", campaign });
+  const [performance, browser] = [await house.sellDate(), new HttpBrowser(house)];
+  const hold = await browser.hold(performance, [0]);
+  const reduced = await browser.open(`choice/${hold}`, { buyerName: "", email: "", phone: "555 0199", promo: "HALF" });
+  const next = decodeURIComponent(/sign-in\?next=(.*?)"/.exec(reduced.text)[1]);
+  await browser.open("sign-in", { email: "uma@example.org", next });
+  const page = await browser.open("sign-in/code", { code: await browser.takeCode("uma@example.org"), next });
+  const fields = ["amount", "buyerName", "email", "phone"].map(name => readField(page, name));
+  assert.deepEqual(fields, [readField(reduced, "amount"), "Uma", "uma@example.org", "555 0199"]);
+});
+
 test("a member keeps the language of their mail until they choose another", async () => {
   await importMember(house, "1001", "gia@example.org");
   await house.api.contacts.updateContact({ contact: { buyerId: "1001", email: "gia@example.org", language: "it" } });

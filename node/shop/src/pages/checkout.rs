@@ -97,7 +97,7 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
         contact => (shop.settings.sign_in != SignInRule::Off).then(|| show_details(visit, alias, details)),
         coupons => list_coupons(visit, buyer, performance, coupon).await?,
         own_price_seats => performance.seat_prices.iter().flat_map(|own| own.seats.clone()).collect::<Vec<_>>(),
-        sign_in => visit.offer_sign_in(&visit.path).filter(|_| failure.starts_with("MAILBOX_")),
+        sign_in => visit.offer_sign_in(&visit.link_back()).filter(|_| failure.starts_with("MAILBOX_")),
         seal => write_seal(visit),
         access_code => access.code,
         terms_version => visit.find_document("terms").as_ref().map(read_version).transpose()?,

@@ -47,7 +47,7 @@ fn show_as_typed(visit: &Visit, mut contact: v1::Contact) -> Value {
     for (name, field) in
         [("buyerName", &mut contact.name), ("email", &mut contact.email), ("phone", &mut contact.phone)]
     {
-        if let Some(typed) = visit.typed.find(name) {
+        if let Some(typed) = visit.typed.find(name).filter(|typed| !typed.is_empty()) {
             typed.clone_into(field);
         }
     }

@@ -1,6 +1,6 @@
 //! Opens one hold or order for a visitor.
 
-use earlybird_core::contacts::{HolderContact, TicketHolder, Visitor, derive_order_key};
+use earlybird_core::contacts::{HolderContact, TicketHolder, Visitor, derive_order_key, fill_gaps};
 use earlybird_core::sale::shard::Shard;
 use earlybird_engine::{HoldId, Millis, Rejection, Timestamp};
 use earlybird_proto::time::unix_ms;
@@ -54,6 +54,15 @@ impl Api {
             (self.find_visible_shard(caller, id).await?, self.check_visitor(request.visitor).await?);
         let (found, waiter) = self.reach_hold(&shard, hold, &visitor).await?;
         let details = match (&found.own, visitor.account_ids.first()) {
+            // A guest who signs in at the checkout gets the account's details in the fields that are still empty.
+            (Some(row), Some(account))
+                if visitor.has_paid(&found) && row.payer.as_ref().is_none_or(|payer| !payer.is_account) =>
+            {
+                let stored = self.node.contacts.get(account, caller.organiser().unwrap_or_default()).await?;
+                let details = wire_details(&fill_gaps(row.contact.clone(), stored.as_ref()));
+                let verified = visitor.email_key.filter(|_| row.contact.email.is_empty());
+                v1::ContactDetails { email: verified.unwrap_or(details.email), ..details }
+            }
             (Some(row), _) if visitor.has_paid(&found) => wire_details(&row.contact),
             (None, _) if visitor.has_paid(&found) && !self.has_format_11() => {
                 wire_details(found.show_to(caller.as_reader()))
