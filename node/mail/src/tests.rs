@@ -36,6 +36,23 @@ fn every_kind_has_texts_of_its_own_in_both_languages() {
 }
 
 #[test]
+fn cancellation_and_its_refund_can_arrive_in_either_order() {
+    let (mailer, _) = open_mailer(&[]);
+    for (language, cause, order) in
+        [("en", "is cancelled", "reached you already"), ("ko", "공연이 취소", "먼저 도착")]
+    {
+        let mut refund = sample_in(language, Kind::Refund);
+        assert!(!mailer.preview(&refund).unwrap().text.contains(cause));
+        refund.refund.as_mut().unwrap().reason = "PERFORMANCE_CANCELLED";
+        assert!(mailer.preview(&refund).unwrap().text.contains(cause), "{language}");
+        assert!(
+            mailer.preview(&sample_in(language, Kind::Cancelled)).unwrap().text.contains(order),
+            "{language}"
+        );
+    }
+}
+
+#[test]
 fn title_stays_text_in_html_headers_and_the_calendar() {
     let mut letter = sample_in("en", Kind::Confirmation);
     letter.performance.as_mut().unwrap().title = "<script>a,b;\r\nBcc: eve".into();

@@ -61,7 +61,7 @@ async fn refund_that_stripe_holds_is_owed_until_the_top_up() {
     let report = theatre.call("Payments/GetReport", json!({"performance": CARMEN})).await;
     assert_eq!([&report["owed"][0]["owed_minor"], &report["lines"][0]["refunded_minor"]], ["100000", "0"]);
     theatre.assert_prints("report|carmen|--quick", &["owed to buyers"]).await;
-    theatre.inbox.take(ANN, "Cancelled").await.assert_says(&["we owe you"]);
+    theatre.inbox.take(ANN, "Cancelled").await.assert_says(&["you get that money back"]);
     assert!(theatre.inbox.unread.lock().iter().all(|mail| !mail.text.contains("have refunded")));
 
     stripe.provider().behave(Behaviour { lacks_funds: false, ..stripe.provider().behaviour() }).unwrap();
