@@ -60,7 +60,11 @@ pub(crate) async fn report(
     } else {
         output.print(&report)?
     }
-    if report.agrees() { Ok(()) } else { Err(Failure::failed("reconciliation failed")) }
+    if report.agrees() {
+        Ok(())
+    } else {
+        Err(Failure::failed("the checks of the report found differences or gaps"))
+    }
 }
 
 /// The API reports on one performance or on all, so the report of a show is the sum of several.

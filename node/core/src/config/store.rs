@@ -32,8 +32,10 @@ impl Config {
 
 /// A URL, fit to be shown: without its password. One that has none stays as it was written.
 pub(crate) fn mask_url(address: &str) -> String {
+    // `Url` refuses a user without a host, as in the address of a socket. A second colon may begin a password.
+    let socket_host = if address.matches(':').count() == 1 { "@localhost/" } else { "@/" };
     // What cannot be understood is not shown at all: the password may be anywhere in it.
-    let Ok(mut url) = Url::parse(address) else { return MASK.into() };
+    let Ok(mut url) = Url::parse(&address.replacen("@/", socket_host, 1)) else { return MASK.into() };
     if !address.starts_with(&format!("{}://", url.scheme())) {
         return MASK.into();
     }
@@ -78,6 +80,8 @@ mod tests {
         check("postgres://db/seats?user=me&password=s3cret", "postgres://db/seats?user=me&password=***");
         check("postgres:/ /me:s3cret@", MASK);
         check("postgres://db/seats?pasword=s3cret", "postgres://db/seats?pasword=***");
+        check("postgres://me@/seats?host=/run", "postgres://me@/seats?host=/run");
+        check("postgres://me:a@/s3cret@db/seats", MASK);
         check("s3cret", MASK);
         check("sqlite://a/b.db", "sqlite://a/b.db");
     }

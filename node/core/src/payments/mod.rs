@@ -96,6 +96,7 @@ pub use provider::stripe::fuzz;
 pub use provider::toss::TossGateway;
 pub use provider::toss::merchant_accounts::MerchantAccounts;
 pub use reference::{order_reference, order_reference_prefix};
+pub use refunds::refund::NOT_PAID_BACK;
 
 use crate::config::{Gateway, PaymentsConfig};
 use crate::contacts::Contacts;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_core::changes::{seat_numbers, sum_taxes};
-use earlybird_core::payments::{PaymentOutcome, RefundOutcome};
+use earlybird_core::payments::{NOT_PAID_BACK, PaymentOutcome, RefundOutcome};
 use earlybird_core::sale::shard::{Shard, tax_details};
 use earlybird_engine::{OrderId, RefundBy, RefundId, State};
 use earlybird_proto::v1::{self, orders_server::Orders};
@@ -86,7 +86,11 @@ impl Api {
                 }
             }
         };
-        let message = format!("the provider refused the refund: {reason}");
+        let message = if reason == NOT_PAID_BACK {
+            "the provider has not paid this amount back: name the seats and the fee that leave the amount of its refund".to_owned()
+        } else {
+            format!("the provider refused the refund: {reason}")
+        };
         Err(Problem::new(Reason::RefundFailed, message).with_fact("provider_reason", reason))
     }
 

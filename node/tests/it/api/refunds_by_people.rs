@@ -85,6 +85,8 @@ async fn what_was_paid_back_by_hand_is_not_paid_again() {
         assert_eq!(failure(orders.refund_order(wrong).await).1, Reason::InvalidField);
     }
     assert_eq!(refusal(&shop, by_provider(&order, &[])).await, "NOT_PAID_BACK", "only one seat was");
+    let refused = orders.refund_order(by_provider(&order, &[])).await.expect_err("it is refused again");
+    assert!(refused.message().contains("name the seats and the fee"), "{refused}");
     let part = orders.refund_order(by_provider(&order, &[0])).await.expect("it is booked").into_inner();
     assert_eq!((part.state(), part.refunded_minor), (State::PartiallyRefunded, STALLS_MINOR));
     let last = part.refunds.last().expect("a refund");

@@ -33,7 +33,7 @@ const ACCOUNT_REFUSED: &str = "INVALID_REFUND_ACCOUNT_INFO";
 /// Why a refund fails whose money went back by hand, at least in part. Whoever asked can book it as paid by the provider.
 const PAID_BACK_BY_HAND: &str = "PAID_BACK_BY_HAND";
 /// Why a refund fails that was to be booked as paid by the provider, whose record does not show it.
-const NOT_PAID_BACK: &str = "NOT_PAID_BACK";
+pub const NOT_PAID_BACK: &str = "NOT_PAID_BACK";
 /// Why a refund in cash is not booked while this node has no key with which it can see the payment.
 const NOT_COMPARED: &str = "NOT_COMPARED";
 /// Why a refund fails of a deposit that the bank has taken back.
