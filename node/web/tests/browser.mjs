@@ -7,8 +7,8 @@ const { chromium } = createRequire(import.meta.url)("playwright-core");
 
 const PROGRAM = process.env.CHROMIUM ?? "/usr/bin/chromium";
 const DELAY_MS_MAX = Number(process.env.WEB_TEST_DELAY_MS ?? 0);
-/** With WEB_DIST, the console comes from that build, so a change can be tried before the node is compiled again. */
-const CONSOLE = process.env.WEB_DIST && `${process.env.WEB_DIST}/console`;
+/** With WEB_DIST, the console and the seat map come from that build, so a change can be tried before the node is compiled again. */
+const DIST = process.env.WEB_DIST;
 
 const DISABLED_FEATURES = [
   // The full browser loads its address bar as web pages in each context, which costs more than most tests.
@@ -38,7 +38,8 @@ function delayRequests(delayMsMax) {
 export async function openPage(browser, url, options = {}) {
   const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, reducedMotion: "reduce", ...options });
   if (DELAY_MS_MAX) await context.addInitScript(delayRequests, DELAY_MS_MAX);
-  if (CONSOLE) await context.route(/\/console\.(js|css)$/, route => route.fulfill({ path: CONSOLE + new URL(route.request().url()).pathname }));
+  if (DIST) await context.route(/\/console\.(js|css)$/, route => route.fulfill({ path: `${DIST}/console${new URL(route.request().url()).pathname}` }));
+  if (DIST) await context.route(/\/earlybird-seat-map\.js$/, route => route.fulfill({ path: `${DIST}/element/earlybird-seat-map.js` }));
   const page = await context.newPage();
   page.faults = [];
   page.on("pageerror", error => page.faults.push(error.message));

@@ -127,6 +127,21 @@ test("a companion seat is chosen with its wheelchair place, and refused without 
   await panel().locator(".notice").getByText(/only together with its wheelchair space.*Stalls, row C, seat 1/).waitFor();
 });
 
+test("the wheelchair category gives a place with its companion seat, and a small phone keeps room for the map", async () => {
+  await openInventory({ bookingFeeMinor: 1_000n }, {}, { ...PHONE, viewport: { width: 320, height: 500 } });
+  const heightOf = async part => (await element().locator(part).boundingBox()).height;
+  await panel().getByRole("button", { name: /^Companion/ }).click();
+  await shows("A companion seat is sold only together with its wheelchair space.");
+  await panel().getByRole("button", { name: /^Wheelchair/ }).click();
+  await press("Find the best 2 seats");
+  await shows("Pay ₩62,000");
+  assert.deepEqual(await held(), [WHEELCHAIR, COMPANION]);
+  assert.ok((await heightOf(".map")) >= (await heightOf(".panel")));
+  const [clock, pay] = await Promise.all([".clock", ".main"].map(part => panel().locator(part).boundingBox()));
+  assert.ok(clock.y >= 500 - (await heightOf(".panel")) && pay.y + pay.height <= 500, "the clock and the main button are in sight");
+  await photograph(page, "wheelchair-phone");
+});
+
 test("a released companion seat is chosen alone", async () => {
   await openInventory({ companionReleaseTime: fromNow(-60) });
   await click(COMPANION);

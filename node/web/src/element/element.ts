@@ -391,7 +391,11 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     }
     const focused = this.root.activeElement;
     const part = [this.panel, this.bar, this.list].find(each => each.contains(focused));
+    const shown = [...this.panel.children];
     update(this.panel, describePanel(state));
+    // A phone's panel scrolls, so a new notice, offer or step could appear out of sight.
+    const added = shown.length > 0 && [...this.panel.querySelectorAll<HTMLElement>(":scope > section:not(.best)")].find(each => !shown.includes(each));
+    if (added) this.panel.scrollTop = added.offsetTop - this.panel.offsetTop - 16;
     if (!this.tip.hidden) showTip(this.tip, map, state, this.pointed);
     update(this.bar, describeBar(state, map, this.openBlock, this.isList));
     update(this.zoom, describeZoom(words));

@@ -78,7 +78,11 @@ function describeFee(state: PanelState) {
 }
 
 function describeBest(state: PanelState) {
-  const wanted = state.sale.prices.filter((price, index) => price.total > 0 && (state.category < 0 || state.category === index));
+  const { sale, category } = state;
+  // Best available gives a companion seat only through the category of its wheelchair place.
+  const companions = [...sale.hall.companionOf.keys()].filter(seat => sale.hall.category[seat] === category && sale.wheelchairPlaceOf(seat) >= 0);
+  if (companions.length === sale.prices[category]?.total) return h("section", { "data-key": "companion-rule" }, h("p", {}, state.words.companionNote));
+  const wanted = sale.prices.filter((price, index) => price.ordinary >= partyOf(state) && (category < 0 || category === index));
   const group = wanted.every(price => price.free < partyOf(state)) && offerGroup(state, wanted.sort((a, b) => b.amount - a.amount).map(price => price.category));
   return h("section", { class: "best", "data-key": "best" },
     describeParty(state), group || button("best", state.words.findBest(partyOf(state)), { disabled: state.buyer?.isBusy || isClosed(state.sale) }));

@@ -17,6 +17,8 @@ export interface Price {
   color: number;
   free: number;
   total: number;
+  /** Its seats without wheelchair places and companion seats, for which no group can wait. */
+  ordinary: number;
 }
 
 /** Nobody tells more colours apart. */
@@ -80,8 +82,10 @@ export class Sale {
     this.states = new Uint8Array(hall.count).fill(SeatState.BLOCKED);
     this.publicStates = new Uint8Array(hall.count);
     this.freeOfBlock = new Uint32Array(hall.blocks.length);
-    this.prices = hall.categories.map(category => ({ category, amount: 0, color: 0, free: 0, total: 0 }));
+    this.prices = hall.categories.map(category => ({ category, amount: 0, color: 0, free: 0, total: 0, ordinary: 0 }));
     for (let seat = 0; seat < hall.count; seat++) this.prices[hall.category[seat]].total++;
+    for (const price of this.prices) price.ordinary = price.total;
+    for (const seat of new Set([...hall.wheelchair, ...hall.companionOf.keys()])) this.prices[hall.category[seat]].ordinary--;
     this.pause = performance.pause;
     this.isCancelled = performance.cancellation !== undefined;
     this.etag = performance.etag;

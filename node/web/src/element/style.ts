@@ -77,7 +77,7 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
 .best { display: flex; gap: 8px; }
 .concessions { margin: 4px 0; color: var(--ink2); font-size: 13px; line-height: 20px; }
 .best > button.main { position: static; height: 44px; font-size: inherit; }
-.best > button { flex: 1; min-width: 0; padding: 0 8px; }
+.best > button { flex: 1; min-width: 0; padding: 0 8px; white-space: normal; line-height: 18px; }
 .party { display: flex; align-items: center; border: 1px solid var(--edge); border-radius: 10px; }
 .party button { border: 0; height: 38px; width: 34px; padding: 0; color: var(--ink2); }
 .party b { min-width: 18px; text-align: center; font-weight: 650; }
@@ -142,7 +142,8 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
   .bar .switch { margin-left: auto; }
 }
 @container (max-width: 760px) {
-  .frame { grid-template: auto 64px minmax(0, 1fr) auto / minmax(0, 1fr); }
+  /* The map and the panel grow alike until the panel fits, so the map has at least half of their room. */
+  .frame { grid-template: auto 64px minmax(0, 100%) minmax(0, max-content) / minmax(0, 1fr); }
   .side { display: contents; }
   ::slotted([slot=head]) { grid-area: 1 / 1; }
   .bar { grid-area: 2 / 1; padding: 0 16px 20px; }
@@ -155,7 +156,7 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
   header p, header.small p { font-size: 12px; line-height: 16px; margin: 0; }
   header .place { display: none; }
   .standing { gap: 4px; }
-  .prices { margin: 0; display: flex; flex-wrap: wrap; gap: 6px; max-height: 180px; overflow: auto; }
+  .prices { margin: 0; display: flex; flex-wrap: wrap; gap: 6px; }
   .fee { margin-top: -6px; }
   .price b { font-size: 14px; white-space: normal; }
   .price { outline-offset: -2px; flex: 1 1 76px; width: auto; grid-template-columns: 12px 1fr; column-gap: 6px; padding: 9px 2px 9px 8px; background: var(--soft); height: auto; }
@@ -170,7 +171,9 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
   .hold .ticket :is(dl, p) { padding-block: 3px; }
   .hold .ticket :is(dd, p b) { line-height: 20px; }
   .sum { padding: 8px 0; }
-  .main { position: sticky; bottom: 0; }
+  .main { position: sticky; bottom: -8px; }
+  .panel > .best { position: sticky; bottom: -16px; margin: -8px 0 -16px; padding: 8px 0; background: var(--panel); }
+  .price { scroll-margin-bottom: 60px; }
 }
 @container (min-width: 1900px) { .frame { grid-template-columns: minmax(0, 1fr) 480px; } .side, .bar { zoom: 1.2; } }
 @media (prefers-reduced-motion: no-preference) { .clock .gauge, .price .gauge { transition: background-size .3s; } }
