@@ -58,6 +58,7 @@ test("a caller who forgot the date is found in two steps, with the orders of all
   const orders = [await sellAtCounter(first, [0, 1], mara), await sellAtCounter(second, [0], mara)];
   await sellAtCounter(first, [2], { name: "Tamara Quill", email: "tamara@example.com" });
   await sellAtCounter(first, [3], { name: "김민준" });
+  for (const name of ["박서준", "박하나"]) await house.api.contacts.updateContact({ contact: { buyerId: name, name, email: "park@example.com" } });
   const page = await openAs(house, "#/customers");
   await find(page, "mueller", /Mara Müller/);
   await showsCustomer(page, "Mara Müller");
@@ -75,6 +76,11 @@ test("a caller who forgot the date is found in two steps, with the orders of all
   await page.keyboard.press("ArrowDown");
   await page.keyboard.press("Enter");
   await showsCustomer(page, "Tamara Quill");
+
+  await searchBox(page).fill("park@");
+  await page.getByRole("option", { name: /박서준/ }).waitFor();
+  await find(page, "park@", /박하나/);
+  await showsCustomer(page, "박하나");
 
   await page.keyboard.press("/");
   await page.keyboard.insertText("김민");
@@ -202,7 +208,7 @@ test("a refund of a seat that was refunded meanwhile says so", async () => {
   await page.getByRole("alert").getByText("refunded or exchanged in the meantime").waitFor();
 });
 
-test("the mail of a gift names its recipients", async () => {
+test("the mail of a gift names its recipients, and the payer's data is not offered as the recipient's", async () => {
   await house.api.contacts.updateContact({ contact: { buyerId: "ann", name: "Ann", email: "ann@example.com" } });
   const { name, amountMinor } = await hold(house, await open(house, "gift", "Gift"), "ann", [0]);
   await house.api.orderContacts.setOrderContact({ name, visitor: { accountId: "ann", verifiedEmail: "ann@example.com" }, contact: { name: "Bob", email: "bob@example.com" } });
@@ -212,6 +218,14 @@ test("the mail of a gift names its recipients", async () => {
   await rows.nth(1).waitFor();
   await rows.first().getByText("Copy to the payer, ann@example.com").waitFor();
   await rows.last().getByText("To bob@example.com").waitFor();
+  await find(page, "bob@example.com", /Bob/);
+  await page.getByText("This order is for Bob · bob@example.com, but this page belongs to its payer, Ann.").waitFor();
+  assert.equal(await page.getByRole("button", { name: /Download the data|Erase|Edit contact/ }).count(), 0);
+  await review(page, "gift");
+  await follow(page, "Open the account of Ann");
+  await page.getByRole("button", { name: "Download the data" }).waitFor();
+  await press(page, "Erase: Ann");
+  await page.locator(".asked").getByText("This record also covers the orders in the name of Bob.").waitFor();
   assert.deepEqual(page.faults, []);
 });
 
@@ -262,6 +276,7 @@ test("a contact and a grade are changed, and the date of birth stays", async () 
   await page.getByText("Grade: gold").waitFor();
   await page.getByText("Saved.").waitFor();
   await press(page, "Edit contact");
+  await page.getByText("Orders and their tickets keep their own name and address").waitFor();
   await fill(page, { Name: "Jo Parker" });
   await press(page, "Save");
   await showsCustomer(page, "Jo Parker");
@@ -359,6 +374,23 @@ test("support finds a buyer without accents, and cancels an order that awaits a 
   await showsState(page, "Declined");
   assert.equal((await toss.api.orders.getOrder({ name: order.name })).declineReason, "DEPOSIT_CANCELLED");
   assert.deepEqual(page.faults, []);
+});
+
+test("a declined payment is listed after the paid one of its hold, and cannot be corrected", async () => {
+  const { name, amountMinor } = await hold(house, await open(house, "second-try", "Second try"), "ike", [0]);
+  await house.api.orderContacts.setOrderContact({ name, visitor: { guestId: "ike" }, contact: { name: "Ike Dunn", email: "ike@example.com" } });
+  const pay = card => house.api.orders.payHold({ hold: name, buyerId: "ike", amountMinor, paymentKey: `ctoken_sim.${card}.${randomUUID()}`, requestId: randomUUID() });
+  await pay("expired_card").catch(() => {});
+  await pay("card");
+  await eventually("listed orders", async () => (await house.api.orders.listOrders({ parent: "performances/-", buyerId: "ike" })).orders.length === 2);
+  const page = await openAs(house, "#/customers");
+  await find(page, "dunn", /Ike Dunn/);
+  await showsState(page, "Declined");
+  assert.deepEqual(await page.locator(".customer-order > summary .badge").allTextContents(), ["Paid", "Declined"]);
+  const declined = page.locator(".customer-order").last();
+  await declined.locator("summary").click();
+  await declined.locator(".order-address").waitFor();
+  assert.equal(await declined.getByRole("button", { name: "Correct the address" }).count(), 0);
 });
 
 test("a refund is followed to its end", async () => {

@@ -40,13 +40,15 @@ function FoldedOrder({ order, date, startsOpen }: DatedOrder & { startsOpen: boo
   );
 }
 
-/** The order of `hold` was looked for, so it is open too. */
+/** The order of `hold` was looked for, so it is open too. Other declined payments come last. */
 export function CustomerOrders({ orders, hold }: { orders: DatedOrder[]; hold: string }): JSX.Element {
   const byStart = orders.toSorted((a, b) => startOf(a.date) - startOf(b.date));
-  const upcoming = byStart.filter(each => startOf(each.date) > Date.now() - RUNNING_MS);
-  const next = upcoming.filter(({ order }) => order.state !== Order_State.DECLINED).slice(0, OPEN_MAX);
-  const opened = [...byStart.filter(each => each.order.hold === hold && !next.includes(each)), ...next];
-  const sorted = [...new Set([...opened, ...upcoming, ...byStart.toReversed()])];
+  const real = byStart.filter(({ order }) => order.state !== Order_State.DECLINED);
+  const upcoming = real.filter(each => startOf(each.date) > Date.now() - RUNNING_MS);
+  const next = upcoming.slice(0, OPEN_MAX);
+  const wanted = [...real, ...byStart].find(each => each.order.hold === hold);
+  const opened = wanted && !next.includes(wanted) ? [wanted, ...next] : next;
+  const sorted = [...new Set([...opened, ...upcoming, ...real.toReversed(), ...byStart.toReversed()])];
   return (
     <Section title={orderWords.orders}>
       <div>

@@ -20,7 +20,7 @@ import { Page, Section } from "../ui/page";
 import { Claims } from "./claims";
 import { type DatedOrder, type Person, useCustomer } from "./customer";
 import { CustomerOrders } from "./customer-orders";
-import { Erase } from "./erasure";
+import { Erase, OtherNames } from "./erasure";
 import { ChangeGrade, useMember } from "./grade";
 import { customerPath } from "./matches";
 import { words } from "./words";
@@ -71,6 +71,7 @@ function PersonalData({ person, orders }: { person: Person; orders: DatedOrder[]
   };
   return (
     <Section title={words.data}>
+      <OtherNames person={person} />
       <div class="acts">
         <Action label={words.export} run={save} isRead />
         {caller.isOperator && <Erase person={person} />}
@@ -104,10 +105,18 @@ export function CustomerPage({ params, query }: PageProps): JSX.Element {
       <Loaded query={customer}>
         {({ person, orders }) => (
           <>
+            {person.recipient && (
+              <p class="panel">
+                {words.isPayer(joinFacts([person.recipient.name, person.recipient.email]), title)}{" "}
+                <a href={`#${customerPath(buyerId)}`}>{words.openPayer(title)}</a>
+              </p>
+            )}
             <CustomerOrders key={hold} orders={orders} hold={hold} />
             <Claims claims={person.claims} />
-            {!isErased(buyerId) && <Account person={person} />}
-            {caller.isAdmin && !isErased(buyerId) && <PersonalData person={person} orders={orders} />}
+            {!isErased(buyerId) && !person.recipient && <Account person={person} />}
+            {caller.isAdmin && !isErased(buyerId) && !person.recipient && (
+              <PersonalData person={person} orders={orders} />
+            )}
           </>
         )}
       </Loaded>

@@ -23,6 +23,8 @@ export interface Person {
   /** The newest first. */
   orders: Order[];
   claims: BuyerClaims;
+  /** Set if the order that was looked for has another name and address than the account, as a gift has. */
+  recipient?: Details;
 }
 
 export interface DatedOrder {
@@ -42,12 +44,15 @@ export async function readPerson(buyerId: string, hold = ""): Promise<Person> {
   const own = order ?? claims.holds.at(0);
   const request = own ? { name: own.name } : { name: received?.order ?? wait?.performance, buyerId };
   const found =
-    !contact && request.name
+    (!contact || order?.hold === hold) && request.name
       ? await unless(api.orderContacts.getOrderContact(request), "HOLD_NOT_FOUND", "TICKET_NOT_FOUND")
       : null;
   const details = pickDetails(contact ?? found?.details);
   const title = details.name || details.email || order?.bookingReference || words.unnamed;
-  return { buyerId, title, details, contact, orders, claims };
+  const onOrder = pickDetails(found?.details);
+  const differs = (field: keyof Details): boolean => onOrder[field].toLowerCase() !== details[field].toLowerCase();
+  const recipient = found && differs("name") && differs("email") ? onOrder : undefined;
+  return { buyerId, title, details, contact, orders, claims, recipient };
 }
 
 /** The orders with the person's address under other ids. A search also finds longer addresses, so the contacts decide. */

@@ -45,7 +45,14 @@ async function erase(buyer: string, requestId: string): Promise<boolean> {
   return false;
 }
 
-export function Erase({ person: { buyerId, title } }: { person: Person }): JSX.Element {
+/** A guest's id is a browser, in which several people may have bought. */
+export function OtherNames({ person: { orders, details } }: { person: Person }): JSX.Element | null {
+  const names = new Set(orders.map(order => order.buyerName).filter(name => name && name !== details.name));
+  return names.size ? <p class="danger">{words.alsoCovers([...names].join(", "))}</p> : null;
+}
+
+export function Erase({ person }: { person: Person }): JSX.Element {
+  const { buyerId, title } = person;
   const page = location.hash;
   return (
     <Action
@@ -55,6 +62,7 @@ export function Erase({ person: { buyerId, title } }: { person: Person }): JSX.E
       confirm={() => (
         <>
           <p>{words.askErase(title)}</p>
+          <OtherNames person={person} />
           <p class="hint">{words.eraseNote}</p>
         </>
       )}

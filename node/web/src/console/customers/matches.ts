@@ -3,6 +3,7 @@
 import { type UseQueryResult, useQuery } from "@tanstack/preact-query";
 import type { Contact } from "../../../api/earlybird/v1/contacts_pb.js";
 import type { Order } from "../../../api/earlybird/v1/orders_pb.js";
+import { toSearchKey } from "../../names";
 import { api } from "../api/client";
 import { readList } from "../api/reads";
 
@@ -34,20 +35,22 @@ function toMatch(buyerId: string, hold: string | undefined, labels: (string | un
   return { path: customerPath(buyerId, hold), name, details: details.join(" · ") };
 }
 
-/** Each guest and each sale at the counter has an id of its own, so contacts with one address are one person. */
+/** Each guest and each sale at the counter has an id of its own, and a family may share an address. */
+function isSamePerson(a: Contact, b: Contact): boolean {
+  if (a.email.toLowerCase() !== b.email.toLowerCase()) return false;
+  if (!a.email) return a.buyerId === b.buyerId && a.name === b.name;
+  return a.buyerId === b.buyerId || toSearchKey(a.name) === toSearchKey(b.name);
+}
+
 function listPeople(contacts: Contact[], orders: Order[]): Match[] {
-  const people = new Map<string, Match>();
-  for (const { buyerId, name, email, phone, orderContact } of contacts.toSorted(
-    (a, b) => Number(!!a.orderContact) - Number(!!b.orderContact),
-  )) {
+  const people = new Map<Contact | string, Match>();
+  const sorted = contacts.toSorted((a, b) => Number(!!a.orderContact) - Number(!!b.orderContact));
+  for (const contact of sorted.filter(each => each === sorted.find(other => isSamePerson(each, other)))) {
+    const { buyerId, name, email, phone, orderContact } = contact;
     const own = orders.filter(order => order.buyerId === buyerId);
     const order = own.find(each => each.hold === orderContact) ?? (own.length === 1 ? own[0] : undefined);
-    const key = email.toLowerCase() || `${buyerId} ${name}`;
-    if (!people.has(key))
-      people.set(
-        key,
-        toMatch(buyerId, orderContact || order?.hold, [name, email, phone, email ? "" : order?.bookingReference]),
-      );
+    const labels = [name, email, phone, email ? "" : order?.bookingReference];
+    people.set(contact, toMatch(buyerId, orderContact || order?.hold, labels));
   }
   // A buyer may have no contact, and an order is also found by the reference of its payment.
   for (const { buyerId, hold, buyerName, bookingReference } of orders) {

@@ -34,9 +34,15 @@ export const words = {
   account: t("Account", "계정"),
   editContact: t("Edit contact", "연락처 수정"),
   contactNote: t(
-    "Orders with an address of their own keep it, and the address for signing in stays.",
-    "주문에 따로 입력된 주소와 로그인 주소는 바뀌지 않습니다.",
+    "Orders and their tickets keep their own name and address: change those with “Correct the address” on the order. The address for signing in stays.",
+    "주문과 티켓에 따로 입력된 이름과 주소는 바뀌지 않으니 해당 주문의 ‘주소 정정’에서 수정하세요. 로그인 주소도 바뀌지 않습니다.",
   ),
+  isPayer: (recipient: string, payer: string): string =>
+    t(
+      `This order is for ${recipient}, but this page belongs to its payer, ${payer}. The recipient can sign in to the shop, and download or erase their own data under “My account”.`,
+      `이 주문의 받는 사람은 ${recipient}이지만, 이 화면은 결제자 ${payer} 님의 정보입니다. 받는 사람은 예매 사이트에 로그인해 ‘내 계정’에서 본인 정보를 내려받거나 삭제를 요청할 수 있습니다.`,
+    ),
+  openPayer: (payer: string): string => t(`Open the account of ${payer}`, `${payer} 님의 계정 열기`),
   grade: t("Grade", "회원 등급"),
   hasGrade: (grade: string): string => t(`Grade: ${grade}`, `회원 등급: ${grade}`),
   changeGrade: t("Change grade", "등급 변경"),
@@ -57,6 +63,8 @@ export const words = {
     "These orders have the same address under another customer record. Download or erase them there:",
     "다음 주문은 주소가 같지만 다른 고객 기록에 속합니다. 해당 기록에서 내려받거나 삭제하세요:",
   ),
+  alsoCovers: (names: string): string =>
+    t(`This record also covers the orders in the name of ${names}.`, `이 기록에는 ${names} 명의의 주문도 포함됩니다.`),
   erase: t("Erase", "개인정보 삭제"),
   eraseNow: t("Erase for good", "영구 삭제"),
   askErase: (name: string): string =>

@@ -3,6 +3,7 @@
 import type { UseQueryResult } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { OrderContact } from "../../../api/earlybird/v1/contact_details_pb.js";
+import { type Order, Order_State } from "../../../api/earlybird/v1/orders_pb.js";
 import { api } from "../api/client";
 import { useRead } from "../api/reads";
 import { joinFacts } from "../text/format";
@@ -46,7 +47,9 @@ export function ContactFields({ form }: { form: Form<Details> }): JSX.Element {
 export const useOrderContact = (name: string): UseQueryResult<OrderContact> =>
   useRead(api.orderContacts.getOrderContact, { name }, { refetchInterval: REFRESH_MS });
 
-export function OrderAddress({ name, contact }: { name: string; contact: OrderContact }): JSX.Element {
+/** A declined payment shares its contact with the next try, whose tickets a correction here would not send. */
+export function OrderAddress({ order, contact }: { order: Order; contact: OrderContact }): JSX.Element {
+  const { name, state } = order;
   const { email, phone } = pickDetails(contact.details);
   const form = useForm(`correct ${name}`, { details: pickDetails(contact.details), reissueTickets: false });
   const { reissueTickets } = form.values;
@@ -63,17 +66,19 @@ export function OrderAddress({ name, contact }: { name: string; contact: OrderCo
         {joinFacts([email || words.noAddress, phone])}{" "}
         {contact.undeliverable && <Badge tone="danger">{words.undeliverable}</Badge>}
       </p>
-      <Action
-        opener={words.correct}
-        label={contact.mailOff ? words.save : words.saveAndResend}
-        form={form}
-        run={run}
-        done={contact.mailOff || !form.values.details.email ? words.saved : words.resent}
-      >
-        <ContactFields form={form.group("details")} />
-        <Tick form={form} name="reissueTickets" label={words.reissue} />
-        <p class="hint">{words.correctionNote}</p>
-      </Action>
+      {state !== Order_State.DECLINED && (
+        <Action
+          opener={words.correct}
+          label={contact.mailOff ? words.save : words.saveAndResend}
+          form={form}
+          run={run}
+          done={contact.mailOff || !form.values.details.email ? words.saved : words.resent}
+        >
+          <ContactFields form={form.group("details")} />
+          <Tick form={form} name="reissueTickets" label={words.reissue} />
+          <p class="hint">{words.correctionNote}</p>
+        </Action>
+      )}
     </div>
   );
 }

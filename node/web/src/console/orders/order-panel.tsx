@@ -80,9 +80,9 @@ function SeatsAndMoney({
         {hasTickets && <PrintTickets order={order.name} />}
         {extra?.(order)}
         <OpenMoneyActions order={order} />
-        {mayRefund && <RefundAction order={order} seats={ticked} nameSeats={nameSeats} />}
+        {mayRefund && <RefundAction {...{ order, date, nameSeats }} seats={ticked} />}
         {mayRefund && order.actions?.lines.some(line => line.refund?.allowed) && (
-          <RefundAction order={order} seats={ticked} nameSeats={nameSeats} isByTerms />
+          <RefundAction {...{ order, date, nameSeats }} seats={ticked} isByTerms />
         )}
       </div>
     </div>
@@ -128,7 +128,7 @@ export function OrderPanel(props: Props): JSX.Element {
                   <Loaded query={contact}>
                     {contact => (
                       <>
-                        <OrderAddress name={name} contact={contact} />
+                        <OrderAddress order={order} contact={contact} />
                         {caller.isAdmin && <OrderMail order={order} date={date} contact={contact} />}
                       </>
                     )}

@@ -6,7 +6,9 @@ import { useState } from "preact/hooks";
 import type { Order, QuoteRefundResponse } from "../../../api/earlybird/v1/orders_pb.js";
 import { api } from "../api/client";
 import { readProblem, unless } from "../api/problem";
+import type { ShowingDate } from "../api/queries";
 import { money } from "../text/format";
+import { describeResaleDelay } from "../text/resale-delay";
 import { Action } from "../ui/action";
 import { Field } from "../ui/fields";
 import { bindFields, type Form, useForm } from "../ui/form";
@@ -37,6 +39,7 @@ function AccountFields({ form }: { form: Form<Account> }): JSX.Element {
 
 interface Props {
   order: Order;
+  date: ShowingDate;
   /** Empty for all that are left. */
   seats: number[];
   nameSeats: (seats: number[]) => string;
@@ -44,7 +47,7 @@ interface Props {
   isByTerms?: boolean;
 }
 
-export function RefundAction({ order, seats, nameSeats, isByTerms }: Props): JSX.Element | null {
+export function RefundAction({ order, date, seats, nameSeats, isByTerms }: Props): JSX.Element | null {
   const request = { name: order.name, buyerId: isByTerms ? order.buyerId : "", seats };
   const form = useForm(`refund ${order.name} ${request.buyerId}`, NO_ACCOUNT);
   const query = useQuery({
@@ -63,7 +66,7 @@ export function RefundAction({ order, seats, nameSeats, isByTerms }: Props): JSX
   const ask = ({ amountMinor, feeMinor, currencyCode, seats }: QuoteRefundResponse): JSX.Element => (
     <p>
       {words.askRefund(money(amountMinor, currencyCode), nameSeats(seats))}{" "}
-      {feeMinor > 0 && words.keepsFee(money(feeMinor, currencyCode))}
+      {feeMinor > 0 && words.keepsFee(money(feeMinor, currencyCode))} {describeResaleDelay(date.performance)}
     </p>
   );
   // The query may still hold the quote from before an exchange.
