@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
 import { enterKey, evening, fill, follow, loseReplies, openAs, openEmptyNode, press, review } from "./console.mjs";
 import { eventually } from "./house.mjs";
-import { FLOOR, PERFORMANCE, range, sellInventory } from "./inventory.mjs";
+import { FLOOR, fromNow, PERFORMANCE, range, sellInventory } from "./inventory.mjs";
 
 const [CASH, CARD, COMPLIMENTARY] = [1, 2, 3];
 const REFUNDED = 6;
@@ -38,8 +38,8 @@ async function createDate(terms = {}) {
   performance = (await house.api.catalog.createPerformance({ performanceId: `date-${++dates}`, performance: date })).name;
 }
 
-async function open({ key, language = "en", ...options } = {}) {
-  await createDate();
+async function open({ key, language = "en", terms, ...options } = {}) {
+  await createDate(terms);
   page = await openAs(house, `?language=${language}#/${performance}/box-office`, key, options);
   await page.locator("[name=allotment]").waitFor();
 }
@@ -162,10 +162,12 @@ test("a group above the public limit buys standing places by card, on a phone an
   await press(page, "자동 배정");
   await total("492,000원");
   await page.getByLabel("영수증 번호").fill("T-77");
+  await page.getByLabel("티켓을 받을 이메일").fill("han@example.com");
   await press(page, "카드 단말기 결제 완료");
   await row(/카드 단말기12/);
   const [{ seats, channel, reference }] = await listOrders();
   assert.deepEqual([seats, channel, reference], [range(FLOOR, 12), CARD, "T-77"]);
+  assert.match((await house.inbox.take("han@example.com", /Neon Tide/)).text, /예매/);
   await review(page, "counter-done-ko");
 });
 
@@ -207,8 +209,9 @@ test("a cashier finds a known customer and uses a promo code, and a gift's recip
 });
 
 test("a reservation by phone is found and paid later, and another is released", async () => {
-  await open({ key: cashierKey });
-  for (const [seats, name, phone] of [["A 4-5", "Eve Müller", "020 7946 0000"], ["A 7", "Fay", ""]]) {
+  const returnPolicy = { restMin: { seconds: 600n }, restMax: { seconds: 600n } };
+  await open({ key: cashierKey, terms: { startTime: fromNow(5 * 86_400), returnPolicy } });
+  for (const [seats, name, phone, days] of [["A 4~5", "Eve Müller", "020 7946 0000", 3], ["A 7", "Fay", "", 7]]) {
     await add(seats);
     await press(page, "Reserve by phone");
     await fill(page.locator(".counter"), { Phone: phone });
@@ -216,14 +219,20 @@ test("a reservation by phone is found and paid later, and another is released", 
     await page.getByLabel("Keep until").fill(evening(15));
     await press(page, "Reserve seats");
     await shows("Choose a time within the next 14 days.");
-    await page.getByLabel("Keep until").fill(evening(3));
+    await page.getByLabel("Keep until").fill(evening(days));
     await press(page, "Reserve seats");
     await button(`Take payment: ${name}`).waitFor();
+    await page.locator(".counter-receipt", { hasText: name }).waitFor();
+    assert.equal(await page.getByText("The reservation ends earlier than you entered").count(), Number(days > 5));
   }
+  await review(page, "counter-shortened");
   await page.goto(`${house.url}/#/${performance}`);
   await press(page, "Release reservation: Fay");
+  await shows("nobody can sell or book a seat for up to 10 minutes");
   await press(page, "Release reservation");
   await shows("Reservations (1)");
+  await add("A 7");
+  await errorAt("typedSeats", /Not available: Stalls A 7\. .* up to 10 minutes/);
   await page.getByLabel("Name or phone number").fill("79460");
   await review(page, "counter-reservations");
   await press(page, "Take payment: Eve Müller");
@@ -275,7 +284,7 @@ test("house seats and complimentary tickets have their own takings, and an allot
 });
 
 test("a seat is exchanged for a house seat, and the order is refunded by handing the money back", async () => {
-  await open();
+  await open({ terms: { returnPolicy: { restMax: { seconds: 1n } } } });
   await add("A 1-2");
   await press(page, "Hold 2 seats");
   await pay("₩102,000", "Paid in cash", 1);
@@ -294,6 +303,7 @@ test("a seat is exchanged for a house seat, and the order is refunded by handing
 
   await follow(page, "Open the order");
   await press(page, "Refund order");
+  await shows("nobody can sell or book a seat for up to 1 second");
   await press(page, "Refund ₩102,000");
   await shows("Hand back ₩102,000 in cash.");
   await press(page, "Money handed back");

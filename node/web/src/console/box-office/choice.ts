@@ -4,6 +4,7 @@ import { explain } from "../../element/api";
 import { isStanding } from "../../hall/standing";
 import { SeatState } from "../../seat-state";
 import { Refusal } from "../api/problem";
+import { describeResaleDelay } from "../text/resale-delay";
 import type { Counter } from "./counter-state";
 import type { TillRequest, Wanted } from "./requests";
 import { words } from "./words";
@@ -15,8 +16,17 @@ export const ORDER_SEATS_MAX = 100;
 export const readAllotment = ({ form, allotments }: Counter): string =>
   allotments.find(({ id, released }) => id === form.values.allotment && !released)?.id ?? "";
 
+/** A seat in its resale delay looks like any held one. */
+function explainTaken({ date, live: { sale, hallData } }: Counter, seats: number[]): string {
+  const mayRest = seats.some(seat => [SeatState.HELD, SeatState.FREE].includes(sale.states[seat]));
+  const names = seats.map(seat => hallData.names.name(seat)).join(", ");
+  return `${words.notFree(names)} ${mayRest ? describeResaleDelay(date.performance) : ""}`.trim();
+}
+
 /** Adds all of these seats, or returns why not. The first seat of a sale decides its allotment. */
-export function addSeats({ form, live: { sale, hallData }, tell }: Counter, seats: number[]): string {
+export function addSeats(counter: Counter, seats: number[]): string {
+  const { form, live, tell } = counter;
+  const { sale } = live;
   const { step, oldSeats, allotment } = form.values;
   const chosen = [...new Set([...form.values.chosen, ...seats])];
   const taken = seats.find(seat => sale.states[seat] !== SeatState.FREE && !oldSeats.includes(seat));
@@ -25,7 +35,7 @@ export function addSeats({ form, live: { sale, hallData }, tell }: Counter, seat
   const problem =
     (!seats.length && words.areaFull) ||
     (chosen.length > ORDER_SEATS_MAX && words.tooMany(ORDER_SEATS_MAX)) ||
-    (taken !== undefined && words.notFree(hallData.names.name(taken))) ||
+    (taken !== undefined && explainTaken(counter, [taken])) ||
     (isSale && others.length > 0 && words.mixed);
   if (problem) return problem;
   tell("");
@@ -82,6 +92,5 @@ export const askForSeats =
       if (reason !== "SEAT_TAKEN" || !metadata.seats) throw error;
       const taken = metadata.seats.split(",").map(Number);
       removeSeats(counter, taken);
-      const names = taken.map(seat => counter.live.hallData.names.name(seat));
-      throw new Refusal(words.notFree(names.join(", ")), "typedSeats");
+      throw new Refusal(explainTaken(counter, taken), "typedSeats");
     });

@@ -12,6 +12,7 @@ import { toMs } from "../../time";
 import { readProblem } from "../api/problem";
 import type { ShowingDate } from "../api/queries";
 import type { LiveSale } from "../live/live-sale";
+import { language } from "../text/language";
 import { readDraft } from "../ui/drafts";
 import { type Form, useForm } from "../ui/form";
 import { useAllotments } from "./allotments";
@@ -93,10 +94,16 @@ export interface Counter {
 export const isHoldGone = (error: unknown): boolean =>
   ["HOLD_EXPIRED", "HOLD_NOT_FOUND"].includes(explain(error).reason);
 
-export const readCustomer = (form: Form<Values>): { buyerId: string; contact: Contact } => ({
-  buyerId: form.values.buyerId || `counter-${createUuid().replaceAll("-", "").slice(0, 12)}`,
-  contact: { name: form.text("name"), phone: form.text("phone"), email: form.text("email") },
-});
+/** A new customer gets mail in the console's language. A known one, or one with a reservation, has a stored language. */
+export function readCustomer(form: Form<Values>): { buyerId: string; contact: Contact } {
+  const { buyerId, step } = form.values;
+  const typed = { name: form.text("name"), phone: form.text("phone"), email: form.text("email") };
+  const isNew = !buyerId && !(step.is === "pay" && step.isReservation) && Object.values(typed).some(Boolean);
+  return {
+    buyerId: buyerId || `counter-${createUuid().replaceAll("-", "").slice(0, 12)}`,
+    contact: isNew ? { ...typed, language } : typed,
+  };
+}
 
 function toPayStep(
   { name, buyerId, seats, expireTime, together, entryNumbers }: Hold,

@@ -1,6 +1,7 @@
 // The counter: the result for the last customer, and the open step for the present one.
 
 import type { JSX } from "preact";
+import { toMs } from "../../time";
 import { PrintTickets } from "../door/ticket-sheet";
 import { clock, joinFacts, money, nameChannel, shorten } from "../text/format";
 import { Alert } from "../ui/notices";
@@ -26,6 +27,7 @@ function LastCustomer({
     answer.$typeName === "earlybird.v1.Hold"
       ? words.reserved(clock(answer.expireTime, date.timeZone))
       : (isExchange ? words.exchanged : words.sold)(shorten(answer.name));
+  const endsEarlier = request.does === "reserve" && "expireTime" in answer && toMs(answer.expireTime) < request.untilMs;
   const facts = [
     request.contact.name,
     order && words.bookedAs(order.bookingReference),
@@ -37,6 +39,7 @@ function LastCustomer({
         <h2>{title}</h2>
         <p>{live.hallData.nameSeats(order?.seatsLeft ?? answer.seats)}</p>
         <p class="hint">{joinFacts(facts)}</p>
+        {endsEarlier && <p class="danger">{words.endsEarlier}</p>}
       </div>
       {order && (
         <div class="acts">

@@ -17,7 +17,7 @@ export interface Wanted {
   allotment: string;
 }
 
-export type Contact = Record<"name" | "phone" | "email", string>;
+export type Contact = Record<"name" | "phone" | "email", string> & { language?: string };
 export type Ticket = { seat: number; ticketType: string };
 
 export type TillRequest = { buyerId: string; contact: Contact } & (

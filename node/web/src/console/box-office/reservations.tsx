@@ -8,6 +8,7 @@ import { api } from "../api/client";
 import { PAGE } from "../api/queries";
 import { useList } from "../api/reads";
 import { clock, count, joinFacts } from "../text/format";
+import { describeResaleDelay } from "../text/resale-delay";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Loaded } from "../ui/loaded";
@@ -39,7 +40,7 @@ function Reservation({ counter, reservation }: { counter: Counter; reservation: 
         <Action
           label={words.endReservation}
           ariaLabel={`${words.endReservation}: ${customer}`}
-          confirm={words.askEndReservation(customer)}
+          confirm={`${words.askEndReservation(customer)} ${describeResaleDelay(counter.date.performance) || words.onSaleAtOnce}`}
           run={requestId => api.seating.releaseHold({ name: hold?.name, buyerId: hold?.buyerId, requestId })}
         />
       </div>

@@ -98,6 +98,10 @@ export const words = {
   noDeadline: t("Choose a time within the next 14 days.", "14일 이내의 시각을 선택하세요."),
   reserveNow: t("Reserve seats", "좌석 예약"),
   reserved: (time: string): string => t(`Reserved until ${time}`, `${time}까지 예약됨`),
+  endsEarlier: t(
+    "The reservation ends earlier than you entered: it cannot outlast the start, or the end of resale if one of its seats is being resold. Tell the customer.",
+    "입력한 기한보다 예약이 일찍 끝납니다. 예약은 공연 시작까지만, 재판매 중인 좌석이 있으면 재판매 마감까지만 유지됩니다. 고객에게 안내하세요.",
+  ),
   reservations: (count: string): string => t(`Reservations (${count})`, `전화 예약 내역 (${count})`),
   findReservation: t("Name or phone number", "이름 또는 전화번호"),
   andMore: (count: string): string => t(`And ${count} more`, `외 ${count}건`),
@@ -105,10 +109,8 @@ export const words = {
   keepReservation: t("Keep the reservation", "예약 유지"),
   endReservation: t("Release reservation", "예약 해제"),
   askEndReservation: (name: string): string =>
-    t(
-      `Release the seats of ${name}? They go on sale again at once.`,
-      `${name} 님의 좌석을 해제하시겠습니까? 바로 다시 판매됩니다.`,
-    ),
+    t(`Release the seats of ${name}?`, `${name} 님의 좌석을 해제하시겠습니까?`),
+  onSaleAtOnce: t("They go on sale again at once.", "바로 다시 판매됩니다."),
   noName: t("No name", "이름 없음"),
 
   exchange: t("Exchange seats", "좌석 변경"),

@@ -78,7 +78,7 @@ class SeatIndex {
     if (!wanted) return seats;
     const named = seats.find(seat => this.normalize(number[seat]) === wanted);
     if (named !== undefined) return [named];
-    const [, from, to] = /^(\d+) ?[-–] ?(\d+)$/.exec(wanted) ?? [];
+    const [, from, to] = /^(\d+) ?[-–~] ?(\d+)$/.exec(wanted) ?? [];
     return seats
       .filter(seat => Number(number[seat]) >= Number(from) && Number(number[seat]) <= Number(to))
       .sort((a, b) => Number(number[a]) - Number(number[b]));
