@@ -97,6 +97,8 @@ test("a run of twelve dates is created with all its terms, and its sale files ma
   await press(page, "Add a ticket type");
   await fill(part(page, "Ticket types"), { "Ticket type": "School", "Standard price": "0" });
   await page.getByLabel("No booking fee").check();
+  await api.members.importMembers((async function* () { yield { members: [{ memberId: "m1", grade: "friend" }] }; })())[Symbol.asyncIterator]().next();
+  await fill(part(page, "Ticket types"), { "Only for member grades": "Friend, freind" });
   await unfold(page, "Allotments");
   await press(page, "Add an allotment");
   await page.getByLabel("Release").selectOption("hours");
@@ -111,6 +113,7 @@ test("a run of twelve dates is created with all its terms, and its sale files ma
   await fill(page, { "Refunds end, in days": "1", "Time of day": "17:00", "Until days before": "14", "Percent kept if no step": "25" });
   await page.getByLabel("Buyers can transfer").check();
   await page.getByLabel("Buyers can resell").check();
+  await page.getByText("With resale, the waitlist is a draw").waitFor();
   await unfold(page, "Limits");
   await fill(page, { "Most seats for one buyer": "6", "Hours for an early": "48" });
   await page.getByLabel("Buyers must sign in").check();
@@ -127,6 +130,7 @@ test("a run of twelve dates is created with all its terms, and its sale files ma
   await review(page, "new-show");
   await page.getByLabel("Title").press("Enter");
   await page.getByText("Put “The Tempest” on sale, with 12 dates in Lantern Theatre?").waitFor();
+  assert.deepEqual(await page.locator(".asked .danger").allTextContents(), ["No member has the grade “freind”. Check its spelling."]);
   assert.deepEqual(await readDates("the-tempest"), []);
   await review(page, "new-show-question");
   await press(page, "Put on sale");
@@ -140,10 +144,14 @@ test("a run of twelve dates is created with all its terms, and its sale files ma
     const { draft, venue, taxRates: [tax], ticketTypes: [school], allotments: [seats], refundPolicy: refunds } = date;
     assert.deepEqual([draft, venue, amounts(date), tax.basisPoints, tax.basisPointTenths, school.waivesBookingFee], [false, "venues/lantern", [3000n, 2050n], 887, 5, true]);
     assert.deepEqual([seats.seats.length, date.startTime.seconds - seats.releaseTime.seconds], [4, 2n * HOUR_S]);
-    assert.deepEqual([refunds.closeBeforeStart.time, refunds.steps[0].daysBeforeStartMin, refunds.fee.value], ["17:00", 14, 2500]);
+    assert.deepEqual([refunds.closeBeforeStart.time, refunds.steps[0].daysBeforeStartMin, refunds.fee.value, refunds.remainingSeatsMustQualify], ["17:00", 14, 2500, true]);
     assert.deepEqual([date.limits.seatsPerBuyerMax, date.offerTtlMax.seconds, date.signInRequired, date.returnPolicy.draw], [6, 6n * HOUR_S, true, true]);
   }
   for (const file of [planned, await saveSaleFile(page, /sale file/, "created.toml")]) assert.equal(await apply(file, "--dry-run"), UNCHANGED);
+  await page.getByRole("link", { name: "Edit all dates" }).click();
+  await page.getByLabel("Buyers can resell").uncheck();
+  await save(page);
+  assert.equal((await api.catalog.getPerformance({ name: dates[0].name })).returnPolicy, undefined);
   await page.goto(`${house.url}/#/new-show`);
   assert.equal(await page.getByLabel("Title").inputValue(), "");
   await close(page);
@@ -458,6 +466,10 @@ test("an edit of phases and limits is refused and reviewed in the form's words",
   await press(page, "Review changes");
   await page.getByText("Presale: Only for member grades").waitFor();
   await page.getByText(/The presale opens to everyone/).waitFor();
+  await press(page, "Go back");
+  await part(page, "Sale").getByLabel("Only for member grades").first().fill("vip, gld");
+  await press(page, "Review changes");
+  await page.getByText("No member has the grade “gld”.").waitFor();
   await close(page);
 });
 

@@ -18,6 +18,7 @@ import { callForEach } from "./batches";
 import { type DatePlan, type Finding, findUsualTerms, listOpenedPresales, planDate, type Warning } from "./edit-plan";
 import { EditReview } from "./edit-review";
 import { listDates } from "./edit-texts";
+import { gradesOf, listUnusedGrades } from "./grade-check";
 import { validateTerms } from "./node-refusals";
 import { PhaseFields } from "./phase-fields";
 import { PriceFields } from "./price-fields";
@@ -80,6 +81,10 @@ export function EditForm({ subject, dates, place, read }: Props): JSX.Element {
           Promise.reject(isRun ? nameRefusedDate(error, performance, timeZone) : error),
         ),
     );
+    const edited = plans.map(plan => plan.performance);
+    for (const grade of await listUnusedGrades(edited, dates.flatMap(gradesOf)))
+      for (const { performance, before } of plans)
+        if (gradesOf(performance).includes(grade)) warnings.push({ text: words.gradeOfNobody(grade), date: before });
     setHasOthers(plans.some(plan => plan.kept.length));
     return { plans, warnings };
   }

@@ -10,6 +10,7 @@ import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import type { RootForm } from "../ui/form";
 import { completeShow, reserveShow, undoShow } from "./creation";
+import { listUnusedGrades } from "./grade-check";
 import { downloadSaleFile } from "./sale-file";
 import { checkShow, checkTwins } from "./show-check";
 import { nameHall, ShowFields } from "./show-fields";
@@ -23,7 +24,7 @@ type Ending = "sale" | "draft" | "file";
 
 interface Plan extends ShowPlan {
   ending: Ending;
-  hasDraftTwin: boolean;
+  warnings: string[];
   isReserved: boolean;
 }
 
@@ -44,7 +45,11 @@ function Question({ plan, venue, timeZone }: { plan: Plan } & Pick<Props, "venue
   const period = new Set([starts[0], starts[starts.length - 1]].map(start => nameLocal(start.local)));
   return (
     <>
-      {plan.hasDraftTwin && <p class="danger">{words.draftExists}</p>}
+      {plan.warnings.map(text => (
+        <p key={text} class="danger">
+          {text}
+        </p>
+      ))}
       {plan.ending === "sale" && <p class="caption">{words.askSale(show.title, starts.length, nameHall(venue))}</p>}
       <p>{[...period].join(" – ")}</p>
       <p>
@@ -78,9 +83,13 @@ export function NewShowForm({ form, venues, venue, timeZone }: Props): JSX.Eleme
     const ending = pressed.current;
     setEnding(ending);
     const place = await readPlace();
-    if (begun) return { ...planShow(form, place, begun), ending, hasDraftTwin: false, isReserved: true };
+    if (begun) return { ...planShow(form, place, begun), ending, warnings: [], isReserved: true };
     const plan = await checkShow(form, place);
-    return { ...plan, ending, hasDraftTwin: ending !== "file" && (await checkTwins(plan)), isReserved: false };
+    if (ending === "file") return { ...plan, ending, warnings: [], isReserved: false };
+    const ofCodes = plan.accesses.map(each => each.creation.grade);
+    const warnings = (await listUnusedGrades(plan.dates, ofCodes)).map(words.gradeOfNobody);
+    if (await checkTwins(plan)) warnings.push(words.draftExists);
+    return { ...plan, ending, warnings, isReserved: false };
   }
 
   async function run(requestId: string, plan: Plan): Promise<Plan> {
@@ -131,7 +140,9 @@ export function NewShowForm({ form, venues, venue, timeZone }: Props): JSX.Eleme
       <Action
         label={words.create}
         review={review}
-        confirm={plan => (plan.ending === "sale" || plan.hasDraftTwin) && <Question {...{ plan, venue, timeZone }} />}
+        confirm={plan =>
+          (plan.ending === "sale" || plan.warnings.length > 0) && <Question {...{ plan, venue, timeZone }} />
+        }
         confirmLabel={ending === "sale" ? words.putOnSale : words.saveDraft}
         run={run}
         onDone={plan => plan.ending !== "file" && location.hash.includes("/new-show") && navigate(`/${plan.show.name}`)}

@@ -124,7 +124,7 @@ export function RuleFields(props: Props): JSX.Element {
           </div>
           <div class="stack">
             <Tick form={form} name="hasResale" label={words.hasResale} />
-            {hasResale && number("resaleHours", "resale_policy")}
+            {hasResale && number("resaleHours", "resale_policy", words.resaleHint)}
           </div>
         </div>
       </Fold>

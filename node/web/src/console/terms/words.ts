@@ -81,6 +81,11 @@ export const words = {
       `Two sale phases overlap. Change “${closes}” or “${opens}”, so that one closes before the other opens.`,
       `판매 단계가 겹칩니다. 앞 단계가 끝난 뒤 다음 단계가 시작되도록 ‘${closes}’ 또는 ‘${opens}’ 시각을 바꾸세요.`,
     ),
+  gradeOfNobody: (grade: string): string =>
+    t(
+      `No member has the grade “${grade}”. Check its spelling.`,
+      `‘${grade}’ 등급인 회원이 없습니다. 철자를 확인하세요.`,
+    ),
   presaleOpened: t(
     "The presale opens to everyone: buyers need no member grade or access code.",
     "선예매가 모든 구매자에게 열립니다. 회원 등급이나 인증 코드 없이 예매할 수 있습니다.",
@@ -173,6 +178,10 @@ export const words = {
   transferHours: t("Transfers end, hours before start", "선물 마감(공연 몇 시간 전)"),
   hasResale: t("Buyers can resell through the waitlist", "예매 대기를 통한 재판매 허용"),
   resaleHours: t("Resale ends, hours before start", "재판매 마감(공연 몇 시간 전)"),
+  resaleHint: t(
+    "With resale, the waitlist is a draw, and every seat that comes back is unavailable for 1 to 10 minutes, also at the box office. A sale file can set other rules.",
+    "재판매를 허용하면 예매 대기가 추첨 방식이 되고, 반환된 모든 좌석은 1~10분 동안 매표소에서도 판매할 수 없습니다. 판매 파일에서 다르게 설정할 수 있습니다.",
+  ),
   exchanges: t("Seat exchanges for each order", "주문당 좌석 변경 횟수"),
 
   limits: t("Limits, waitlist and sign-in", "구매 한도, 예매 대기, 로그인"),

@@ -1,6 +1,6 @@
 // Writes the form's values into a date. What the form does not show, or shows rounded and nobody has touched, stays as it was.
 
-import { clone, create } from "@bufbuild/protobuf";
+import { clone, create, equals } from "@bufbuild/protobuf";
 import { type Duration, durationFromMs, type Timestamp } from "@bufbuild/protobuf/wkt";
 import {
   AllotmentSchema,
@@ -26,7 +26,7 @@ import { readSeats } from "./seat-text";
 import { findTaxRate, type Place, type Prices, type Terms } from "./values";
 import { words } from "./words";
 
-/** The delay and the draw keep a seller from passing a seat to a partner. */
+/** The delay and the draw keep a seller from passing a seat to a partner. They come and go with resale, unless a date has others. */
 const RESALE_RETURNS = { restMin: { seconds: 60n }, restMax: { seconds: 600n }, draw: true };
 
 interface Writing {
@@ -198,7 +198,9 @@ function writeHandovers({ form, date, isTouched }: Writing): void {
           closeBeforeStart: readSpan(form, "resaleHours", HOUR_MS),
         }
       : undefined;
-  if (hasResale && isTouched("hasResale")) date.returnPolicy ??= create(ReturnPolicySchema, RESALE_RETURNS);
+  const returns = create(ReturnPolicySchema, RESALE_RETURNS);
+  if (isTouched("hasResale") && equals(ReturnPolicySchema, date.returnPolicy ?? returns, returns))
+    date.returnPolicy = hasResale ? returns : undefined;
   date.exchangesMax = form.integer("exchanges") ?? 0;
 }
 
