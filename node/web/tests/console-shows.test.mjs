@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
-import { download, evening, fill, follow, loseReplies, openAs, openEmptyNode, press, review, ZONE } from "./console.mjs";
+import { download, evening, fill, follow, loseReplies, openAs, openEmptyNode, press, readCsv, review, ZONE } from "./console.mjs";
 import { eventually } from "./house.mjs";
 
 const [DAY_S, PAID, REFUNDED, CASH] = [86_400, 2, 6, 1];
@@ -277,6 +277,7 @@ test("ticket holders get a message once, also if its sending is repeated, and he
   for (const name of ["ann", "bob"]) assert.match((await house.inbox.take(`${name}@example.com`, /About your tickets: Hamlet/)).text, /The bar is closed/);
   assert.equal((await api.mail.listMail({})).messages.filter(mail => mail.kind === 11 && !mail.buyerId).length, 2);
 
+  await api.boxOffice.issueComplimentary({ performance: dates[1], buyerId: "joy", seats: [5], contact: { name: "Joy", phone: "020 7946 0001" }, requestId: randomUUID() });
   await page.goto(`${house.url}/#/${dates[1]}/manage`);
   await press(page, "Postpone");
   await fill(page, { "New start": evening(-1), Reason: "The lead is ill" });
@@ -287,6 +288,7 @@ test("ticket holders get a message once, also if its sending is repeated, and he
   await fill(page, { "New start": new Date(Number((await readDate(dates[0])).startTime.seconds) * 1_000).toLocaleString("sv", { timeZone: ZONE }).slice(0, 16).replace(" ", "T") });
   await press(page, "Continue");
   await page.getByText("already starts in this hall at that time.").waitFor();
+  await page.getByRole("listitem").filter({ hasText: "Joy 020 7946 0001" }).waitFor();
   await press(page.locator(".asked"), "Go back");
   await fill(page, { "New start": evening(80) });
   await press(page, "Continue");
@@ -304,6 +306,8 @@ test("an operator cancels a performance, which is asked once more, and watches t
   const performance = await createDate("late-set", "Late set", 50);
   for (let buyer = 0; buyer < 11; buyer++) await sell(performance, `Fan${buyer}`, [buyer]);
   const order = await sell(performance, "Dan", [20, 21]);
+  for (const [seat, name, email] of [[30, "Kit", ""], [31, "Lou", "lou@example.com"]])
+    await api.boxOffice.createLongHold({ performance, buyerId: name, seats: [seat], expireTime: inDays(2), contact: { name, email, phone: "020 7946 0002" }, requestId: randomUUID() });
   const page = await open(context, `#/${performance}/manage`);
   // Whoever presses Enter twice has not read the question.
   await page.getByRole("button", { name: "Cancel performance" }).press("Enter");
@@ -311,6 +315,9 @@ test("an operator cancels a performance, which is asked once more, and watches t
   await page.keyboard.press("Enter");
   await press(page, "Cancel performance");
   await page.getByText("13 sold seats will be refunded in full (about £403)").waitFor();
+  const [calls] = await readCsv(await download(page, "Download the list (CSV)"));
+  assert.deepEqual(calls, ["Kit", "020 7946 0002", "Telephone reservation"]);
+  await page.getByText("Bookings without an e-mail address: 1.").waitFor();
   await fill(page, { Reason: "The singer is ill" });
   await page.keyboard.press("Enter");
   await review(page, "cancel");

@@ -18,6 +18,7 @@ import { FieldFrame } from "../ui/fields";
 import { Item } from "../ui/list";
 import { Loaded } from "../ui/loaded";
 import { Section } from "../ui/page";
+import { CallList } from "./call-list";
 import { words } from "./words";
 
 const OWED_SHOWN = 20;
@@ -31,22 +32,15 @@ export function CancelDate({ date }: { date: ShowingDate }): JSX.Element {
       label={words.cancel}
       kind="danger"
       // A failed count must not prevent a cancellation.
-      review={() =>
-        Promise.all([
-          api.payments.getSettlement({ performance: name }).catch(() => null),
-          api.boxOffice.listLongHolds({ parent: name, pageSize: PAGE }).then(
-            page => page.longHolds.length,
-            () => 0,
-          ),
-        ])
-      }
-      confirm={([sold, reservations]) => (
+      review={() => api.payments.getSettlement({ performance: name }).catch(() => null)}
+      confirm={sold => (
         <>
           <h3>{words.askCancel(nameShowing(date))}</h3>
           <p>
             {sold ? words.loss(sold.paidTickets, money(sold.total?.keptMinor ?? 0, currencyCode)) : words.unknownLoss}
           </p>
-          {reservations > 0 && <p>{words.reservationsEnd(reservations)}</p>}
+          <p>{words.reservationsEnd}</p>
+          <CallList performance={name} />
           <FieldFrame path="reason" label={words.why}>
             {attributes => (
               <input

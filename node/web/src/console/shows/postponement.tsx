@@ -11,6 +11,7 @@ import { Action } from "../ui/action";
 import { nameStart } from "../ui/date-page";
 import { LineField, TimeField } from "../ui/fields";
 import { useForm } from "../ui/form";
+import { CallList } from "./call-list";
 import { words } from "./words";
 
 /** Another date of the hall with this start. */
@@ -45,6 +46,7 @@ export function Postponement({ date }: { date: ShowingDate }): JSX.Element {
           <p>{words.askPostpone(nameStart(date), day(times.startTime, timeZone))}</p>
           {clash && <p class="danger">{words.hallTaken(clash.displayName)}</p>}
           {inside + exited > 0 && <p class="danger">{words.checkedInAlready(inside + exited)}</p>}
+          <CallList performance={name} />
         </>
       )}
       confirmLabel={words.postponeNow}

@@ -181,11 +181,14 @@ export const words = {
     "Sales end immediately. All sold seats will be refunded in full. This cannot be undone.",
     "판매가 즉시 종료되고, 판매된 좌석이 모두 전액 환불됩니다. 이 작업은 되돌릴 수 없습니다.",
   ),
-  reservationsEnd: (reservations: number): string =>
+  reservationsEnd: t("All telephone reservations end.", "전화 예약은 모두 종료됩니다."),
+  withoutAddress: (bookings: number): string =>
     t(
-      `Telephone reservations that end: ${count(reservations)}. Those without an e-mail address get no notice, so note their phone numbers at the box office first.`,
-      `전화 예약 ${count(reservations)}건이 종료됩니다. 이메일 주소가 없는 예약에는 안내가 가지 않으니, 먼저 매표소 화면에서 연락처를 확인하세요.`,
+      `Bookings without an e-mail address: ${count(bookings)}. These customers get no mail, so download their list now and call them.`,
+      `이메일 주소가 없는 예매가 ${count(bookings)}건 있습니다. 메일이 가지 않으니 지금 명단을 내려받아 전화로 안내하세요.`,
     ),
+  reservation: t("Telephone reservation", "전화 예약"),
+  downloadCalls: t("Download the list (CSV)", "명단 내려받기(CSV)"),
   cancelledAt: (time: string, who: string): string =>
     t(`Cancelled ${time}${who && ` by ${who}`}`, `${time} 공연 취소${who && ` (처리자: ${who})`}`),
   handBackCash: (sum: string): string => t(`hand back ${sum} in cash`, `현금 ${sum} 반환`),
