@@ -12,6 +12,23 @@ pub(super) async fn read_all<R: PagedRpc>(on: &Node, request: R) -> Result<Vec<R
     read_up_to(on, usize::MAX, request).await
 }
 
+/// Reads a list that may be too long to keep.
+pub(super) async fn visit_all<R: PagedRpc>(
+    on: &Node,
+    mut request: R,
+    mut visit: impl FnMut(R::Item),
+) -> Result<(), Failure> {
+    *request.page_size_mut() = PAGE_SIZE_MAX;
+    loop {
+        let (page, next) = R::split_page(on.call_patiently(request.clone()).await?);
+        page.into_iter().for_each(&mut visit);
+        if next.is_empty() {
+            return Ok(());
+        }
+        *request.page_token_mut() = next;
+    }
+}
+
 /// Reads the start of a list, and says on the error stream if the list is longer.
 pub(super) async fn read_first<R: PagedRpc>(
     on: &Node,
