@@ -7,14 +7,16 @@ use clap::Parser;
 use serde_json::json;
 
 use crate::reach::find_unreached_methods;
+use crate::recovery_paths::RECOVERY_PATHS;
 use crate::run::{RunOutcome, run_seed};
-use crate::search::{SearchTotals, run_in_child, search_seeds};
+use crate::search::{SearchTotals, SeedCounts, run_in_child, search_seeds};
+use crate::settings::FIRST_STRIPE_SEED;
 use crate::situations::Situation;
 
-/// A search of so many seeds must reach every rare situation.
-const LONG_RUN_SEEDS: u64 = 1_000;
-/// A search of so many seeds must reach every mutating method.
-const ALL_METHODS_SEEDS: u64 = 300;
+/// A search of so many seeds must reach every mutating method, recovery path and rare situation.
+const FULL_SEARCH_SEEDS: u64 = 300;
+/// So many of its seeds must reach each path and situation with other work in flight.
+const BUSY_SEEDS_MIN: u64 = 3;
 /// A failed search prints only the end of the history.
 const HISTORY_TAIL_LINES: usize = 60;
 
@@ -33,7 +35,7 @@ pub(crate) enum Cli {
         /// Starts no further seed after so many seconds
         #[arg(long, value_parser = clap::value_parser!(u64).range(1..))]
         seconds: Option<u64>,
-        /// Prints only the first failure, as JSON, and does not check for rare situations
+        /// Prints only the first failure, as JSON, and does not check what the seeds have reached
         #[arg(long)]
         json: bool,
     },
@@ -64,7 +66,7 @@ impl Cli {
             Self::Search { seeds, first, seconds, json } => {
                 let first = u64::from(first);
                 let totals = search_seeds(first..first + u64::from(seeds), seconds.map(Duration::from_secs))?;
-                if json { print_json(&totals) } else { print_search(&totals) }
+                if json { print_json(&totals) } else { print_search(&totals, first < FIRST_STRIPE_SEED) }
             }
             Self::Replay { seed } => {
                 let outcome = run_seed(seed, true)?;
@@ -117,7 +119,7 @@ fn print_json(totals: &SearchTotals) -> anyhow::Result<bool> {
     Ok(totals.failure.is_none())
 }
 
-fn print_search(totals: &SearchTotals) -> anyhow::Result<bool> {
+fn print_search(totals: &SearchTotals, has_toss: bool) -> anyhow::Result<bool> {
     if let Some(failure) = &totals.failure {
         let history = run_in_child(failure.seed, true)?.history;
         writeln!(stdout(), "The faults of seed {}:", failure.seed)?;
@@ -126,28 +128,29 @@ fn print_search(totals: &SearchTotals) -> anyhow::Result<bool> {
         print_lines(&history[history.len().saturating_sub(HISTORY_TAIL_LINES)..])?;
         return print_verdict(failure);
     }
-    let count_seeds =
-        |situation: &Situation| totals.situations.get(situation.describe()).copied().unwrap_or(0);
-    writeln!(stdout(), "  seeds  in which")?;
-    for situation in Situation::ALL {
-        writeln!(stdout(), "{:7}  {}", count_seeds(situation), situation.describe())?;
-    }
+    let paths = RECOVERY_PATHS.iter().filter(|path| has_toss || !path.needs_toss);
+    let situations = Situation::ALL.iter().filter(|situation| has_toss || !situation.needs_toss());
+    print_lines(&[
+        "Busy seeds had other work in flight: at least two clients waited for an answer.".to_owned()
+    ])?;
+    let mut scarce = print_counts(totals, "recovery path", paths.map(|path| path.description))?;
+    scarce.extend(print_counts(totals, "situation", situations.map(|situation| situation.describe()))?);
     let (passed, hours) = (totals.seeds_passed, totals.simulated.as_secs_f64() / 3_600.0);
     let speed = totals.simulated.div_duration_f64(totals.spent);
     writeln!(
         stdout(),
         "\n{passed} seeds passed: {hours:.1} simulated hours, {speed:.0} times faster than real time on each core."
     )?;
-    let has_gaps =
-        passed >= LONG_RUN_SEEDS && Situation::ALL.iter().any(|situation| count_seeds(situation) == 0);
-    if has_gaps {
-        writeln!(stdout(), "FAILED: no seed reached the situations with a 0 above, so they are not tested.")?;
+    if passed < FULL_SEARCH_SEEDS {
+        return Ok(true);
     }
-    let unreached = if passed >= ALL_METHODS_SEEDS {
-        find_unreached_methods(&totals.answered_methods)
-    } else {
-        Vec::new()
-    };
+    for description in &scarce {
+        writeln!(
+            stdout(),
+            "FAILED: fewer than {BUSY_SEEDS_MIN} busy seeds reached this: {description}. Aim a fault or a client at it."
+        )?;
+    }
+    let unreached = find_unreached_methods(&totals.answered_methods);
     if !unreached.is_empty() {
         let methods = unreached.join(", ");
         writeln!(
@@ -155,7 +158,23 @@ fn print_search(totals: &SearchTotals) -> anyhow::Result<bool> {
             "FAILED: no call of these methods succeeded: {methods}. Add a client's call, or a reason in reach.rs."
         )?;
     }
-    Ok(!has_gaps && unreached.is_empty())
+    Ok(scarce.is_empty() && unreached.is_empty())
+}
+
+/// Prints one table, and returns the descriptions that too few seeds have reached.
+fn print_counts(
+    totals: &SearchTotals,
+    heading: &str,
+    descriptions: impl Iterator<Item = &'static str>,
+) -> std::io::Result<Vec<&'static str>> {
+    let mut scarce = Vec::new();
+    writeln!(stdout(), "\n  seeds   busy  {heading}")?;
+    for description in descriptions {
+        let SeedCounts { all, busy } = totals.reached.get(description).copied().unwrap_or_default();
+        writeln!(stdout(), "{all:7}{busy:7}  {description}")?;
+        scarce.extend((busy < BUSY_SEEDS_MIN).then_some(description));
+    }
+    Ok(scarce)
 }
 
 /// Compares two runs with their histories, and a third without, as a search runs it.

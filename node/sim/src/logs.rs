@@ -1,20 +1,24 @@
-//! Puts the nodes' logs into the history, and collects their complaints and panics.
+//! Puts the nodes' logs into the history, and collects their complaints, recovery paths and panics.
 
 use std::fmt::Write as _;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use parking_lot::Mutex;
 use tracing::field::Field;
 use tracing::level_filters::LevelFilter;
 use tracing::{Event, Level, Subscriber};
+use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::{Context, Layer, SubscriberExt as _};
 
 use crate::conditions::OUTSIDE;
 use crate::process::name_node;
+use crate::recovery_paths::find_paths_in_log;
 use crate::world::World;
 
 /// The host that is being stepped.
 static RUNNING_HOST: AtomicUsize = AtomicUsize::new(OUTSIDE);
+/// By host. A process that has ended runs until the end of its step, and its tasks log errors that no real node would see.
+static HAS_ENDED: [AtomicBool; OUTSIDE + 1] = [const { AtomicBool::new(false) }; OUTSIDE + 1];
 static PANICS: Mutex<Vec<String>> = Mutex::new(Vec::new());
 static COMPLAINTS: Mutex<Vec<Complaint>> = Mutex::new(Vec::new());
 
@@ -30,6 +34,10 @@ struct HistoryLayer(World);
 
 pub(crate) fn set_running_host(host: usize) {
     RUNNING_HOST.store(host, Ordering::Relaxed);
+}
+
+pub(crate) fn set_ended(node: usize, has_ended: bool) {
+    HAS_ENDED[node].store(has_ended, Ordering::Relaxed);
 }
 
 pub(crate) fn is_node_running() -> bool {
@@ -56,14 +64,24 @@ impl<S: Subscriber> Layer<S> for HistoryLayer {
             let name = if field.name() == "message" { String::new() } else { format!("{field}=") };
             write!(line, " {name}{value:?}").expect("a string takes any text");
         });
-        self.0.note(name_running_host(), line);
+        let mut is_shown = level <= Level::INFO;
+        if !HAS_ENDED[RUNNING_HOST.load(Ordering::Relaxed)].load(Ordering::Relaxed) {
+            for path in find_paths_in_log(&line) {
+                self.0.count_at(path, self.0.elapsed_ms());
+                is_shown = true;
+            }
+        }
+        if is_shown {
+            self.0.note(name_running_host(), line);
+        }
     }
 }
 
-/// Sends all logs of this process to the history of `world`.
+/// Sends the logs of this process to the history of `world`. Of the debug lines, it keeps those that show a recovery path.
 pub(crate) fn record_logs(world: &World, keeps_history: bool) {
     let level = if keeps_history { LevelFilter::INFO } else { LevelFilter::WARN };
-    let subscriber = tracing_subscriber::registry().with(level).with(HistoryLayer(world.clone()));
+    let levels = Targets::new().with_default(level).with_target("earlybird", LevelFilter::DEBUG);
+    let subscriber = tracing_subscriber::registry().with(levels).with(HistoryLayer(world.clone()));
     tracing::subscriber::set_global_default(subscriber).expect("a process runs one seed");
 }
 

@@ -19,6 +19,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::host::fall_behind;
+use crate::logs::set_ended;
 use crate::situations::Situation;
 use crate::world::World;
 
@@ -51,6 +52,7 @@ impl Process {
             let _on_host = runtime.enter();
             Instant::now()
         };
+        set_ended(node, false);
         Self {
             node,
             runtime,
@@ -68,6 +70,7 @@ impl Process {
     /// Ends the process. Its tasks run until the end of the step, but the network and the store ignore them from now on.
     pub(crate) fn end(&self, cause: impl std::fmt::Display) {
         if !self.has_ended.swap(true, Ordering::Relaxed) {
+            set_ended(self.node, true);
             self.world.note(name_node(self.node), cause);
         }
     }

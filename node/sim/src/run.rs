@@ -34,8 +34,8 @@ static STEPPED_MS: AtomicU64 = AtomicU64::new(0);
 pub(crate) struct RunOutcome {
     pub seed: u64,
     pub violations: Vec<String>,
-    /// How often each rare situation occurred, by its description.
-    pub situations: BTreeMap<String, u64>,
+    /// The recovery paths and rare situations by their descriptions, each with whether other work was in flight.
+    pub reached: BTreeMap<String, bool>,
     /// The methods that have succeeded.
     pub answered_methods: BTreeSet<String>,
     /// Without leaps.
@@ -62,11 +62,7 @@ pub(crate) fn run_seed(seed: u64, keeps_history: bool) -> anyhow::Result<RunOutc
     Ok(RunOutcome {
         seed,
         violations: [logs::take_panics(), world.take_violations(), found].concat(),
-        situations: world
-            .situations()
-            .into_iter()
-            .map(|(situation, count)| (situation.describe().to_owned(), count))
-            .collect(),
+        reached: world.list_reached(),
         answered_methods: world.answered_methods().into_iter().map(str::to_owned).collect(),
         simulated_ms: STEPPED_MS.load(Ordering::Relaxed),
         moments: end.order,

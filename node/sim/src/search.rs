@@ -17,13 +17,21 @@ pub(crate) struct SearchTotals {
     pub seeds_passed: u64,
     /// The failure with the lowest seed.
     pub failure: Option<RunOutcome>,
-    /// The number of seeds that reached each situation.
-    pub situations: BTreeMap<String, u64>,
+    /// By the description of each recovery path and rare situation.
+    pub reached: BTreeMap<String, SeedCounts>,
     /// The methods that have succeeded in any seed.
     pub answered_methods: BTreeSet<String>,
     pub simulated: Duration,
     /// The real time of all runs added up, including the start of their processes.
     pub spent: Duration,
+}
+
+/// The seeds that reached something.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct SeedCounts {
+    pub all: u64,
+    /// With other work in flight.
+    pub busy: u64,
 }
 
 /// Runs one seed in a new process of this program.
@@ -78,8 +86,10 @@ impl SearchTotals {
     fn add(&mut self, outcome: RunOutcome, took: Duration) {
         self.simulated += Duration::from_millis(outcome.simulated_ms);
         self.spent += took;
-        for situation in outcome.situations.keys() {
-            *self.situations.entry(situation.clone()).or_default() += 1;
+        for (description, is_busy) in &outcome.reached {
+            let counts = self.reached.entry(description.clone()).or_default();
+            counts.all += 1;
+            counts.busy += u64::from(*is_busy);
         }
         self.answered_methods.extend(outcome.answered_methods.iter().cloned());
         if outcome.violations.is_empty() {

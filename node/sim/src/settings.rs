@@ -9,7 +9,7 @@ use crate::world::{LEASE, World};
 
 pub(crate) const NEWEST_FORMAT: u8 = earlybird_engine::Form::NEWEST.number();
 /// All seeds from this one on pay through Stripe, and up to a quarter of the others.
-const FIRST_STRIPE_SEED: u64 = 1_000_000;
+pub(crate) const FIRST_STRIPE_SEED: u64 = 1_000_000;
 const CLUSTER_KEY: &str = "the key of the cluster in the simulation";
 
 /// The choices that clients and checks must know too.

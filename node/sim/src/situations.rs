@@ -1,4 +1,4 @@
-//! Rare situations that the simulation exists to reach. A long run fails if it never reached one of them.
+//! Rare situations that the simulation exists to reach. A search fails if few seeds reach one.
 
 /// Declares the situations with their descriptions.
 macro_rules! situations {
@@ -69,4 +69,11 @@ situations! {
     // The checks.
     MemoryHoldLost: "a hold that was acknowledged from memory is lost",
     FailoverLosesChange: "a failover of the store loses an acknowledged change",
+}
+
+impl Situation {
+    /// Whether no run with Stripe can reach it.
+    pub(crate) fn needs_toss(self) -> bool {
+        self == Self::DepositReverted
+    }
 }

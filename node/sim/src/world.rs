@@ -8,11 +8,13 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use earlybird_core::runtime::transport::Transport;
+use earlybird_engine::Entry;
 use parking_lot::Mutex;
 use rand::SeedableRng as _;
 use rand::rngs::StdRng;
 
 use crate::situations::Situation;
+use crate::tally::Tally;
 
 pub(crate) const NODES_MAX: usize = 7;
 /// A run has one of these numbers of nodes.
@@ -82,7 +84,7 @@ struct Shared {
     store_lead_ms: AtomicI64,
     /// None unless the run is replayed, since formatting would slow down a long search.
     history: Option<Mutex<Vec<String>>>,
-    situations: Mutex<BTreeMap<Situation, u64>>,
+    tally: Mutex<Tally>,
     faults: Mutex<Vec<FaultSpan>>,
     dialer: OnceLock<Dialer>,
     violations: Mutex<Vec<String>>,
@@ -97,7 +99,7 @@ impl World {
             ms: AtomicU64::new(0),
             store_lead_ms: AtomicI64::new(0),
             history: keeps_history.then(Mutex::default),
-            situations: Mutex::default(),
+            tally: Mutex::default(),
             faults: Mutex::default(),
             dialer: OnceLock::new(),
             violations: Mutex::default(),
@@ -165,11 +167,27 @@ impl World {
     }
 
     pub(crate) fn count(&self, situation: Situation) {
-        *self.0.situations.lock().entry(situation).or_default() += 1;
+        self.count_at(situation.describe(), self.elapsed_ms());
     }
 
-    pub(crate) fn situations(&self) -> BTreeMap<Situation, u64> {
-        self.0.situations.lock().clone()
+    /// Counts a recovery path or a situation, by its description.
+    pub(crate) fn count_at(&self, description: &'static str, ms: u64) {
+        self.0.tally.lock().add_event(description, ms);
+    }
+
+    /// The same for a journal entry. After a step of the store's clock, its time can be wrong by that step.
+    pub(crate) fn count_entry(&self, description: &'static str, entry: &Entry) {
+        self.count_at(description, entry.at.0.saturating_sub(START_UNIX_MS.cast_unsigned()));
+    }
+
+    /// Records that a client has waited for an answer from `sent` until now.
+    pub(crate) fn count_attempt(&self, client: &str, sent: Moment) {
+        self.0.tally.lock().add_attempt(client, sent.ms..self.elapsed_ms());
+    }
+
+    /// See [`Tally::list_reached`].
+    pub(crate) fn list_reached(&self) -> BTreeMap<String, bool> {
+        self.0.tally.lock().list_reached()
     }
 
     /// Records a violation that a client sees by itself.

@@ -210,6 +210,7 @@ impl Cluster {
     /// Waits until the view tells who owns a bucket whose transfer got no answer. The bucket must stay sealed until then. The
     /// lease does not protect it: it may be renewed before the view is read.
     async fn wait_until_owner_known(&self, bucket: Bucket) {
+        tracing::debug!(%bucket, "the outcome of a handoff is unknown; reading the view");
         while !self.run_ended.is_cancelled() {
             // Makes the store cancel the transfer if it still runs, so that it cannot commit after the view was read.
             let ended = self.store.heads(&[]).await;

@@ -49,6 +49,7 @@ impl JobKind for CouponExpiryJob {
         let given_back = self.store.give_back_stale_coupons(reserved_before, self.chunk_rows).await?;
         let expired = self.store.expire_coupons(now, self.chunk_rows, &job.job.id.as_cause()).await?;
         let pruned = self.store.prune_jobs(before(JOBS_KEPT), self.chunk_rows).await?;
+        tracing::debug!(given_back, expired, "tidied coupons");
         let done = job.progress.done + given_back + expired;
         let progress = JobProgress { done, ..job.progress.clone() };
         let is_more = [given_back, expired, pruned].iter().any(|rows| *rows >= self.chunk_rows as u64);

@@ -86,6 +86,8 @@ impl Jobs {
                 return false;
             }
         };
+        let has_lapsed = lapsed.is_some_and(|row| row.job.id == held.job.id);
+        tracing::debug!(job = %held.job.id, has_lapsed, "took a job");
         let jobs = Arc::clone(self);
         self.running.spawn(async move {
             let _slot = slot;

@@ -46,6 +46,7 @@ impl Payments {
         let mut not_found_since = Instant::now();
         if asks_first && let Ok(ProviderAnswer::Definite(answer)) = self.ask_about_charge(&bill.charge).await
         {
+            tracing::debug!(order = %bill.order, "an earlier attempt has decided a charge");
             return Some(answer);
         }
         loop {
@@ -79,7 +80,10 @@ impl Payments {
             attempt.count_attempt(is_answered);
             // 3. The money may have been captured all the same: the payment's record tells. "Not found" declines the order
             //    only when the provider has answered both questions so for a minute, without a time-out in between.
-            let decline_reason = match (self.ask_about_charge(&bill.charge).await, declined) {
+            let found = self.ask_about_charge(&bill.charge).await;
+            let is_definite = matches!(found, Ok(ProviderAnswer::Definite(_)));
+            tracing::debug!(order = %bill.order, is_definite, "looked up a charge with an unknown outcome");
+            let decline_reason = match (found, declined) {
                 (Ok(ProviderAnswer::Definite(answer)), _) => return Some(answer),
                 (Ok(ProviderAnswer::Open), Some(reason)) => return Some(ChargeAnswer::Declined(reason)),
                 (Ok(ProviderAnswer::NotFound), Some(reason)) => Some(reason),

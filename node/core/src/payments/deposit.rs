@@ -209,6 +209,7 @@ impl Payments {
                 },
                 Err(_) => {}
             }
+            tracing::debug!(order = %bill.order, "cannot close a virtual account yet");
             self.pause_task(guard, &mut backoff).await?;
         }
     }

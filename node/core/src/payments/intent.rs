@@ -144,7 +144,9 @@ impl Payments {
         };
         let reason = run.decline_reason.get_or_insert(reason).clone();
         self.clock.machine().pass_failpoint("intent-cancelling");
-        Some(match self.watch_provider(gateway.cancel_intent(&intent.id)).await {
+        let cancelled = self.watch_provider(gateway.cancel_intent(&intent.id)).await;
+        tracing::debug!(order = %bill.order, ?cancelled, "tried to cancel an intent");
+        Some(match cancelled {
             Ok(()) => IntentStep::End(ChargeAnswer::Declined(reason)),
             Err(_) => IntentStep::Retry,
         })
@@ -168,6 +170,7 @@ impl Payments {
             }
             Err(_) => {}
         }
+        tracing::debug!(order = %bill.order, "the outcome of a confirmation is unknown");
         metrics::counter!("earlybird_payments_unknown_total").increment(1);
         IntentStep::Retry
     }
@@ -205,6 +208,7 @@ impl Payments {
                     if self.accounts.lacks_account(&bill.charge.route) || self.is_off() => {}
                 Err(GatewayError::Misconfigured(_)) => return Some(Err(KEY_REFUSED.to_owned())),
             }
+            tracing::debug!(order = %bill.order, attempt, "cannot create an intent yet");
             let now = self.clock.now();
             let has_time = |state: &State| {
                 Some(state.hold_time(now) < state.hold(state.order(bill.order)?.hold)?.deadline)

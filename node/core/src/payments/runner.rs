@@ -49,6 +49,7 @@ impl Payments {
     /// outcome already, to a database that has since lost it. It therefore runs once more, which does nothing if all is settled.
     pub(super) fn resume_task(self: &Arc<Self>, task: Task) {
         let runs_again = self.tasks.mark_to_run_again(&task);
+        tracing::debug!(?task, runs_again, "resuming an open settlement");
         let mut stage = self.start_task(task.clone(), true);
         if runs_again {
             let payments = Arc::clone(self);

@@ -76,6 +76,7 @@ impl Payments {
             ChargeAnswer::Captured(receipt) => {
                 let written =
                     self.write_to_journal(performance, Action::ConfirmPayment { order, receipt }).await;
+                tracing::debug!(%performance, %order, ?written, "a payment is captured");
                 matches!(written, JournalOutcome::Rejected(_))
             }
             ChargeAnswer::Declined(reason) => {
@@ -177,7 +178,8 @@ impl Payments {
             self.forget_account(performance, order, &account).await;
         }
         let is_done = matches!(action, Action::CompleteRefund { .. });
-        self.write_to_journal(performance, action).await;
+        let written = self.write_to_journal(performance, action).await;
+        tracing::debug!(%performance, %order, is_done, ?written, "a refund has ended");
         drop(hold_lock);
         // 5. Ask for a review if something was known to differ. It may do so still: somebody gave back more by hand. The review
         //    also frees all seats of a deposit that is gone.

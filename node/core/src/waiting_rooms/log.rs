@@ -67,6 +67,7 @@ impl RoomLog {
                     return Ok(());
                 }
                 Err(AppendError::Fenced { .. }) => {
+                    tracing::debug!(log = %self.id, "another node owns a waiting room now");
                     self.parts.directory.drop_buckets(&[(self.bucket, self.epoch)]);
                     return Err(WaitingRoomError::Unavailable(Unavailable::NotOwner));
                 }

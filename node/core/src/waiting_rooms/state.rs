@@ -422,7 +422,9 @@ impl RoomState {
                     self.lines.join(&performance, self.queue.number_of(arrival).compute(), arrival);
                 }
             }
-            Err(DateError::Unavailable | DateError::Unknown) => {}
+            Err(DateError::Unavailable | DateError::Unknown) => {
+                tracing::debug!(%performance, "admissions have no answer, and are sent again");
+            }
         }
     }
 

@@ -48,12 +48,12 @@ async fn check_record(crowd: &Crowd, store: &dyn Store, ballot: &v1::Ballot) -> 
     let buyers: BTreeMap<u64, String> =
         rows.into_iter().filter_map(|row| Some((row.receipt, row.buyer?.to_string()))).collect();
     check_applications(&crowd.told.lock().calls, ballot, &record, &buyers)?;
-    let mut latest = BTreeMap::new();
+    let (mut latest, mut second_wins) = (BTreeMap::new(), Vec::new());
     for (round, win) in record.rounds.iter().flat_map(|round| round.wins.iter().map(move |win| (round, win)))
     {
         if let Some(earlier) = latest.insert(win.receipt, win.option) {
             ensure!(round.cancelled.contains(&earlier), "receipt {} wins twice", win.receipt);
-            crowd.around.world.count(Situation::WinnerOfCancelledDateWins);
+            second_wins.extend(buyers.get(&win.receipt).map(|buyer| (win.option, buyer.as_str())));
         }
     }
     for (option, name) in (0..).zip(&ballot.performances) {
@@ -61,6 +61,10 @@ async fn check_record(crowd: &Crowd, store: &dyn Store, ballot: &v1::Ballot) -> 
         let entries =
             records.iter().map(|record| decode_entry(&record.body)).collect::<Result<Vec<_>, _>>()?;
         check_date(&entries, option, &record, &buyers).with_context(|| name.clone())?;
+        let is_second = |event: &Event| matches!(event, Event::Held { buyer, .. } if second_wins.contains(&(option, &*buyer.0)));
+        for entry in entries.iter().filter(|entry| entry.events.iter().any(is_second)) {
+            crowd.around.world.count_entry(Situation::WinnerOfCancelledDateWins.describe(), entry);
+        }
     }
     Ok(())
 }

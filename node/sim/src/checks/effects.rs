@@ -14,8 +14,9 @@ use crate::methods::Request;
 use crate::model::{SaleModel, parse_number, to_time, wire_span, wire_time};
 use crate::situations::Situation;
 use crate::told::{Attempt, Call};
+use crate::world::World;
 
-pub(super) fn check_effects<'a>(evidence: &Evidence<'a>, count: impl Fn(Situation)) -> Vec<String> {
+pub(super) fn check_effects<'a>(evidence: &Evidence<'a>, world: &World) -> Vec<String> {
     let mut violations = Vec::new();
     for &call in &evidence.calls {
         let entries = evidence.find_entries(call);
@@ -37,7 +38,7 @@ pub(super) fn check_effects<'a>(evidence: &Evidence<'a>, count: impl Fn(Situatio
         for attempt in call.attempts.iter().filter(|attempt| attempt.is_acknowledged()) {
             let Some(fault) = find_fault(evidence, call, attempt, entry) else { continue };
             match find_allowed_loss(evidence, call, attempt) {
-                Some(loss) => count(loss),
+                Some(loss) => world.count_at(loss.describe(), attempt.sent.ms),
                 None => violations.push(format!("{fault}: {}", describe_attempt(call, attempt))),
             }
         }

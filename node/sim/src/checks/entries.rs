@@ -21,14 +21,16 @@ use crate::model::rules::SeatWish;
 use crate::model::{
     Outside, SaleModel, drop_staying_seats, is_alias, parse_number, to_ms, to_numbers, to_time,
 };
+use crate::recovery_paths::find_paths_in_entry;
 use crate::situations::Situation;
 use crate::told::Call;
+use crate::world::World;
 
 /// I5.
 const EXPIRES_WITHIN_MS: u64 = 200;
 const UNPAID_DEPOSITS_MAX: usize = 3;
 
-pub(super) fn check_entries(evidence: &Evidence<'_>, count: impl Fn(Situation)) -> Vec<String> {
+pub(super) fn check_entries(evidence: &Evidence<'_>, world: &World) -> Vec<String> {
     let (journal, mut violations) = (evidence.journal, Vec::new());
     for (sequence, entry) in (1..).zip(journal.entries()) {
         let (at, call) = (entry.at.0, journal.find_call(&evidence.records.told, sequence));
@@ -42,10 +44,12 @@ pub(super) fn check_entries(evidence: &Evidence<'_>, count: impl Fn(Situation)) 
             at,
             earliest,
         };
+        find_paths_in_entry(entry).for_each(|path| world.count_entry(path, entry));
+        let count = |situation: Situation| world.count_entry(situation.describe(), entry);
         if let Event::RefundBegun { reason: RefundReason::Resale, amount_minor: 1.., .. } = entry.events[0] {
             count(Situation::PayoutQueued);
         }
-        entry.events.iter().filter_map(find_situation).for_each(&count);
+        entry.events.iter().filter_map(find_situation).for_each(count);
         if let Err(violation) = decision.check(sequence) {
             let cause = call.map(|call| format!(", by {}", describe_call(call))).unwrap_or_default();
             violations.push(format!(

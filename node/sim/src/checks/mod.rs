@@ -88,8 +88,8 @@ async fn run_checks(crowd: &Crowd, readers: Readers) -> anyhow::Result<Vec<Strin
     let evidences: Vec<_> =
         (0..records.journals.len()).map(|index| Evidence::new(&records, index, &allowances)).collect();
     for evidence in &evidences {
-        violations.extend(entries::check_entries(evidence, |situation| world.count(situation)));
-        violations.extend(effects::check_effects(evidence, |situation| world.count(situation)));
+        violations.extend(entries::check_entries(evidence, world));
+        violations.extend(effects::check_effects(evidence, world));
         violations.extend(hold_numbers::check_hold_numbers(evidence));
         violations.extend(order_numbers::check_order_numbers(evidence));
         violations.extend(refusals::check_refusals(evidence));

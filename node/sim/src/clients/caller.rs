@@ -234,7 +234,10 @@ impl Client {
         } else {
             TIMEOUT_MS
         };
-        self.attempt_within(index, sent, node, Duration::from_millis(self.dice.between(patience_ms))).await
+        let patience = Duration::from_millis(self.dice.between(patience_ms));
+        let outcome = self.attempt_within(index, sent, node, patience).await;
+        self.world().count_attempt(&self.name, sent);
+        outcome
     }
 
     pub(super) async fn attempt_within(

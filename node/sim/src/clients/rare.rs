@@ -1,9 +1,10 @@
-//! Counts the methods that have succeeded, and the rare situations that show in a client's answers.
+//! Counts the methods that have succeeded, and the recovery paths and rare situations that show in a client's answers.
 
 use earlybird_proto::v1::scan::Verdict;
 use earlybird_proto::{Reason, v1};
 
 use crate::methods::Request;
+use crate::recovery_paths::find_paths_in_answer;
 use crate::situations::Situation;
 use crate::told::{Attempt, Call, Outcome};
 use crate::world::World;
@@ -12,6 +13,9 @@ use crate::world::World;
 pub(super) fn count_situations(world: &World, call: &Call, attempt: &Attempt) {
     if attempt.is_replied() {
         world.count_answered(call.request.method());
+    }
+    if let Outcome::Unknown(failure) = &attempt.outcome {
+        find_paths_in_answer(failure.reason).for_each(|path| world.count_at(path, attempt.ended.ms));
     }
     let was_unknown = call.attempts.iter().any(|earlier| matches!(earlier.outcome, Outcome::Unknown(_)));
     let has_verdict = |verdict| {

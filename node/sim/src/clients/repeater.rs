@@ -112,6 +112,7 @@ impl Client {
             Ok::<_, tonic::Status>(())
         };
         timeout(BURST_TIMEOUT, exchange).await.ok();
+        self.world().count_attempt(&self.name, sent);
         open.into_iter().for_each(|(position, index)| {
             end(position, index, Outcome::Unknown(no_answer("the session is broken")))
         });

@@ -110,6 +110,7 @@ impl Router {
                 None => None,
             };
             // 4. Wait for a new view, or a moment for the same owner.
+            tracing::debug!(%bucket, may_be_executed, "a call waits for its owner");
             self.cluster.wait_for_owner_change(&mut views).await;
             if Instant::now() >= deadline {
                 // 5. Give up. If a node that did not reply may have executed the call, a later refusal by another node

@@ -157,6 +157,7 @@ impl Session {
             return false;
         }
         // 1. The command counts as not sent.
+        tracing::debug!("a command of a session waits for its new owner");
         let (index, kind) = (command.route, command.kind);
         command.span = Span::default();
         let had_gone = std::mem::replace(&mut command.stage, CommandStage::InQueue) != CommandStage::InQueue;

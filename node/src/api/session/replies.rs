@@ -124,7 +124,9 @@ impl Session {
         if self.may_be_executed(slot) && is_denial(&reply) {
             return self.send_result(slot, Err(Problem::owner_lost()));
         }
-        let Some(command) = self.free_slot(slot) else { return };
+        let Some(command) = self.free_slot(slot) else {
+            return tracing::debug!("the reply of another node comes after its time-out");
+        };
         self.ready.push_back(ClientReply::FromPeer { tag: command.tag, reply });
     }
 

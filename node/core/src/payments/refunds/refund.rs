@@ -172,6 +172,8 @@ impl Payments {
             let standing = found.map(|record| {
                 record.map_or(Standing::Open, |record| repayment.read_standing(&record, attempts.has_tried))
             });
+            let (refund, has_tried) = (repayment.refund, attempts.has_tried);
+            tracing::debug!(%refund, asks_first, has_tried, ?standing, "looked up a refund");
             match standing {
                 Ok(Standing::Done) => return Some(RefundAnswer::Done),
                 Ok(Standing::Reverted) => return Some(RefundAnswer::Reverted),

@@ -250,6 +250,7 @@ impl Directory {
             return Err(ActivateError::Unavailable(Unavailable::NotOwner));
         };
         if info.hold_ack_memory && self.is_leased_by_crash(info.bucket) {
+            tracing::debug!(performance = %id, "a performance waits for the lease of a crashed node");
             return Err(ActivateError::Unavailable(Unavailable::NotOwner));
         }
 

@@ -77,6 +77,7 @@ impl Directory {
         self.has_arrived.notify_waiters();
         if !is_news && self.epoch(bucket) != Some(epoch) {
             // This message is late: the bucket has moved on to another node.
+            tracing::debug!(%bucket, "a bucket has moved on before its handoff was reported");
             return;
         }
         self.activate_performances(sealed.performances).await;
@@ -168,6 +169,7 @@ impl Drop for BucketMove {
         }
         self.directory.moving.write().remove(&self.bucket);
         if stays {
+            tracing::debug!(bucket = %self.bucket, "a sealed bucket is opened again");
             // Performances that failed during the handoff could not be activated. Load them now.
             self.directory.load_buckets(BTreeSet::from([self.bucket]));
         }

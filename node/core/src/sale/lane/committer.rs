@@ -83,6 +83,7 @@ enum AppendOutcome {
 }
 
 /// How much of an append with an unknown outcome is in the store.
+#[derive(Debug)]
 enum WrittenPart {
     Everything,
     Nothing,
@@ -218,7 +219,10 @@ impl Committer {
         let lasts = last_entries(append);
         loop {
             match self.wait_and_time_out_replies(self.find_written(&lasts), batches).await {
-                Ok(written) => return written,
+                Ok(written) => {
+                    tracing::debug!(?written, "read the journals back");
+                    return written;
+                }
                 Err(error) => {
                     tracing::debug!(%error, "cannot read the journals back yet");
                     self.wait_and_time_out_replies(tokio::time::sleep(READ_BACK_PAUSE), batches).await;

@@ -78,6 +78,7 @@ impl DecidedCommand {
     fn answer_unavailable(&mut self, reason: Unavailable) {
         if let Some((reply_to, _)) = self.reply.take() {
             self.span.fail();
+            tracing::debug!(?reason, "a reply does not wait for its commit any longer");
             let reply: Reply = Err(Failure::Unavailable(reason));
             reply_to.send_reply(reply);
         }
