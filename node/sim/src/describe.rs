@@ -12,11 +12,14 @@ use crate::told::{Attempt, Call, Outcome};
 use crate::world::Moment;
 
 /// These fields have keys, salts or signatures in them, which differ between two processes with one seed.
-const UNSEEDED_FIELDS: [&str; 9] = [
+const UNSEEDED_FIELDS: [&str; 12] = [
     "accessCode",
     "accessCodes",
+    "browserProof",
+    "browserProofs",
     "code",
     "cursor",
+    "linkSecrets",
     "nextPageToken",
     "pageToken",
     "pairingLink",

@@ -1,40 +1,32 @@
-//! The mail server of a run. It keeps the facts of each letter, and now and then refuses one or loses its answer.
+//! The mail server of a run. It keeps each letter, and now and then turns one away or loses its answer.
 
+use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use earlybird_core::mail::{Letter, LetterSeat, Mailer, RenderedMail, SmtpAnswer, SmtpOutcome};
-use earlybird_proto::v1::mail_message::Kind;
+use earlybird_core::mail::{Letter, Mailer, RenderedMail, SmtpAnswer, SmtpOutcome};
 use earlybird_proto::v1::{MailPreview, TicketsPdf};
 use parking_lot::Mutex;
-use serde::{Deserialize, Serialize};
 
 use crate::dice::Dice;
+use crate::letter::SentLetter;
 use crate::settings::Profile;
 use crate::world::World;
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct SentLetter {
-    pub to: String,
-    kind: String,
-    pub performance: String,
-    /// Seats have their labels.
-    pub tickets: Vec<String>,
-    pub promises_tickets: bool,
-    pub seats: Vec<String>,
-    pub sent_at: u64,
-}
-
-impl SentLetter {
-    pub(crate) fn kind(&self) -> Kind {
-        Kind::from_str_name(&self.kind).unwrap_or_default()
-    }
-}
+/// The first letter to an address with this start is refused for good. Drills use it.
+pub(crate) const REFUSED_ONCE: &str = "refused-";
+/// Each deferral costs five seconds, and each throttling slows all mail down, so a run has few.
+const DELAYS_MAX: usize = 2;
 
 pub(crate) struct MailServer {
     world: World,
     dice: Dice,
     fault_share: f64,
+    is_calm: AtomicBool,
+    /// The ids of the letters that were deferred or throttled.
+    delayed: Mutex<BTreeSet<String>>,
+    refused_addresses: Mutex<BTreeSet<String>>,
     pub letters: Mutex<Vec<SentLetter>>,
 }
 
@@ -42,15 +34,37 @@ pub(crate) fn address_of(buyer: &str) -> String {
     format!("{buyer}@example.com")
 }
 
-fn label_seat(LetterSeat { zone, row, number, is_standing }: &LetterSeat) -> String {
-    if *is_standing { format!("{zone}, entry {number}") } else { format!("{zone}, row {row}, seat {number}") }
-}
-
 impl MailServer {
     pub(crate) fn new(world: &World) -> Self {
         let dice = Dice::new(world, "mail server");
         let fault_share = if Profile::of_world(world).has_faults { dice.pick(&[0.0, 0.1, 0.2]) } else { 0.0 };
-        Self { world: world.clone(), dice, fault_share, letters: Mutex::default() }
+        Self {
+            world: world.clone(),
+            dice,
+            fault_share,
+            is_calm: AtomicBool::new(false),
+            delayed: Mutex::default(),
+            refused_addresses: Mutex::default(),
+            letters: Mutex::default(),
+        }
+    }
+
+    /// Ends the random faults.
+    pub(crate) fn calm_down(&self) {
+        self.is_calm.store(true, Ordering::Relaxed);
+    }
+
+    fn draw_outcome(&self, letter: &SentLetter) -> SmtpOutcome {
+        let mut delayed = self.delayed.lock();
+        if letter.to.starts_with(REFUSED_ONCE) && self.refused_addresses.lock().insert(letter.to.clone()) {
+            SmtpOutcome::Refused
+        } else if self.is_calm.load(Ordering::Relaxed) || !self.dice.roll(self.fault_share) {
+            SmtpOutcome::Accepted
+        } else if self.dice.roll(0.2) && delayed.len() < DELAYS_MAX && delayed.insert(letter.id.clone()) {
+            self.dice.pick(&[SmtpOutcome::Deferred, SmtpOutcome::RecipientDeferred, SmtpOutcome::Throttled])
+        } else {
+            SmtpOutcome::Unreachable
+        }
     }
 }
 
@@ -60,8 +74,10 @@ impl Mailer for MailServer {
         Err("the simulation has no fonts".into())
     }
 
-    fn preview(&self, _: &Letter) -> Result<MailPreview, String> {
-        Err("the simulation has no templates".into())
+    /// Its text is the secret of the link, which must be masked.
+    fn preview(&self, letter: &Letter) -> Result<MailPreview, String> {
+        let text = letter.link.clone().unwrap_or_default().secret;
+        Ok(MailPreview { email: letter.email.clone(), text, ..MailPreview::default() })
     }
 
     fn write_calendar(&self, _: &Letter) -> Result<String, String> {
@@ -69,25 +85,16 @@ impl Mailer for MailServer {
     }
 
     fn render(&self, letter: &Letter) -> Result<RenderedMail, String> {
-        let facts = SentLetter {
-            to: letter.email.clone(),
-            kind: letter.kind.as_str_name().into(),
-            performance: letter.performance.clone().unwrap_or_default().id,
-            tickets: letter.tickets.iter().map(|ticket| label_seat(&ticket.line.seat)).collect(),
-            promises_tickets: letter.reveal_time.is_some(),
-            seats: letter.seats.iter().map(label_seat).collect(),
-            sent_at: self.world.store_unix_ms().cast_unsigned(),
-        };
+        let facts = SentLetter::new(letter, self.world.store_unix_ms().cast_unsigned());
         let bytes = serde_json::to_vec(&facts).map_err(|error| error.to_string())?;
         Ok(RenderedMail { from: String::new(), to: facts.to, bytes })
     }
 
     async fn send(&self, mail: &RenderedMail) -> SmtpAnswer {
         tokio::time::sleep(Duration::from_millis(self.dice.between(0..=60))).await;
-        let outcome =
-            if self.dice.roll(self.fault_share) { SmtpOutcome::Unreachable } else { SmtpOutcome::Accepted };
-        if outcome == SmtpOutcome::Accepted || self.dice.roll(0.3) {
-            let letter: SentLetter = serde_json::from_slice(&mail.bytes).expect("`render` has written it");
+        let letter: SentLetter = serde_json::from_slice(&mail.bytes).expect("`render` has written it");
+        let outcome = self.draw_outcome(&letter);
+        if outcome == SmtpOutcome::Accepted || outcome == SmtpOutcome::Unreachable && self.dice.roll(0.3) {
             self.world.note("mail", format_args!("{letter:?}"));
             self.letters.lock().push(letter);
         }

@@ -19,6 +19,7 @@ mod dice;
 mod entropy;
 mod faults;
 mod host;
+mod letter;
 mod logs;
 mod mail_server;
 mod methods;

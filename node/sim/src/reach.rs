@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use earlybird_proto::methods::METHODS;
 
 /// Each with the reason why no client calls it.
-const UNCALLED_METHODS: [(&str, &str); 24] = [
+const UNCALLED_METHODS: [(&str, &str); 8] = [
     (
         "Browsers/CreateBrowserSession",
         "it stores nothing, and its token is for the port for browsers, which is not simulated",
@@ -13,33 +13,13 @@ const UNCALLED_METHODS: [(&str, &str); 24] = [
     ("ApiKeys/CreateApiKey", OUTSIDE_THE_SALE),
     ("Catalog/UploadPicture", OUTSIDE_THE_SALE),
     ("ApiKeys/RevokeApiKey", OUTSIDE_THE_SALE),
-    ("Staff/InviteStaff", NEEDS_MAIL),
+    ("Staff/InviteStaff", NEEDS_TOKENS),
     ("Staff/RemoveStaff", OUTSIDE_THE_SALE),
-    ("Staff/BeginStaffSignIn", NEEDS_MAIL),
-    ("Staff/CompleteStaffSignIn", NEEDS_MAIL),
-    ("Contacts/RequestErasure", OUTSIDE_THE_SALE),
-    ("Contacts/DismissErasureRequest", OUTSIDE_THE_SALE),
-    ("Mail/ResendMail", NEEDS_MAIL),
-    ("Mail/ResendFailedMail", NEEDS_MAIL),
-    ("Mail/SendAnnouncement", NEEDS_MAIL),
-    ("Mail/SendTestMail", NEEDS_MAIL),
-    ("SignIn/BeginSignIn", NEEDS_MAIL),
-    ("SignIn/CompleteSignIn", NEEDS_MAIL),
-    ("SignIn/SignInWithIdentity", OUTSIDE_THE_SALE),
-    ("SignIn/EndSessions", OUTSIDE_THE_SALE),
-    ("SignIn/ChangeAddress", NEEDS_MAIL),
-    ("OrderContacts/SetOrderContact", OUTSIDE_THE_SALE),
-    ("OrderContacts/ClaimShare", "it only tells a shop whether to send a payment, and sends no command"),
-    ("OrderContacts/SeparateAccount", OUTSIDE_THE_SALE),
-    ("OrderContacts/SendOrderLink", NEEDS_MAIL),
-    (
-        "OrderContacts/CorrectOrderContact",
-        "it changes a sale only by the commands of ReissueTicket and CancelTransfer, which clients send",
-    ),
+    ("Staff/BeginStaffSignIn", NEEDS_TOKENS),
+    ("Staff/CompleteStaffSignIn", NEEDS_TOKENS),
 ];
 const OUTSIDE_THE_SALE: &str = "it writes one row that no decision about seats or money reads";
-const NEEDS_MAIL: &str =
-    "it changes neither seats nor money, and needs the texts of mail, which are not simulated";
+const NEEDS_TOKENS: &str = "it only leads to a token for staff, and the simulated callers have none";
 
 /// The mutating methods that have neither succeeded nor a reason.
 pub(crate) fn find_unreached_methods(answered: &BTreeSet<String>) -> Vec<&'static str> {

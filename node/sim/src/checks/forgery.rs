@@ -19,17 +19,22 @@ use crate::dice::Dice;
 use crate::model::last_segment;
 use crate::process::Process;
 
-const FORGERIES: usize = 32;
+const FORGERIES: usize = 44;
 /// For each kind of event, the changes that no correct journal has. `+` and `-` move a number by one or flip a flag.
-const FORGERIES_BY_KIND: [(&str, &[&str]); 25] = [
+const FORGERIES_BY_KIND: [(&str, &[&str]); 35] = [
     ("admitted", &[TWICE]),
     ("allotment_released", &[TWICE]),
     ("blocked", &[TWICE]),
     ("deposit_cancelled", &[TWICE]),
     ("expired", &[TWICE]),
     ("extended", &[TWICE]),
+    ("group_joined", &[TWICE]),
+    ("group_left", &[TWICE]),
+    ("group_offered", &[TWICE]),
     ("held", &[TWICE]),
     ("late_sold", &[TWICE]),
+    ("listed", &[TWICE]),
+    ("listing_ended", &[TWICE]),
     ("offered", &[TWICE, "+/draw/waiters", "-/draw/waiters"]),
     (
         "payment_begun",
@@ -50,6 +55,7 @@ const FORGERIES_BY_KIND: [(&str, &[&str]); 25] = [
     ("refund_failed", &[TWICE, "+/order", "+/refund"]),
     ("refunded", &[TWICE, "+/order", "+/refund"]),
     ("released", &[TWICE]),
+    ("resold", &[TWICE, DROPPED]),
     ("rest_ended", &[TWICE]),
     ("rested", &[TWICE, DROPPED, "+/seats/0"]),
     ("sale_paused", &[TWICE]),
@@ -57,6 +63,10 @@ const FORGERIES_BY_KIND: [(&str, &[&str]); 25] = [
     ("scanned", &[TWICE, "+/scan/has_passed", "+/scan/is_undone"]),
     ("seats_exchanged", &[TWICE, "+/order"]),
     ("ticket_reissued", &[TWICE, "+/order", "-/issued_at"]),
+    ("transfer_accepted", &[TWICE]),
+    ("transfer_cancelled", &[TWICE]),
+    ("transfer_offered", &[TWICE]),
+    ("transfer_returned", &[TWICE]),
     ("waitlist_joined", &[TWICE]),
     ("waitlist_left", &[TWICE]),
 ];

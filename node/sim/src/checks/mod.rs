@@ -22,6 +22,7 @@ mod forgery;
 mod hold_numbers;
 mod holders;
 mod journal;
+mod letters;
 mod lists;
 mod money;
 mod offers;
@@ -105,6 +106,7 @@ async fn run_checks(crowd: &Crowd, readers: Readers) -> anyhow::Result<Vec<Strin
     violations.extend(coupons::check_coupons(&records, &allowances));
     violations.extend(codes::check_codes(&records, &allowances));
     violations.extend(feed::check_feeds(&records));
+    violations.extend(letters::check_letters(&records, &allowances));
     violations.extend(erasure::check_erasures(&records));
     violations.extend(audit::read_reports(&audits, &records, &allowances));
     if !records.outside.erased.is_empty() && !crowd.sale.may_lose_commits {

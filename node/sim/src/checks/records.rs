@@ -9,7 +9,7 @@ use provider_sim::Line;
 
 use super::journal::SaleJournal;
 use crate::clients::Crowd;
-use crate::mail_server::SentLetter;
+use crate::letter::SentLetter;
 use crate::methods::Request;
 use crate::model::{Outside, SaleModel, last_segment};
 use crate::receiver::Arrival;

@@ -2,10 +2,13 @@
 //!
 //! No other client and no fault interferes, so each answer can be required exactly. Their sizes and choices follow the seed.
 
+mod accounts;
 mod books;
+mod contacts;
 mod crowd;
 mod drafts;
 mod jobs;
+mod mail;
 mod placement;
 mod room;
 mod shows;
@@ -37,7 +40,7 @@ const PRICE_MINOR: i64 = 9_000;
 type Drill = for<'c> fn(&'c Client) -> BoxFuture<'c, Result<()>>;
 
 /// Each with the share of runs that have it. Placement is last, because it moves everything.
-const DRILLS: [(&str, Drill, f64); 9] = [
+const DRILLS: [(&str, Drill, f64); 12] = [
     ("books", |client| client.drill_books().boxed(), 0.25),
     ("room", |client| client.drill_room().boxed(), 0.15),
     ("shows", |client| client.drill_shows().boxed(), 0.1),
@@ -46,6 +49,9 @@ const DRILLS: [(&str, Drill, f64); 9] = [
     ("upkeep", |client| client.drill_upkeep().boxed(), 0.12),
     ("crowd", |client| client.drill_crowd().boxed(), 0.04),
     ("drafts", |client| client.drill_drafts().boxed(), 0.08),
+    ("accounts", |client| client.drill_accounts().boxed(), 0.12),
+    ("contacts", |client| client.drill_contacts().boxed(), 0.12),
+    ("mail", |client| client.drill_mail().boxed(), 0.12),
     ("placement", |client| client.drill_placement().boxed(), 0.08),
 ];
 
@@ -53,6 +59,7 @@ impl Crowd {
     /// Returns the first violation.
     pub(crate) async fn run_drills(&self) -> Option<String> {
         let dice = Dice::new(&self.around.world, "drills");
+        self.around.mail_server.calm_down();
         let is_exact = self.sale.has_newest_format() && !self.sale.may_lose_commits;
         for (name, drill, _) in DRILLS.into_iter().filter(|(.., share)| is_exact && dice.roll(*share)) {
             if let Err(violation) = drill(&self.hire("driller", 0)).await {
