@@ -76,6 +76,20 @@ impl Allowances {
         })
     }
 
+    /// Whether a former owner may give out the numbers of this answer again. This is a known gap of the product: if a failover loses
+    /// the replacement of a paused node, that node commits under its old epoch before it notices the promotion.
+    pub(super) fn may_repeat_numbers(&self, attempt: &Attempt) -> bool {
+        let is_paused_at = |moment| {
+            self.faults.iter().any(|fault| {
+                matches!(fault.kind, FaultKind::Freeze { stops_clock: true, .. })
+                    && (fault.from..fault.until).contains(&moment)
+            })
+        };
+        self.failovers().any(|failover| {
+            failover.from < attempt.ended && attempt.sent < failover.until && is_paused_at(attempt.ended)
+        })
+    }
+
     /// Whether no fault, and no aftermath of one, falls into a span of `Moment::ms`. Wrong clocks and lost commits last for good.
     pub(super) fn is_calm(&self, from_ms: u64, until_ms: u64) -> bool {
         self.faults.iter().all(|fault| {

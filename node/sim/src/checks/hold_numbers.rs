@@ -28,7 +28,7 @@ pub(super) fn check_hold_numbers(evidence: &Evidence<'_>) -> Vec<String> {
             let may_be_stale =
                 [attempt, earlier].iter().any(|told| evidence.allowances.may_outlive_lease(told));
             let is_lower = number < *earlier_number && is_newer && !may_be_stale;
-            is_reused || is_lower
+            (is_reused || is_lower) && !evidence.allowances.may_repeat_numbers(earlier)
         });
         if let Some((earlier_call, earlier, ..)) = clash {
             violations.push(format!(

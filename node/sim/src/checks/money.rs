@@ -66,6 +66,19 @@ pub(super) fn check_money(records: &Records<'_>, allowances: &Allowances) -> Vec
     lost_refunds.extend(
         orders.filter(|order| order.wire.refunds.iter().any(is_ended)).map(|order| &*order.wire.payment_key),
     );
+    // A lost purchase of a listed seat takes the payout to its seller with it.
+    for call in records
+        .told
+        .calls
+        .iter()
+        .filter(|call| allowances.failovers().any(|fault| call.first_sent < fault.until))
+    {
+        if let (Request::ListForResale(sent), Some(index)) = (&*call.request, call.performance) {
+            let order = records.journals[index].last_state().orders.get(&parse_number(&sent.name));
+            lost_refunds
+                .extend(order.filter(|_| call.may_be_executed()).map(|order| &*order.wire.payment_key));
+        }
+    }
     for call in records.told.calls.iter().filter(|call| may_be_lost(call, allowances)) {
         let state = call.performance.map(|index| records.journals[index].last_state());
         match &*call.request {
