@@ -65,13 +65,13 @@ pub(crate) fn loses_webhooks(world: &World) -> bool {
 /// The buyer may pay into the virtual account. The bank may then take the money back, or fail the transfer of a refund.
 async fn transfer(around: Arc<Surroundings>, dice: Arc<Dice>, key: PaymentKey) {
     let provider = around.provider.inner();
-    sleep(Duration::from_millis(dice.between(0..=2_000))).await;
+    sleep(Duration::from_millis(dice.between(0..=1_200))).await;
     if dice.roll(0.3) || provider.deposit(&key).is_err() {
         return;
     }
     around.world.note("bank", format_args!("pays into {key}"));
-    sleep(Duration::from_millis(dice.between(500..=3_000))).await;
-    if dice.roll(0.2) && provider.revert(&key).is_ok() {
+    sleep(Duration::from_millis(dice.between(300..=2_000))).await;
+    if dice.roll(0.55) && provider.revert(&key).is_ok() {
         around.world.note("bank", format_args!("takes the deposit of {key} back"));
         around.world.count(Situation::DepositReverted);
     } else if provider

@@ -21,6 +21,8 @@ pub(crate) struct Conditions {
     pub slow_commits: u32,
     /// The store loses the answer to the next successful call of this name.
     pub doomed_call: Option<&'static str>,
+    /// The store loses each call of these names, or its answer.
+    pub failing_calls: Vec<&'static str>,
     /// Makes the store slow for calls other than the routine ones.
     pub slow_calls: u32,
     /// Makes the store lose such calls and their answers.

@@ -17,22 +17,25 @@ use crate::sale::Sale;
 use crate::situations::Situation;
 use crate::world::{FaultKind, NODES_MAX};
 
-/// Injects the faults of a round, and returns at its end. Every link then works, and every node runs that is not lost.
+/// Injects the planned faults of a round, and returns at its end.
 pub(crate) async fn inject_faults(around: &Surroundings, sale: &Sale, round: &Round) {
     let injected = round.faults.iter().map(async |planned| {
         sleep(planned.start).await;
         let performance = &sale.performances[planned.performance % sale.performances.len()].name;
         let owner = if planned.strikes_owner { find_owner(around, performance).await } else { None };
-        let (fault, length) = (planned.draw_fault(performance, owner, &around.world), planned.length);
-        around.world.note("FAULT", format_args!("{fault:?} for {length:?}"));
-        let from = around.world.now();
-        if let Some(kind) = inject(around, &fault, length).await {
-            around.world.record_fault(kind, from);
-        }
-        around.world.note("fault", format_args!("{fault:?} ends"));
+        strike(around, &planned.draw_fault(performance, owner, &around.world), planned.length).await;
     });
     tokio::join!(futures::future::join_all(injected), sleep(round.length));
-    around.world.note("fault", "all faults have ended");
+}
+
+/// Injects one fault, and records it for the checks.
+pub(crate) async fn strike(around: &Surroundings, fault: &Fault, length: Duration) {
+    around.world.note("FAULT", format_args!("{fault:?} for {length:?}"));
+    let from = around.world.now();
+    if let Some(kind) = inject(around, fault, length).await {
+        around.world.record_fault(kind, from);
+    }
+    around.world.note("fault", format_args!("{fault:?} ends"));
 }
 
 /// Lets time pass at once for all hosts, as if they had been suspended.
@@ -55,7 +58,7 @@ pub(crate) async fn upgrade(around: &Surroundings) {
     }
 }
 
-async fn find_owner(around: &Surroundings, performance: &str) -> Option<usize> {
+pub(crate) async fn find_owner(around: &Surroundings, performance: &str) -> Option<usize> {
     let bucket = bucket_of(performance.rsplit('/').next()?);
     let view = around.database.connect_directly().view().await.ok()?;
     let owner = view.owners.iter().find(|owner| owner.bucket.number() == bucket)?;
@@ -172,6 +175,18 @@ async fn inject(around: &Surroundings, fault: &Fault, length: Duration) -> Optio
             sleep(length).await;
             around.provider.set_silent(false);
             Some(FaultKind::ProviderSilence)
+        }
+        Fault::LateAnswers => {
+            around.provider.delay_answers(length);
+            sleep(length).await;
+            Some(FaultKind::ProviderSilence)
+        }
+        Fault::FailingCall { call } => {
+            around.conditions.lock().failing_calls.push(call);
+            sleep(length).await;
+            let calls = &mut around.conditions.lock().failing_calls;
+            calls.remove(calls.iter().position(|failing| *failing == call)?);
+            Some(if call == "append" { FaultKind::StoreOutage } else { FaultKind::SlowCalls })
         }
         Fault::SlowCalls => {
             raise(around, length, |all| vec![&mut all.slow_calls]).await;

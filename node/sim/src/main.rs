@@ -5,10 +5,12 @@
 //!                             ├─ supervisors, each with a host that runs node.rs ──store_link.rs──► the store in memory
 //!                             │                                        ▲ network.rs
 //!                             ├─ one host with set_up/, clients/, provider.rs, bank.rs and receiver.rs
-//!                             ├─ faults.rs, which follows plan.rs and sets conditions.rs
+//!                             ├─ faults.rs, which follows plan.rs and aims.rs, and sets conditions.rs
 //!                             └─ checks/, which compare the clients' record with model/, and then run clients/drills/
 //! ```
 
+mod aimed_faults;
+mod aims;
 mod bank;
 mod checks;
 mod cli;
@@ -43,6 +45,7 @@ mod stripe;
 mod supervisor;
 mod tally;
 mod told;
+mod traps;
 mod watchdog;
 mod wire;
 mod world;

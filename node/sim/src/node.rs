@@ -101,7 +101,7 @@ async fn start_node(
     let provider = around.network.connect_outside(
         Arc::clone(process),
         around.outside.clone(),
-        around.provider.transport(),
+        around.provider.transport(process.node),
     );
     let gateway =
         open_gateway(&config.payments, move |_: &ProviderPool| Ok(provider.clone()), store.clone()).await?;

@@ -108,6 +108,12 @@ pub(crate) enum Fault {
     Loss {
         node: usize,
     },
+    /// The provider's answers wait until the fault ends.
+    LateAnswers,
+    /// Every call of this name to the store has an unknown outcome.
+    FailingCall {
+        call: &'static str,
+    },
     ReceiverDown,
     FalseWitness {
         node: usize,
@@ -216,7 +222,7 @@ pub(crate) fn draw_rounds(world: &World) -> Vec<Round> {
     let mut kinds: Vec<Kind> = (0..rng.random_range(2..=7)).map(|_| pick(rng, &KINDS)).collect();
     // Before format 9, no call commits without changing a seat. The checks need one to find the end of a lost history.
     if rng.random_bool(FAILOVER_SHARE) && Profile::of_world(world).format == NEWEST_FORMAT {
-        kinds.push(Kind::StoreFailover);
+        kinds.extend([Kind::StoreFailover; 2]);
     }
     let (count, has_faults) = (pick(rng, &[1, 1, 1, 2, 2, 3]), Profile::of_world(world).has_faults);
     let draw_round = |_| {
@@ -265,8 +271,10 @@ fn draw_companion(rng: &mut StdRng, fault: &PlannedFault) -> Option<PlannedFault
     let like_fault = PlannedFault { has_hasty_buyers: false, seed: rng.random(), ..fault.clone() };
     match fault.kind {
         // The failover then loses a change of owner.
-        Kind::StoreFailover => {
-            rng.random_bool(0.4).then_some(PlannedFault { kind: Kind::Move, ..like_fault })
+        Kind::StoreFailover if rng.random_bool(0.35) => Some(PlannedFault { kind: Kind::Move, ..like_fault }),
+        // It then loses orders whose settlements still run.
+        Kind::StoreFailover if rng.random_bool(0.7) => {
+            Some(PlannedFault { kind: Kind::ProviderSilence, ..like_fault })
         }
         Kind::Crash | Kind::Freeze | Kind::Move | Kind::Drain if rng.random_bool(0.3) => {
             let start = fault.start.saturating_sub(SLOW_COMMITS_LEAD);

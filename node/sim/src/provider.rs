@@ -1,7 +1,7 @@
 //! The payment provider of a run: toss-sim or stripe-sim in this process, with faults that follow from the seed.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use earlybird_core::runtime::transport::{Transport, TransportError};
@@ -18,6 +18,7 @@ use toss_sim::{Behaviour, InProcessSimulator, Shares};
 use crate::settings::Profile;
 use crate::situations::Situation;
 use crate::stripe::StripeSide;
+use crate::traps::Trigger;
 use crate::world::World;
 
 /// The shares of calls that each kind of fault may hit. Some runs lack a kind, so that it cannot hide the others.
@@ -33,6 +34,8 @@ pub(crate) struct Provider {
     /// If it is set, `toss` gets no calls.
     stripe: Option<StripeSide>,
     is_silent: Arc<AtomicBool>,
+    /// No answer leaves before this `Moment::ms`.
+    answers_from_ms: Arc<AtomicU64>,
     /// An answer is outdated by so much when it leaves the provider.
     answer_delay: Duration,
 }
@@ -60,7 +63,14 @@ impl Provider {
         let find_error = draw_share();
         let answer_delay = Duration::from_millis(if rng.random_bool(0.4) { 100 } else { 0 });
         let stripe = Profile::of_world(world).has_stripe.then(|| StripeSide::start(world));
-        let provider = Self { world: world.clone(), toss, stripe, is_silent: Arc::default(), answer_delay };
+        let provider = Self {
+            world: world.clone(),
+            toss,
+            stripe,
+            is_silent: Arc::default(),
+            answers_from_ms: Arc::default(),
+            answer_delay,
+        };
         let mut rules = world.rng("provider rules");
         provider.behave(Behaviour {
             partial_refunds_end_cancelled: rules.random_bool(0.3),
@@ -75,15 +85,19 @@ impl Provider {
         provider
     }
 
-    /// The provider's API. Its calls must be polled on the buyers' runtime.
-    pub(crate) fn transport(&self) -> Transport {
+    /// The provider's API for one node. Its calls must be polled on the buyers' runtime.
+    pub(crate) fn transport(&self, node: usize) -> Transport {
         let provider = self.clone();
-        Transport::new(tower::service_fn(move |request| provider.clone().answer(request)))
+        Transport::new(tower::service_fn(move |request| provider.clone().answer(node, request)))
     }
 
     /// While it is silent, the provider captures and refunds, but its answers are lost for good.
     pub(crate) fn set_silent(&self, is_silent: bool) {
         self.is_silent.store(is_silent, Ordering::Relaxed);
+    }
+
+    pub(crate) fn delay_answers(&self, span: Duration) {
+        self.answers_from_ms.fetch_max(self.world.elapsed_ms() + span.as_millis() as u64, Ordering::Relaxed);
     }
 
     /// Ends all faults and declines. Calls that are under way keep theirs.
@@ -139,7 +153,7 @@ impl Provider {
         self.toss.provider().behave(behaviour).expect("the shares and latencies are in range");
     }
 
-    async fn answer(self, request: Request<Body>) -> Result<Response<Body>, TransportError> {
+    async fn answer(self, node: usize, request: Request<Body>) -> Result<Response<Body>, TransportError> {
         let (method, uri) = (request.method().clone(), request.uri().clone());
         let key = request.headers().get("idempotency-key").cloned();
         let key = key.as_ref().and_then(|key| key.to_str().ok()).unwrap_or("-");
@@ -162,18 +176,25 @@ impl Provider {
         {
             self.world.report(format!("rate: the nodes exceed the provider's limit with {method} {path}"));
         }
+        let refund_path = if self.stripe.is_some() { "/refunds" } else { "/cancel" };
+        let moves_money = [
+            ("/confirm", Trigger::Captured, Situation::CaptureLostAnswer),
+            (refund_path, Trigger::Refunded, Situation::RefundLostAnswer),
+        ]
+        .into_iter()
+        .find(|(end, ..)| {
+            method == http::Method::POST && response.status().is_success() && path.ends_with(end)
+        });
+        if let Some((_, trigger, _)) = moves_money {
+            self.world.traps().pass(trigger, node).await;
+        }
         if self.is_silent.load(Ordering::Relaxed) {
             note("the answer is lost");
-            if response.status().is_success() && path.ends_with("/confirm") {
-                self.world.count(Situation::CaptureLostAnswer);
-            } else if response.status().is_success()
-                && path.ends_with(if self.stripe.is_some() { "/refunds" } else { "/cancel" })
-            {
-                self.world.count(Situation::RefundLostAnswer);
-            }
+            moves_money.inspect(|(.., situation)| self.world.count(*situation));
             return std::future::pending().await;
         }
-        tokio::time::sleep(self.answer_delay).await;
+        let late_ms = self.answers_from_ms.load(Ordering::Relaxed).saturating_sub(self.world.elapsed_ms());
+        tokio::time::sleep(self.answer_delay.max(Duration::from_millis(late_ms))).await;
         Ok(response.map(Body::new))
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, mpsc};
+use std::time::Duration;
 
 use earlybird_persistence::MemoryDatabase;
 use earlybird_persistence::UnixMillis;
@@ -10,6 +11,7 @@ use rand::Rng as _;
 use rand::seq::SliceRandom as _;
 use serde::{Deserialize, Serialize};
 
+use crate::aimed_faults::inject_aimed_faults;
 use crate::bank::run_bank;
 use crate::clients::Crowd;
 use crate::conditions::{OUTSIDE, SharedConditions};
@@ -20,12 +22,15 @@ use crate::node::Surroundings;
 use crate::plan::draw_rounds;
 use crate::provider::Provider;
 use crate::receiver::Receiver;
+use crate::settings::COUPON_RESERVED_MS;
 use crate::supervisor::Supervisor;
-use crate::world::World;
+use crate::world::{DAY_MS, World};
 use crate::{checks, entropy, faults, logs, set_up, watchdog};
 
 /// Every wait of the clients and the checks is bounded, so a run that gets this far is stuck. Leaps do not count.
 const STEPPED_MS_MAX: u64 = 400_000;
+/// How often a node looks for declined orders to evict.
+const OLD_ORDERS_EVERY_MS: u64 = 60_000;
 const STACK_BYTES: usize = 64 << 20;
 
 static STEPPED_MS: AtomicU64 = AtomicU64::new(0);
@@ -138,7 +143,11 @@ async fn play_and_check(around: Arc<Surroundings>) -> Vec<String> {
             faults::upgrade(&around).await;
         }
         let faults_and_recovery = async {
-            faults::inject_faults(&around, &crowd.sale, round).await;
+            tokio::join!(
+                faults::inject_faults(&around, &crowd.sale, round),
+                inject_aimed_faults(&crowd, round)
+            );
+            world.note("fault", "all faults have ended");
             if number + 1 == rounds.len() {
                 around.provider.calm_down();
             }
@@ -146,10 +155,30 @@ async fn play_and_check(around: Arc<Surroundings>) -> Vec<String> {
         };
         violations.extend(tokio::join!(crowd.play(round), faults_and_recovery).1);
         if round.leap_ms > 0 {
-            faults::leap(&around, round.leap_ms).await;
-            violations.extend(checks::check_recovery(&crowd).await);
+            violations.extend(leap_and_check(&crowd, round.leap_ms).await);
         }
     }
     violations.extend(checks::check_run(&crowd, readers).await);
+    violations
+}
+
+/// Lets time pass at once. Buyers then meet the work that has become due.
+async fn leap_and_check(crowd: &Crowd, ms: u64) -> Vec<String> {
+    let world = &crowd.around.world;
+    faults::leap(&crowd.around, ms).await;
+    let next_look_ms = world.elapsed_ms() + OLD_ORDERS_EVERY_MS;
+    // The jobs of a longer leap take longer to start.
+    let rushes = async {
+        for _ in 0..if ms > COUPON_RESERVED_MS { 3 } else { 1 } {
+            crowd.rush().await;
+        }
+    };
+    let mut violations = tokio::join!(rushes, checks::check_recovery(crowd)).1;
+    // The look for old orders that a leap makes due finds no valid lease. A second leap ends shortly before the next look.
+    if let Some(left_ms) = next_look_ms.checked_sub(world.elapsed_ms() + 600).filter(|_| ms > DAY_MS) {
+        faults::leap(&crowd.around, left_ms).await;
+        tokio::time::sleep(Duration::from_millis(400)).await;
+        violations.extend(tokio::join!(crowd.rush(), checks::check_recovery(crowd)).1);
+    }
     violations
 }

@@ -10,6 +10,8 @@ use crate::world::{LEASE, World};
 pub(crate) const NEWEST_FORMAT: u8 = earlybird_engine::Form::NEWEST.number();
 /// All seeds from this one on pay through Stripe, and up to a quarter of the others.
 pub(crate) const FIRST_STRIPE_SEED: u64 = 1_000_000;
+/// The nodes' `coupons.reserved_for_max`.
+pub(crate) const COUPON_RESERVED_MS: u64 = 15 * 60_000;
 const CLUSTER_KEY: &str = "the key of the cluster in the simulation";
 
 /// The choices that clients and checks must know too.
@@ -91,7 +93,7 @@ pub(crate) fn draw_config(world: &World, node: usize, is_upgraded: bool) -> anyh
         ("payments.toss.read_timeout", dice.text(&["500ms", "2s"])),
         ("coupons.claims_waiting_max", queue(&["1", "2"], "16384")),
         ("coupons.expiry_every", dice.text(&["5s", "10m"])),
-        ("coupons.reserved_for_max", "15m".to_owned()),
+        ("coupons.reserved_for_max", format!("{COUPON_RESERVED_MS}ms")),
         ("jobs.lease", "3s".to_owned()),
         ("jobs.running_max", dice.text(&["1", "2"])),
         ("jobs.chunk_rows", dice.text(&["1", "3", "2000"])),

@@ -74,6 +74,6 @@ situations! {
 impl Situation {
     /// Whether no run with Stripe can reach it.
     pub(crate) fn needs_toss(self) -> bool {
-        self == Self::DepositReverted
+        matches!(self, Self::DepositReverted | Self::PayoutQueued)
     }
 }

@@ -16,6 +16,7 @@ use crate::conditions::SharedConditions;
 use crate::host::fall_behind;
 use crate::process::{Process, name_node};
 use crate::situations::Situation;
+use crate::traps::Trigger;
 use crate::world::World;
 
 /// The share of requests, and of answers, that a lossy link loses.
@@ -84,6 +85,10 @@ impl FaultyLink {
         self.conditions.lock().nodes[self.process.node].store_down > 0
     }
 
+    fn is_failing(&self, call: &StoreCall) -> bool {
+        self.conditions.lock().failing_calls.contains(&call.name)
+    }
+
     fn draw_loss(&self, call: &StoreCall) -> bool {
         let conditions = self.conditions.lock();
         let is_flaky = conditions.flaky_calls > 0 && !ROUTINE_CALLS.contains(&call.name);
@@ -138,6 +143,8 @@ impl StoreLink for FaultyLink {
 
     async fn send(&self, call: &StoreCall) -> Delivery {
         self.process.stop_if_ended().await;
+        self.world.traps().pass(Trigger::Sent(call.name), self.process.node).await;
+        self.process.stop_if_ended().await;
         if call.name == "append" && self.conditions.lock().slow_commits > 0 {
             let ms = self.rng.lock().random_range(SLOW_COMMIT_MS);
             sleep(Duration::from_millis(ms)).await;
@@ -146,6 +153,11 @@ impl StoreLink for FaultyLink {
         self.travel().await;
         if self.is_down() {
             return Delivery::Refused;
+        }
+        // A failing commit never lands, so that its entry is late. Half of the other failing calls lose only their answer.
+        if self.is_failing(call) && (call.name == "append" || self.rng.lock().random_bool(0.5)) {
+            self.note(call, "does not arrive");
+            return Delivery::Lost;
         }
         if !self.draw_loss(call) {
             return Delivery::Now;
@@ -174,12 +186,15 @@ impl StoreLink for FaultyLink {
         if is_rare_write && std::mem::take(&mut self.conditions.lock().crashes_after_write) {
             self.process.end(format_args!("CRASHES after the commit of {}", call.name));
         }
+        if !is_refused && !self.process.has_ended() {
+            self.world.traps().pass(Trigger::Executed(call.name), self.process.node).await;
+        }
         self.dawdle(call).await;
         self.travel().await;
         // A refused call has changed nothing. Each handoff begins with such a transfer, to prepare the connection.
         let is_doomed =
             !is_refused && self.conditions.lock().doomed_call.take_if(|name| *name == call.name).is_some();
-        if !is_doomed && !self.is_down() && !self.draw_loss(call) {
+        if !is_doomed && !self.is_down() && !self.is_failing(call) && !self.draw_loss(call) {
             return true;
         }
         self.note(call, "loses its answer");

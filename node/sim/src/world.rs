@@ -15,6 +15,7 @@ use rand::rngs::StdRng;
 
 use crate::situations::Situation;
 use crate::tally::Tally;
+use crate::traps::Traps;
 
 pub(crate) const NODES_MAX: usize = 7;
 /// A run has one of these numbers of nodes.
@@ -58,9 +59,9 @@ pub(crate) enum FaultKind {
     ClockDrift { node: usize, parts_per_million: i64 },
     /// An operator moves a performance, or stops a node in order.
     Move,
-    /// Calls to the store other than commits and renewals are slow.
+    /// Calls to the store other than commits and renewals are slow, or fail.
     SlowCalls,
-    /// The provider acts, but its answers are lost.
+    /// The provider acts, but its answers are late or lost.
     ProviderSilence,
 }
 
@@ -85,6 +86,7 @@ struct Shared {
     /// None unless the run is replayed, since formatting would slow down a long search.
     history: Option<Mutex<Vec<String>>>,
     tally: Mutex<Tally>,
+    traps: Traps,
     faults: Mutex<Vec<FaultSpan>>,
     dialer: OnceLock<Dialer>,
     violations: Mutex<Vec<String>>,
@@ -100,6 +102,7 @@ impl World {
             store_lead_ms: AtomicI64::new(0),
             history: keeps_history.then(Mutex::default),
             tally: Mutex::default(),
+            traps: Traps::default(),
             faults: Mutex::default(),
             dialer: OnceLock::new(),
             violations: Mutex::default(),
@@ -164,6 +167,10 @@ impl World {
 
     pub(crate) fn take_history(&self) -> Vec<String> {
         self.0.history.as_ref().map(|history| std::mem::take(&mut *history.lock())).unwrap_or_default()
+    }
+
+    pub(crate) fn traps(&self) -> &Traps {
+        &self.0.traps
     }
 
     pub(crate) fn count(&self, situation: Situation) {

@@ -13,7 +13,7 @@ pub(super) const TOKENS: [(&str, u32); 21] = [
     ("sim.action.", 14),
     ("sim.redirect.", 4),
     ("sim.completes-1900.", 4),
-    ("sim.completes-at-cancel.", 4),
+    ("sim.completes-at-cancel.", 7),
     ("sim.action.cancel-error-done.", 2),
     ("sim.action.cancel-silent.", 2),
     ("sim.processing-900.", 3),
@@ -50,6 +50,8 @@ impl Client {
             None,
             None,
         ]);
+        // With this token, the provider completes the action when the node cancels it.
+        let end = end.filter(|_| !order.payment_key.contains("completes-at-cancel"));
         if let Some(end) = end {
             self.world().note(&self.name, format_args!("ends the action of {}: {end:?}", order.name));
             stripe.change(|account| account.end_action(&order.payment_intent, end));

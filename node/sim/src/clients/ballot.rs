@@ -114,6 +114,14 @@ impl Client {
         let holds =
             self.obtain(v1::ListHoldsRequest { parent: date, buyer_id: buyer_id.clone() }).await?.holds;
         let v1::Hold { name: hold, amount_minor, .. } = holds.into_iter().next().ok_or(Gone)?;
+        // The winners of a date that is cancelled now take part in the next round.
+        if hold.starts_with(&ballot.performances[0]) && self.dice.has_habit("cancelled dates", 0.45) {
+            let name = ballot.performances[0].clone();
+            return self
+                .insist(message!(CancelPerformanceRequest { name, reason: "ill".into() }))
+                .await
+                .map(drop);
+        }
         let channel = v1::SalesChannel::BoxOfficeCard.into();
         self.insist(message!(SellHoldRequest {
             hold,

@@ -222,7 +222,7 @@ impl Client {
         Ok(None)
     }
 
-    async fn release(&self, hold: &v1::Hold) -> Step {
+    pub(super) async fn release(&self, hold: &v1::Hold) -> Step {
         self.insist(v1::ReleaseHoldRequest {
             name: hold.name.clone(),
             buyer_id: self.name.clone(),

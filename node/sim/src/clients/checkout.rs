@@ -17,7 +17,7 @@ const CARDS: [(&str, u32); 14] = [
     ("sim.delay-300.", 10),
     ("sim.delay-300.cancel-done-FAILED_INTERNAL_SYSTEM_PROCESSING.", 10),
     ("sim.silent-done.", 5),
-    ("sim.virtual-account.", 14),
+    ("sim.virtual-account.", 20),
     ("sim.REJECT_CARD_PAYMENT.", 6),
     ("sim.done-REJECT_CARD_PAYMENT.", 3),
     ("sim.late-600-REJECT_CARD_PAYMENT.", 5),

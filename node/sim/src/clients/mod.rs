@@ -20,6 +20,7 @@ mod queue;
 mod rare;
 mod readers;
 mod repeater;
+mod scenes;
 mod trader;
 mod usher;
 
@@ -49,18 +50,21 @@ use crate::told::Told;
 const LAST_ARRIVAL_LEAD: Duration = Duration::from_secs(1);
 const HASTY_GAP_MS_MAX: u64 = 400;
 const TRADERS: usize = 3;
+const RUSH_LENGTH: Duration = Duration::from_millis(300);
+const RUSH_BUYERS_AT_ONCE: usize = 3;
 
 /// One piece of work of a member of staff.
 type Chore = for<'c> fn(&'c Client) -> BoxFuture<'c, Step>;
 
 /// Each role with the share of runs that have it, and its mean pause in milliseconds.
-const STAFF: [(&str, Chore, f64, u64); 7] = [
+const STAFF: [(&str, Chore, f64, u64); 8] = [
     ("clerk", |client| client.serve_counter().boxed(), 0.6, 500),
     ("organiser", |client| client.manage_sale().boxed(), 0.6, 900),
     ("promoter", |client| client.promote().boxed(), 0.6, 700),
     ("usher", |client| client.keep_door().boxed(), 0.45, 300),
     ("operator", |client| client.operate().boxed(), 0.4, 900),
     ("curator", |client| client.curate().boxed(), 0.3, 1_000),
+    ("dealer", |client| client.play_scene().boxed(), 0.45, 700),
     ("repeater", |client| client.repeat_any().boxed(), 0.7, 300),
 ];
 
@@ -116,6 +120,19 @@ impl Crowd {
             });
         }
         tasks.join_all().await;
+    }
+
+    /// A few hasty buyers call on the first performance without a break, so that whatever happens now meets their calls.
+    pub(crate) async fn rush(&self) {
+        let end = Instant::now() + RUSH_LENGTH;
+        let one_after_another = async |_| {
+            while Instant::now() < end {
+                let mut buyer = self.hire("hasty", 0);
+                (buyer.end, buyer.is_hasty) = (end, true);
+                tokio::join!(buyer.shop_in_haste(), sleep(RUSH_LENGTH / 10)).0.ok();
+            }
+        };
+        futures::future::join_all((0..RUSH_BUYERS_AT_ONCE).map(one_after_another)).await;
     }
 
     fn send_traders(&self, end: Instant, tasks: &mut JoinSet<()>) {

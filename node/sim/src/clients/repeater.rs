@@ -84,7 +84,12 @@ impl Client {
         }
         let write = |(tag, index): (u64, &usize)| v1::SessionRequest {
             tag,
-            timeout_ms: 0,
+            // The owner's reply to a command with such a time-out comes while the session waits for the others.
+            timeout_ms: if self.dice.has_habit("short time-outs", 0.15) {
+                1 + self.dice.below(15)
+            } else {
+                0
+            },
             command: to_command(&self.told.lock().calls[*index].request),
         };
         let commands = (0..).zip(&calls).map(write).collect();
