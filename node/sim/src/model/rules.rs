@@ -317,24 +317,24 @@ impl<'m> Judge<'m> {
         }
         let candidates =
             if wish.seats.is_none() { model.list_candidates(wish, self.now) } else { Vec::new() };
+        // In an allotment, a companion seat is one of the other seats, also if it cannot be had alone.
+        let has_companions = || {
+            let is_companion = |seat: &v1::Seat| {
+                seat.companion_of.is_some() && model.allotment_of(seat.seat) == wish.allotment
+            };
+            !wish.allotment.is_empty() && model.hall.seats.iter().any(is_companion)
+        };
         match wish.seats {
             Some(seats) => self.check_available(seats, |seat| model.allotment_of(seat) == wish.allotment),
             None if candidates.len() < wish.count as usize => {
                 let has_places = candidates.iter().any(|seat| model.hall.seat(*seat).wheelchair);
                 let objection = self.object(Reason::NotEnoughSeats);
-                if !has_places || wish.allotment.is_empty() {
+                if wish.allotment.is_empty() || !has_places && !has_companions() {
                     objection.with("free", candidates.len());
                 }
             }
-            None => {
-                // A companion seat is one of the other seats, also if it cannot be had alone.
-                let is_companion = |seat: &v1::Seat| {
-                    seat.companion_of.is_some() && model.allotment_of(seat.seat) == wish.allotment
-                };
-                if !wish.allotment.is_empty() && model.hall.seats.iter().any(is_companion) {
-                    self.allow(Reason::NotEnoughSeats);
-                }
-            }
+            None if has_companions() => self.allow(Reason::NotEnoughSeats),
+            None => {}
         }
         if wish.is_gift {
             self.check_unlisted(wish.seats.unwrap_or_default());
