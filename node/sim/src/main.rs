@@ -5,10 +5,12 @@
 //!                             ├─ supervisors, each with a host that runs node.rs ──store_link.rs──► the store in memory
 //!                             │                                        ▲ network.rs
 //!                             ├─ one host with set_up/, clients/, provider.rs, bank.rs and receiver.rs
-//!                             ├─ faults.rs, which follows plan.rs and sets conditions.rs
+//!                             ├─ faults.rs, which follows plan.rs and aims.rs, and sets conditions.rs
 //!                             └─ checks/, which compare the clients' record with model/, and then run clients/drills/
 //! ```
 
+mod aimed_faults;
+mod aims;
 mod bank;
 mod checks;
 mod cli;
@@ -19,6 +21,7 @@ mod dice;
 mod entropy;
 mod faults;
 mod host;
+mod letter;
 mod logs;
 mod mail_server;
 mod methods;
@@ -30,6 +33,7 @@ mod process;
 mod provider;
 mod reach;
 mod receiver;
+mod recovery_paths;
 mod run;
 mod sale;
 mod search;
@@ -39,7 +43,9 @@ mod situations;
 mod store_link;
 mod stripe;
 mod supervisor;
+mod tally;
 mod told;
+mod traps;
 mod watchdog;
 mod wire;
 mod world;

@@ -8,11 +8,14 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use earlybird_core::runtime::transport::Transport;
+use earlybird_engine::Entry;
 use parking_lot::Mutex;
 use rand::SeedableRng as _;
 use rand::rngs::StdRng;
 
 use crate::situations::Situation;
+use crate::tally::Tally;
+use crate::traps::Traps;
 
 pub(crate) const NODES_MAX: usize = 7;
 /// A run has one of these numbers of nodes.
@@ -56,9 +59,9 @@ pub(crate) enum FaultKind {
     ClockDrift { node: usize, parts_per_million: i64 },
     /// An operator moves a performance, or stops a node in order.
     Move,
-    /// Calls to the store other than commits and renewals are slow.
+    /// Calls to the store other than commits and renewals are slow, or fail.
     SlowCalls,
-    /// The provider acts, but its answers are lost.
+    /// The provider acts, but its answers are late or lost.
     ProviderSilence,
 }
 
@@ -82,7 +85,8 @@ struct Shared {
     store_lead_ms: AtomicI64,
     /// None unless the run is replayed, since formatting would slow down a long search.
     history: Option<Mutex<Vec<String>>>,
-    situations: Mutex<BTreeMap<Situation, u64>>,
+    tally: Mutex<Tally>,
+    traps: Traps,
     faults: Mutex<Vec<FaultSpan>>,
     dialer: OnceLock<Dialer>,
     violations: Mutex<Vec<String>>,
@@ -97,7 +101,8 @@ impl World {
             ms: AtomicU64::new(0),
             store_lead_ms: AtomicI64::new(0),
             history: keeps_history.then(Mutex::default),
-            situations: Mutex::default(),
+            tally: Mutex::default(),
+            traps: Traps::default(),
             faults: Mutex::default(),
             dialer: OnceLock::new(),
             violations: Mutex::default(),
@@ -164,12 +169,32 @@ impl World {
         self.0.history.as_ref().map(|history| std::mem::take(&mut *history.lock())).unwrap_or_default()
     }
 
-    pub(crate) fn count(&self, situation: Situation) {
-        *self.0.situations.lock().entry(situation).or_default() += 1;
+    pub(crate) fn traps(&self) -> &Traps {
+        &self.0.traps
     }
 
-    pub(crate) fn situations(&self) -> BTreeMap<Situation, u64> {
-        self.0.situations.lock().clone()
+    pub(crate) fn count(&self, situation: Situation) {
+        self.count_at(situation.describe(), self.elapsed_ms());
+    }
+
+    /// Counts a recovery path or a situation, by its description.
+    pub(crate) fn count_at(&self, description: &'static str, ms: u64) {
+        self.0.tally.lock().add_event(description, ms);
+    }
+
+    /// The same for a journal entry. After a step of the store's clock, its time can be wrong by that step.
+    pub(crate) fn count_entry(&self, description: &'static str, entry: &Entry) {
+        self.count_at(description, entry.at.0.saturating_sub(START_UNIX_MS.cast_unsigned()));
+    }
+
+    /// Records that a client has waited for an answer from `sent` until now.
+    pub(crate) fn count_attempt(&self, client: &str, sent: Moment) {
+        self.0.tally.lock().add_attempt(client, sent.ms..self.elapsed_ms());
+    }
+
+    /// See [`Tally::list_reached`].
+    pub(crate) fn list_reached(&self) -> BTreeMap<String, bool> {
+        self.0.tally.lock().list_reached()
     }
 
     /// Records a violation that a client sees by itself.

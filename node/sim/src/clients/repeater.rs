@@ -84,7 +84,12 @@ impl Client {
         }
         let write = |(tag, index): (u64, &usize)| v1::SessionRequest {
             tag,
-            timeout_ms: 0,
+            // The owner's reply to a command with such a time-out comes while the session waits for the others.
+            timeout_ms: if self.dice.has_habit("short time-outs", 0.15) {
+                1 + self.dice.below(15)
+            } else {
+                0
+            },
             command: to_command(&self.told.lock().calls[*index].request),
         };
         let commands = (0..).zip(&calls).map(write).collect();
@@ -112,6 +117,7 @@ impl Client {
             Ok::<_, tonic::Status>(())
         };
         timeout(BURST_TIMEOUT, exchange).await.ok();
+        self.world().count_attempt(&self.name, sent);
         open.into_iter().for_each(|(position, index)| {
             end(position, index, Outcome::Unknown(no_answer("the session is broken")))
         });
