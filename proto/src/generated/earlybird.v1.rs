@@ -2350,7 +2350,7 @@ pub mod order {
         ProviderUnavailable = 7,
         /// The seller's keys, account or request are at fault, so another card will not help.
         SetUp = 8,
-        /// The provider has an earlier payment for this hold, whose order a restore has lost.
+        /// The provider has an earlier payment for this hold, for example one whose order a restore has lost.
         AlreadyPaid = 9,
     }
     impl DeclineCause {
@@ -3430,7 +3430,7 @@ pub mod orders_client {
         /// price and any time.
         ///
         /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION` (`EXCHANGE_NOT_ALLOWED`, metadata
-        /// `cause`; `ORDER_STATE`: the order is not paid, or a refund is under way; `OLDER_NODES`); those of `HoldSeats` for the new seats.
+        /// `cause`; `ORDER_STATE`: the order is not paid, or an old seat is being refunded; `OLDER_NODES`); those of `HoldSeats` for the new seats.
         pub async fn exchange_seats(
             &mut self,
             request: impl tonic::IntoRequest<super::ExchangeSeatsRequest>,
@@ -4796,10 +4796,12 @@ pub mod admin_client {
             crate::unary_client::decode_reply(reply.await)
         }
         /// Moves a performance to another date. Tickets stay valid, their holders get a mail, and orders from before the call are refunded in full
-        /// until `full_refund_close_time`. These times move by the same span as the start:
+        /// until `full_refund_close_time`. The times that `relative_times` names move with the start, and so do these. Days count as calendar days
+        /// in the venue's time zone:
         ///
         /// - the close of the last sale phase, and changes between general phases from one day before the former start on;
         /// - the release of each allotment that is still to come, and `companion_release_time`;
+        /// - an allotment's opening within a day before the former start, if it is after that of the first phase;
         /// - the close of refunds.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`, `INVALID_PERFORMANCE`); `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION`
@@ -5469,8 +5471,9 @@ pub struct Campaign {
     /// The most that a share takes off, in minor units; 0 for no maximum.
     #[prost(int64, tag = "6")]
     pub discount_max_minor: i64,
-    /// What the seats that the coupon is good for have to cost together, in minor units; 0 for no minimum. It counts when the order is paid:
-    /// who gives some of the seats back keeps the discount of the others, even if these cost less.
+    /// What the seats that the coupon is good for have to cost together, in minor units; 0 for no minimum. It counts when the order is paid.
+    /// After a partial refund the other seats keep their discount, but `RefundPolicy.remaining_seats_must_qualify` refuses a buyer's refund that
+    /// leaves less than this minimum.
     #[prost(int64, tag = "7")]
     pub spend_min_minor: i64,
     /// First moment at which its coupons may be used; not set for any time.

@@ -988,7 +988,7 @@ pub mod orders_server {
         /// price and any time.
         ///
         /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION` (`EXCHANGE_NOT_ALLOWED`, metadata
-        /// `cause`; `ORDER_STATE`: the order is not paid, or a refund is under way; `OLDER_NODES`); those of `HoldSeats` for the new seats.
+        /// `cause`; `ORDER_STATE`: the order is not paid, or an old seat is being refunded; `OLDER_NODES`); those of `HoldSeats` for the new seats.
         fn exchange_seats(
             &self,
             request: tonic::Request<crate::v1::ExchangeSeatsRequest>,
@@ -1603,10 +1603,12 @@ pub mod admin_server {
             request: tonic::Request<crate::v1::UpdatePerformanceRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Performance>, tonic::Status>> + Send;
         /// Moves a performance to another date. Tickets stay valid, their holders get a mail, and orders from before the call are refunded in full
-        /// until `full_refund_close_time`. These times move by the same span as the start:
+        /// until `full_refund_close_time`. The times that `relative_times` names move with the start, and so do these. Days count as calendar days
+        /// in the venue's time zone:
         ///
         /// - the close of the last sale phase, and changes between general phases from one day before the former start on;
         /// - the release of each allotment that is still to come, and `companion_release_time`;
+        /// - an allotment's opening within a day before the former start, if it is after that of the first phase;
         /// - the close of refunds.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`, `INVALID_PERFORMANCE`); `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION`
