@@ -73,8 +73,8 @@ export const words = {
       `${name}의 개인정보를 삭제할까요? 이름, 주소, 메일, 회원 정보, 예매 대기가 삭제되고 좌석과 금액은 보고서에 남습니다. 되돌릴 수 없습니다.`,
     ),
   eraseNote: t(
-    "A ticket for a date to come, a hold or an open refund stops the erasure halfway: the other dates are erased, and the contact stays.",
-    "예정된 회차의 티켓, 선점, 미완료 환불이 있으면 나머지 회차만 삭제되고 연락처는 남습니다.",
+    "A ticket for a date to come or an open refund prevents the erasure. A hold stops it halfway: the other dates are erased, and the contact stays.",
+    "예정된 회차의 티켓이나 미완료 환불이 있으면 삭제할 수 없습니다. 선점이 있으면 나머지 회차만 삭제되고 연락처는 남습니다.",
   ),
   blockedByDates: (dates: string): string =>
     t(
