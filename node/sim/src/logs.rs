@@ -1,7 +1,7 @@
 //! Puts the nodes' logs into the history, and collects their complaints, recovery paths and panics.
 
 use std::fmt::Write as _;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use parking_lot::Mutex;
 use tracing::field::Field;
@@ -11,14 +11,12 @@ use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::{Context, Layer, SubscriberExt as _};
 
 use crate::conditions::OUTSIDE;
-use crate::process::name_node;
+use crate::process::{has_host_ended, name_node};
 use crate::recovery_paths::find_paths_in_log;
 use crate::world::World;
 
 /// The host that is being stepped.
 static RUNNING_HOST: AtomicUsize = AtomicUsize::new(OUTSIDE);
-/// By host. A process that has ended runs until the end of its step, and its tasks log errors that no real node would see.
-static HAS_ENDED: [AtomicBool; OUTSIDE + 1] = [const { AtomicBool::new(false) }; OUTSIDE + 1];
 static PANICS: Mutex<Vec<String>> = Mutex::new(Vec::new());
 static COMPLAINTS: Mutex<Vec<Complaint>> = Mutex::new(Vec::new());
 
@@ -34,10 +32,6 @@ struct HistoryLayer(World);
 
 pub(crate) fn set_running_host(host: usize) {
     RUNNING_HOST.store(host, Ordering::Relaxed);
-}
-
-pub(crate) fn set_ended(node: usize, has_ended: bool) {
-    HAS_ENDED[node].store(has_ended, Ordering::Relaxed);
 }
 
 pub(crate) fn is_node_running() -> bool {
@@ -65,7 +59,8 @@ impl<S: Subscriber> Layer<S> for HistoryLayer {
             write!(line, " {name}{value:?}").expect("a string takes any text");
         });
         let mut is_shown = level <= Level::INFO;
-        if !HAS_ENDED[RUNNING_HOST.load(Ordering::Relaxed)].load(Ordering::Relaxed) {
+        // A process that has ended runs until the end of its step, and its tasks log errors that no real node would see.
+        if !has_host_ended(RUNNING_HOST.load(Ordering::Relaxed)) {
             for path in find_paths_in_log(&line) {
                 self.0.count_at(path, self.0.elapsed_ms());
                 is_shown = true;

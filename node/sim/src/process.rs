@@ -19,12 +19,14 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::host::fall_behind;
-use crate::logs::set_ended;
 use crate::situations::Situation;
-use crate::world::World;
+use crate::world::{NODES_MAX, World};
 
 /// Work that a real node gives to another thread starts up to this much later.
 const THREAD_DELAY_MS_MAX: u64 = 20;
+
+/// Whether the last process of each node has ended. The logs read it, and cannot reach a `Process`.
+static HAS_ENDED: [AtomicBool; NODES_MAX] = [const { AtomicBool::new(false) }; NODES_MAX];
 
 pub(crate) struct Process {
     pub node: usize,
@@ -44,6 +46,14 @@ pub(crate) struct Process {
 
 pub(crate) fn name_node(node: usize) -> String {
     format!("node-{node}")
+}
+
+pub(crate) fn has_host_ended(host: usize) -> bool {
+    HAS_ENDED.get(host).is_some_and(|has_ended| has_ended.load(Ordering::Relaxed))
+}
+
+fn set_ended(node: usize, has_ended: bool) {
+    HAS_ENDED[node].store(has_ended, Ordering::Relaxed);
 }
 
 impl Process {
