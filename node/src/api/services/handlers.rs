@@ -14,7 +14,7 @@ use crate::api::auth::Caller;
 
 include!("../../../../proto/src/generated/handlers.rs");
 
-/// What a handler may take: the message, or the whole request if it needs the deadline or an extension.
+/// A handler takes the message, or the whole request if it needs the deadline or an extension.
 trait FromRequest<T> {
     fn from_request(request: Request<T>) -> Self;
 }

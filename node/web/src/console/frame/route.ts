@@ -1,4 +1,4 @@
-// What the frame knows of a page, and the address of the open page.
+// The description of a page for the frame, and the address of the open page.
 
 import type { ComponentType } from "preact";
 import { useHashLocation } from "wouter-preact/use-hash-location";
