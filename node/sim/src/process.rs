@@ -25,8 +25,8 @@ use crate::world::{NODES_MAX, World};
 /// Work that a real node gives to another thread starts up to this much later.
 const THREAD_DELAY_MS_MAX: u64 = 20;
 
-/// Whether the last process of each node has ended. The logs read it, and cannot reach a `Process`.
-static HAS_ENDED: [AtomicBool; NODES_MAX] = [const { AtomicBool::new(false) }; NODES_MAX];
+/// Whether the last process of each node, and of the outside host, has ended. The logs read it, and cannot reach a `Process`.
+static HAS_ENDED: [AtomicBool; NODES_MAX + 1] = [const { AtomicBool::new(false) }; NODES_MAX + 1];
 
 pub(crate) struct Process {
     pub node: usize,
@@ -49,7 +49,7 @@ pub(crate) fn name_node(node: usize) -> String {
 }
 
 pub(crate) fn has_host_ended(host: usize) -> bool {
-    HAS_ENDED.get(host).is_some_and(|has_ended| has_ended.load(Ordering::Relaxed))
+    HAS_ENDED[host].load(Ordering::Relaxed)
 }
 
 fn set_ended(node: usize, has_ended: bool) {
