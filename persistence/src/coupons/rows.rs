@@ -101,7 +101,7 @@ pub(crate) fn hexadecimal(RequestId(bytes): RequestId) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// What is told of each wish, now that what was granted is written.
+/// The outcome of each wish. `ids` holds the coupons that were inserted.
 pub(crate) fn outcomes(
     batch: &IssueBatch,
     returns_on_refund: bool,
@@ -118,7 +118,7 @@ pub(crate) fn outcomes(
             },
             Verdict::Issue => {
                 let key = (wish.member.as_str().to_owned(), wish.occasion.to_string());
-                // What was left out met its request id under another campaign, in a transaction at the same time.
+                // The insert skips a coupon whose request id a concurrent transaction has used for another campaign.
                 ids.get(&key).map_or(IssueOutcome::RequestIdReused, |id| {
                     IssueOutcome::Issued(Box::new(issued(batch, returns_on_refund, wish, *id)))
                 })

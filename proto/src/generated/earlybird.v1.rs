@@ -5471,7 +5471,7 @@ pub struct Campaign {
     /// The most that a share takes off, in minor units; 0 for no maximum.
     #[prost(int64, tag = "6")]
     pub discount_max_minor: i64,
-    /// What the seats that the coupon is good for have to cost together, in minor units; 0 for no minimum. It counts when the order is paid.
+    /// The minimum total price of the seats that the coupon applies to, in minor units; 0 for no minimum. The node checks it at payment.
     /// After a partial refund the other seats keep their discount, but `RefundPolicy.remaining_seats_must_qualify` refuses a buyer's refund that
     /// leaves less than this minimum.
     #[prost(int64, tag = "7")]

@@ -118,7 +118,7 @@ impl Api {
             if let Some((message, _)) = messages.recv().await {
                 return Some((message, Some((messages, task))));
             }
-            // Who was not told all must not take this for the end.
+            // A client must not take an incomplete stream for a complete one.
             let message = "the change reader stopped before all changes were sent";
             task.await.err().map(|_| (Err(Problem::new(Reason::Internal, message).into()), None))
         });
@@ -130,7 +130,7 @@ impl Api {
         caller: &Caller,
         request: v1::ListHistoryRequest,
     ) -> Result<v1::ListHistoryResponse, Problem> {
-        // What names no performance is refused by its form.
+        // A parent that names no performance fails the parsing below.
         caller.may_see(names::performance_in(&request.parent).unwrap_or_default())?;
         let v1::ListHistoryRequest { parent, seat, buyer_id, page_size, page_token } = request;
         let of = format!("{parent} {seat:?} {buyer_id}");
