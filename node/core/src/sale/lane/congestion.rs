@@ -39,13 +39,21 @@ impl Lane {
 
     /// Whether a new hold would wait too long behind the lane and so many commands of its inbox.
     pub(crate) fn is_overloaded(&self, undecided: usize) -> bool {
-        self.exceeds(self.count_commits(self.depth() + undecided), SHED_FROM)
+        // A disk that flushes slows a few commits, and the store then catches up.
+        Duration::from_micros(self.saturated_micros.load(Ordering::Relaxed)) >= SHED_FROM.time
+            && self.exceeds(self.count_commits(self.depth() + undecided), SHED_FROM)
     }
 
+    /// Call it while the depth still includes the commit.
     pub(super) fn record_commit_time(&self, took: Duration) {
         let [last, before] = &self.commit_micros;
         let micros = u64::try_from(took.as_micros()).unwrap_or(u64::MAX);
         before.store(last.swap(micros, Ordering::Relaxed), Ordering::Relaxed);
+        if self.count_commits(self.depth()) > 0 {
+            self.saturated_micros.fetch_add(micros, Ordering::Relaxed);
+        } else {
+            self.saturated_micros.store(0, Ordering::Relaxed);
+        }
     }
 
     /// The number of full commits. Each takes at least one whole batch of an actor.
@@ -103,8 +111,26 @@ mod tests {
         for (undecided, ms, expected) in
             [(8 * 1_024, 101, true), (8 * 1_024, 100, false), (2 * 1_024, 900, false)]
         {
-            assert_eq!(make_lane(2, [ms, ms]).is_overloaded(undecided), expected, "{undecided} at {ms} ms");
+            let lane = make_lane(2, [ms, ms]);
+            (0..8).for_each(|_| lane.record_commit_time(Duration::from_millis(ms)));
+            assert_eq!(lane.is_overloaded(undecided), expected, "{undecided} at {ms} ms");
         }
+    }
+
+    #[test]
+    fn slow_commits_shed_holds_only_after_a_second_without_catching_up() {
+        let lane = make_lane(20, [200, 200]);
+        let is_overloaded_after = |commits: usize| {
+            (0..commits).for_each(|_| lane.record_commit_time(Duration::from_millis(200)));
+            lane.is_overloaded(0)
+        };
+        assert!(lane.is_behind() && !is_overloaded_after(2));
+        assert!(is_overloaded_after(1));
+
+        let backlog = lane.depth.swap(100, Ordering::Relaxed);
+        lane.record_commit_time(Duration::from_millis(5));
+        lane.depth.store(backlog, Ordering::Relaxed);
+        assert!(!is_overloaded_after(4));
     }
 
     #[tokio::test(start_paused = true)]

@@ -255,7 +255,7 @@ async fn overloaded_lane_refuses_new_holds_and_finishes_sales() {
     let backlog = lane.config.outbox_entries_max * 9 / 10;
     lane.depth.fetch_add(backlog, Ordering::Relaxed);
     lane.wait_until_settled().await;
-    (0..2).for_each(|_| lane.record_commit_time(Duration::from_millis(100)));
+    (0..10).for_each(|_| lane.record_commit_time(Duration::from_millis(100)));
 
     let send = |command| shard.submit_and_wait(command, None);
     assert!(matches!(send(hold(3, "cleo", 3)).await, Err(Failure::Overloaded { .. })));

@@ -149,6 +149,8 @@ pub(crate) struct Lane {
     appending_since: Mutex<Option<Instant>>,
     /// How long the last commit took, and the one before it.
     commit_micros: [AtomicU64; 2],
+    /// The time of all commits since the lane last had less than a full one.
+    saturated_micros: AtomicU64,
     pub config: LaneConfig,
 }
 
@@ -166,6 +168,7 @@ impl Lane {
             taken_at: Mutex::new(None),
             appending_since: Mutex::new(None),
             commit_micros: Default::default(),
+            saturated_micros: AtomicU64::new(0),
             config,
         }
     }
