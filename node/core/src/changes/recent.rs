@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 use super::{ChangeFilter, Changes, ChangesError, Rows};
 
 /// How often the store is asked for more.
-pub(super) const READ_EVERY: Duration = Duration::from_millis(25);
+pub(super) const READ_EVERY: Duration = Duration::from_millis(50);
 /// After a page with as many rows, the next one is read at once.
 const LONG_PAGE_ROWS: usize = 100;
 /// After so long without more, whoever waits checks that the journals still have what was read: a failover may have lost it.
