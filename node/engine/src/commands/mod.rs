@@ -149,7 +149,8 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
         sequence: Sequence(state.sequence.0 + 1),
         at: now,
         request: request.map(|stamp| stamp.in_form(state.next_form())),
-        by: command.by.clone(),
+        // A buyer's own command names no caller, and a clone costs even then.
+        by: if command.by.is_empty() { Box::default() } else { command.by.clone() },
         store_away_since,
         extension,
         events: take(events),

@@ -8,6 +8,8 @@
 //! Invariant: this file gives no reply except `SEAT_TAKEN`, and only where the general path would give the same. Every doubt, such as
 //! an unknown field or a known request id, leaves the command to the general path.
 
+use std::mem::take;
+
 use bytes::Bytes;
 use earlybird_core::sale::shard::Shard;
 use earlybird_engine::{RequestId, SeatIndex, Seats};
@@ -147,10 +149,13 @@ impl Session {
         }
         let Some(preview) = preview else { return };
         let (deferred, mut is_timed) = (route.deferred.len(), false);
-        route.deferred.retain(|hold| {
-            let Some(seats) = preview.find_taken_seats(hold.request, &hold.seats) else { return true };
+        route.deferred.retain_mut(|hold| {
+            let Some(taken) = preview.find_taken_seats(hold.request, &hold.seats) else { return true };
             shard.figures().count_seats(&hold.seats);
             is_timed |= hold.timed;
+            // Usually all seats are taken, and the reply can reuse the request's list.
+            let seats =
+                if taken.len() == hold.seats.len() { take(&mut hold.seats) } else { taken[..].into() };
             self.ready.push_back(ClientReply::SeatTaken { tag: hold.tag, seats });
             false
         });

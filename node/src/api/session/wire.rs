@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 use std::sync::LazyLock;
 
 use bytes::{BufMut, Bytes};
-use earlybird_engine::{Rejection, SeatIndex, SeatList};
+use earlybird_engine::{Rejection, SeatIndex, SeatList, Seats};
 use earlybird_proto::encode::{
     begin_field, push_varint, put_nested, put_number, put_numbers, put_present_number, put_text, put_time,
 };
@@ -175,7 +175,7 @@ pub(crate) enum ClientReply {
     /// Written by this node.
     Own(Box<v1::SessionResponse>),
     /// `SEAT_TAKEN`, as nearly every reply of an on-sale is.
-    SeatTaken { tag: u64, seats: SeatList },
+    SeatTaken { tag: u64, seats: Seats },
     /// Any other error that has nothing but reason, message and seats.
     Refusal { tag: u64, reason: Reason, message: &'static str, seats: SeatList },
     /// The encoded reply of another node, which has the slot of the command as its tag.
