@@ -19,9 +19,11 @@ pub fn render(rows: &[Row]) -> String {
     let mut above = None;
     for row in rows {
         // A second peer of one figure has no cells of its own for it.
-        let is_repeated = above.replace((&row.what, row.measured)) == Some((&row.what, row.measured));
+        let before = above.replace((&row.what, row.measured));
+        let is_repeated = before == Some((&row.what, row.measured));
+        let name = shorten_name(&row.what, before.map_or("", |(what, _)| what));
         table.add_row([
-            if is_repeated { String::new() } else { row.what.clone() },
+            if is_repeated { String::new() } else { name },
             if is_repeated { String::new() } else { figure(row.measured) },
             row.peer.as_ref().map_or_else(String::new, |(name, peer)| format!("{} {name}", figure(*peer))),
             row.ratio().map_or_else(String::new, |ratio| format!("{ratio:.2}")),
@@ -35,6 +37,14 @@ pub fn render(rows: &[Row]) -> String {
         }
     }
     table.to_string()
+}
+
+/// The part before the colon names the load. An ellipsis stands for the load of the row above.
+fn shorten_name(name: &str, above: &str) -> String {
+    match (name.split_once(": "), above.split_once(": ")) {
+        (Some((load, figure)), Some((load_above, _))) if load == load_above => format!("…{figure}"),
+        _ => name.to_owned(),
+    }
 }
 
 /// Writes rows and machine to a file.
@@ -112,6 +122,13 @@ mod tests {
     #[track_caller]
     fn check(value: f64, expected: &str) {
         assert_eq!(number(value), expected);
+    }
+
+    #[test]
+    fn rows_of_one_load_name_it_once() {
+        assert_eq!(shorten_name("churn at 5/s: p99", "churn at 5/s: p50"), "…p99");
+        assert_eq!(shorten_name("churn at 9/s: p99", "churn at 5/s: p50"), "churn at 9/s: p99");
+        assert_eq!(shorten_name("session", "session"), "session");
     }
 
     #[test]

@@ -1,4 +1,6 @@
 //! A million members by stream, and a birthday of a hundred thousand of them, on PostgreSQL.
+//!
+//! A member import in one call, then the job that issues a coupon to every tenth member.
 
 use std::time::{Duration, Instant};
 

@@ -1,4 +1,8 @@
 //! Holds and releases that all succeed, each acknowledged once it is on disk.
+//!
+//! Holds and releases on four performances, committed before the reply. In the latency rows, a shed hold counts with the time
+//! until its refusal. The long row covers a snapshot of each performance, with a million idempotency records in each. Before the
+//! latency rows, PostgreSQL creates 48 WAL files, so that it recycles them as a long-running database does.
 
 use std::time::Duration;
 
@@ -20,6 +24,8 @@ const IN_FLIGHT: usize = 1_024;
 const WITHOUT_NODE: &str = "PostgreSQL alone";
 /// From one snapshot of a performance to the next, once it remembers its million requests.
 const ENTRIES_BETWEEN_SNAPSHOTS: f64 = 2_000_000.0;
+/// However fast entries come, a node leaves time between its snapshots.
+const LONG_SECONDS_MIN: f64 = 90.0;
 /// Files of 16 MiB that PostgreSQL's log takes from one such snapshot of each performance to the next.
 const LOG_FILES: usize = 48;
 
@@ -73,7 +79,8 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
     }
     if !world.quick {
         world.postgres()?.execute(&database, "CHECKPOINT").await?;
-        let seconds = ENTRIES_BETWEEN_SNAPSHOTS * f64::from(PERFORMANCES) / per_second;
+        let seconds =
+            (ENTRIES_BETWEEN_SNAPSHOTS * f64::from(PERFORMANCES) / per_second).max(LONG_SECONDS_MIN);
         let timing =
             Timing { per_second, warm_up: world.span().warm_up, measured: Duration::from_secs_f64(seconds) };
         let (row, tally) = measure_with_snapshots(&node, scripts, timing).await?;

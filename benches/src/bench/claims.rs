@@ -1,4 +1,6 @@
 //! Ten thousand who claim a coupon at once.
+//!
+//! Concurrent claims of one campaign.
 
 use std::time::Instant;
 

@@ -1,4 +1,6 @@
 //! A node with many active performances is told to end, and hands them over.
+//!
+//! One of three nodes gets SIGTERM. The time runs until it exits.
 
 use std::time::Duration;
 

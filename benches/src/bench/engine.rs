@@ -1,4 +1,7 @@
 //! The engine alone: what one core decides and evolves, with nothing around it.
+//!
+//! `decide` and `evolve` on one thread, in that thread's CPU time. Every pair has a new buyer. The target is for commands without
+//! a `request_id`.
 
 use std::hint::black_box;
 use std::sync::Arc;

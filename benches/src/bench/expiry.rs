@@ -1,4 +1,6 @@
 //! A million live holds, and whether each lapses on time.
+//!
+//! The time of the journal entry that ended a hold, minus the hold's deadline.
 
 use std::collections::HashMap;
 use std::time::{Duration, Instant};

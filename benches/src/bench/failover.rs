@@ -1,4 +1,9 @@
 //! A node is killed, frozen or cut off in the middle of an on-sale, and others take over what it owned.
+//!
+//! One of three nodes gets SIGKILL or SIGSTOP, or a relay stops its traffic from clients and nodes and to the database. Two
+//! clients of the TypeScript SDK with default options hold and release seats of that node's performances. The figure is their
+//! longest call, with its retries. The older release has its default lease and the same SDK. After this and `drain`, a lost hold
+//! or a seat held twice fails the benchmark.
 
 use std::path::Path;
 use std::process::Command;

@@ -1,4 +1,7 @@
 //! Sessions at the owner of a performance, and at another node, which sends their commands on: both in turn.
+//!
+//! The same sessions at the owner and at another node. The ratio includes the second node's CPU time, because both share the
+//! cores.
 
 use std::time::Duration;
 

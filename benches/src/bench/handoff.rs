@@ -1,4 +1,8 @@
 //! A performance that changes its owner in the middle of its on-sale, to and fro.
+//!
+//! A performance moves between two nodes 500 times. A new one replaces it every ten moves, so that its state does not grow during
+//! the run. Each move counts with the longest wait from 20 ms before it until 100 ms after it. The peer is a control window of
+//! 130 ms before each move.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -1,4 +1,7 @@
 //! The latency of durable commands at a rate that leaves the machine mostly idle.
+//!
+//! The commands of `churn` on a new node, in five rounds in turns with PostgreSQL alone. One stall of the machine decides the p99
+//! of a round, on either side, so only the median of the rounds counts. The node also writes snapshots, and the peer does not.
 
 use anyhow::ensure;
 

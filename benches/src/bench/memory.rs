@@ -1,4 +1,6 @@
 //! What a seat costs in memory: the engine's own count, by its allocator, in a process of its own.
+//!
+//! All structures of a performance with 50,000 seats, divided by the seats.
 
 use anyhow::Context;
 

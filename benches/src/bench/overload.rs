@@ -1,4 +1,8 @@
 //! An on-sale whose opening burst saturates the machine, and what that does to the buyers who pay.
+//!
+//! `rush onsale` on 100,000 seats: four million tries in 7 seconds, then a million in 12. Every 50 ms, a probe begins a payment
+//! on another performance of the same node. Its time runs from the order's `create_time` to the reply. `PayHold` counts from the
+//! buyer's first attempt, and includes the provider.
 
 use std::path::Path;
 use std::time::Duration;

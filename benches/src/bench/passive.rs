@@ -1,4 +1,7 @@
 //! Ten thousand performances that nobody asks for, on three nodes.
+//!
+//! The nodes' live allocations before and after more performances were sold from and passivated. Resident memory varies too much
+//! for this. CPU time is that of ten idle seconds.
 
 use std::time::{Duration, Instant};
 

@@ -1,4 +1,6 @@
 //! Payments through the provider's simulator, beside those who get no seat.
+//!
+//! Purchases through the Toss simulator, whose median latency is 50 ms, beside rejected holds.
 
 use std::time::Duration;
 

@@ -1,4 +1,6 @@
 //! Ten systems follow what happens while a hall sells: what that costs the sale, and how soon they hear of it.
+//!
+//! Ten `ReadChanges` streams beside busy sessions. A missed or repeated change fails the benchmark.
 
 use std::collections::HashMap;
 use std::time::Duration;

@@ -1,4 +1,8 @@
 //! From nothing to the first answer, with a journal of many entries in between; and what such a journal takes on disk.
+//!
+//! The process is killed. The time runs from its restart to the first seat map, without a snapshot. The history of a seat reads
+//! the whole journal. Disk space is from a burst with hundreds of entries in each commit, and similar buyer ids, which PostgreSQL
+//! compresses well.
 
 use std::path::Path;
 use std::time::{Duration, Instant};

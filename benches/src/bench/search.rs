@@ -1,4 +1,6 @@
 //! Searching ten thousand shows, on both stores.
+//!
+//! Six kinds of search over shows with three dates each. The whole call counts.
 
 use std::time::{Duration, Instant};
 

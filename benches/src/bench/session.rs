@@ -1,4 +1,7 @@
 //! `Session` with the mission's mix, beside an echo stream of the same shape and a Redis hold script.
+//!
+//! Holds over `Session` and `BatchSession`. 99.5% ask for a taken seat; 0.5% succeed and are committed before the reply. The echo
+//! sends rejections of the same size.
 
 use std::time::Duration;
 

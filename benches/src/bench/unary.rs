@@ -1,4 +1,9 @@
 //! Unary `HoldSeats`, turned down, as gRPC beside an empty unary echo, and as JSON beside an empty HTTP server.
+//!
+//! `unary`: `HoldSeats` of a taken seat with full error details, beside a call with empty messages.
+//!
+//! `json`: The same hold as HTTP/1.1 and JSON, which `wrk` repeats. The peer is a hyper server that reads the request and sends
+//! an empty body.
 
 use std::time::Duration;
 

@@ -1,4 +1,9 @@
 //! Ten thousand people look at one hall while it sells: how long after a seat was asked for they see it taken.
+//!
+//! `viewers`: Seat map streams over gRPC, not gRPC-Web, on shared connections as behind a proxy. The time runs from sending a
+//! hold until a viewer sees the seat taken.
+//!
+//! `viewers-apart`: The same with one connection for each viewer, as browsers have.
 
 use std::time::Duration;
 

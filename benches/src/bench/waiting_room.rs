@@ -1,4 +1,12 @@
 //! A crowd with and without a waiting room, and a million buyers who enter one.
+//!
+//! `crowd`: The crowd of a rehearsal: 100,000 buyers for 10,000 seats, 20 times faster than in life, with a waiting room and
+//! without. The rows say so if the machine did not keep up. A number given twice or a hold without an admission fails the
+//! benchmark.
+//!
+//! `entering`: 1,000,000 buyers with UUIDs enter a waiting room before its draw, in four concurrent calls of 1,000. The peer is
+//! the rate of `churn`, measured again just before. Memory is the growth of the node's `RssAnon`. The node is then killed, and a
+//! lost buyer fails the benchmark.
 
 use std::time::{Duration, Instant};
 

@@ -1,4 +1,6 @@
 //! Two thousand watchers of the performance that is being sold.
+//!
+//! `WatchSeatMap` streams on a performance under churn.
 
 use std::time::Duration;
 
