@@ -1,6 +1,6 @@
 //! Names and addresses of buyers, and their requests for erasure.
 
-use std::fmt::{self, Debug};
+use std::fmt::Debug;
 
 use async_trait::async_trait;
 use earlybird_text::search::{contact_search_text, list_contact_keys};
@@ -9,7 +9,8 @@ use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, UnixMillis};
 
 /// A contact. An empty text is not known.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, derive_more::Debug)]
+#[debug("ContactRow {{ buyer: {buyer:?}, .. }}")]
 pub struct ContactRow {
     pub buyer: BuyerId,
     /// Empty for the house.
@@ -49,13 +50,6 @@ impl ContactRow {
 
     pub(crate) fn search_text(&self) -> String {
         contact_search_text(&self.name, &self.email, &self.phone)
-    }
-}
-
-/// Keeps personal data out of logs.
-impl Debug for ContactRow {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.debug_struct("ContactRow").field("buyer", &self.buyer).finish_non_exhaustive()
     }
 }
 

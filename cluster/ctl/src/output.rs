@@ -1,7 +1,6 @@
 //! How an outcome is printed.
 
 use std::io::Write as _;
-use std::ops::Deref;
 
 use clap::ValueEnum;
 use comfy_table::presets::UTF8_FULL_CONDENSED;
@@ -86,22 +85,8 @@ pub(crate) trait JsonFields {
 }
 
 /// A row that needs nothing but one message of the API.
-#[derive(Debug)]
+#[derive(Debug, derive_more::Deref, derive_more::From)]
 pub(crate) struct MessageRow<M>(M);
-
-impl<M> From<M> for MessageRow<M> {
-    fn from(message: M) -> Self {
-        Self(message)
-    }
-}
-
-impl<M> Deref for MessageRow<M> {
-    type Target = M;
-
-    fn deref(&self) -> &M {
-        &self.0
-    }
-}
 
 impl<M: JsonFields> Serialize for MessageRow<M> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {

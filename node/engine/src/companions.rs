@@ -54,7 +54,7 @@ impl<'s> Candidates<'s> {
                     pairs.push((place, seat));
                 }
             }
-            pairs.sort_by_key(|&(place, _)| (score_of(&state.layout, place), place));
+            pairs.sort_by_key(|&(place, _)| (state.layout.seat_score(place), place));
         }
         Self { state, wish, map, pairs }
     }
@@ -93,11 +93,6 @@ impl<'s> Candidates<'s> {
         let together = are_side_by_side(&self.state.layout, &seats);
         Some(Choice { seats, together })
     }
-}
-
-fn score_of(layout: &Layout, seat: SeatIndex) -> u64 {
-    let place = &layout.seats[seat.as_usize()];
-    u64::from(layout.rows[place.row.0 as usize].front_distance) + u64::from(place.centre_distance)
 }
 
 fn are_side_by_side(layout: &Layout, seats: &[SeatIndex]) -> bool {

@@ -98,7 +98,9 @@ pub fn caller_name(role: &str, name: &str) -> Box<str> {
 pub(crate) type Events = SmallVec<[Event; 1]>;
 
 /// One fact. The buyers that it names are written apart from it, see `written.rs`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
+#[cfg_attr(test, derive(strum::VariantNames))]
+#[strum(serialize_all = "snake_case")]
 pub enum Event {
     /// FREE → HELD by a buyer's own request.
     Held {
@@ -385,7 +387,8 @@ pub struct Receipt {
 }
 
 /// Why money goes back.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
+#[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub enum RefundReason {
     /// The buyer asked for it, within the policy of the performance.
     Buyer,
@@ -413,6 +416,25 @@ impl RefundReason {
     }
 }
 
+/// The buyer of an event behind a shared or a mutable reference.
+macro_rules! buyer_of {
+    ($event:expr) => {
+        match $event {
+            Self::Held { buyer, .. }
+            | Self::Offered { buyer, .. }
+            | Self::WaitlistJoined { buyer, .. }
+            | Self::WaitlistLeft { buyer, .. }
+            | Self::GroupJoined { buyer, .. }
+            | Self::GroupLeft { buyer, .. }
+            | Self::GroupOffered { buyer, .. }
+            | Self::TransferAccepted { buyer, .. }
+            | Self::TransferReturned { buyer, .. }
+            | Self::Admitted { buyer, .. } => Some(buyer),
+            _ => None,
+        }
+    };
+}
+
 impl Event {
     /// Whether it offers seats to a waiter.
     #[must_use]
@@ -422,95 +444,35 @@ impl Event {
 
     /// The buyer whom it names itself.
     pub(crate) fn buyer(&self) -> Option<&BuyerId> {
-        match self {
-            Self::Held { buyer, .. }
-            | Self::Offered { buyer, .. }
-            | Self::WaitlistJoined { buyer, .. }
-            | Self::WaitlistLeft { buyer, .. }
-            | Self::GroupJoined { buyer, .. }
-            | Self::GroupLeft { buyer, .. }
-            | Self::GroupOffered { buyer, .. }
-            | Self::TransferAccepted { buyer, .. }
-            | Self::TransferReturned { buyer, .. }
-            | Self::Admitted { buyer, .. } => Some(buyer),
-            _ => None,
-        }
+        buyer_of!(self)
     }
 
     pub(crate) fn buyer_mut(&mut self) -> Option<&mut BuyerId> {
-        match self {
-            Self::Held { buyer, .. }
-            | Self::Offered { buyer, .. }
-            | Self::WaitlistJoined { buyer, .. }
-            | Self::WaitlistLeft { buyer, .. }
-            | Self::GroupJoined { buyer, .. }
-            | Self::GroupLeft { buyer, .. }
-            | Self::GroupOffered { buyer, .. }
-            | Self::TransferAccepted { buyer, .. }
-            | Self::TransferReturned { buyer, .. }
-            | Self::Admitted { buyer, .. } => Some(buyer),
-            _ => None,
-        }
+        buyer_of!(self)
     }
 
     /// The stable name that the journal stores beside the body.
     #[must_use]
     pub fn kind(&self) -> &'static str {
-        match self {
-            Self::Held { .. } => "held",
-            Self::Offered { .. } => "offered",
-            Self::Extended { .. } => "extended",
-            Self::Released { .. } => "released",
-            Self::Expired { .. } => "expired",
-            Self::PaymentBegun { .. } => "payment_begun",
-            Self::PaymentConfirmed { .. } => "payment_confirmed",
-            Self::PaymentDeclined { .. } => "payment_declined",
-            Self::RefundBegun { .. } => "refund_begun",
-            Self::Refunded { .. } => "refunded",
-            Self::RefundFailed { .. } => "refund_failed",
-            Self::WaitlistJoined { .. } => "waitlist_joined",
-            Self::WaitlistLeft { .. } => "waitlist_left",
-            Self::Blocked { .. } => "blocked",
-            Self::Unblocked { .. } => "unblocked",
-            Self::DepositAwaited { .. } => "deposit_awaited",
-            Self::LateSold { .. } => "late_sold",
-            Self::PerformanceCancelled => "performance_cancelled",
-            Self::RefundAccountGiven { .. } => "refund_account_given",
-            Self::RequestsForgotten => "requests_forgotten",
-            Self::SalePaused { .. } => "sale_paused",
-            Self::SaleResumed => "sale_resumed",
-            Self::TermsChanged { .. } => "terms_changed",
-            Self::PerformanceDeleted => "performance_deleted",
-            Self::Rested { .. } => "rested",
-            Self::RestEnded { .. } => "rest_ended",
-            Self::SettlementAwaited { .. } => "settlement_awaited",
-            Self::OrdersForgotten { .. } => "orders_forgotten",
-            Self::DepositCancelled { .. } => "deposit_cancelled",
-            Self::AllotmentReleased { .. } => "allotment_released",
-            Self::SeatsExchanged { .. } => "seats_exchanged",
-            Self::TicketReissued { .. } => "ticket_reissued",
-            Self::Scanned { .. } => "scanned",
-            Self::ScanAmended { .. } => "scan_amended",
-            Self::ScanUndone { .. } => "scan_undone",
-            Self::ScannerCreated { .. } => "scanner_created",
-            Self::ScannerRevoked { .. } => "scanner_revoked",
-            Self::Admitted { .. } => "admitted",
-            Self::RequestRecorded => "request_recorded",
-            Self::IntentCreated(_) => "intent_created",
-            Self::Postponed(_) => "postponed",
-            Self::GroupJoined { .. } => "group_joined",
-            Self::GroupLeft { .. } => "group_left",
-            Self::GroupOffered { .. } => "group_offered",
-            Self::TransferOffered(_) => "transfer_offered",
-            Self::TransferCancelled(_) => "transfer_cancelled",
-            Self::TransferAccepted { .. } => "transfer_accepted",
-            Self::TransferReturned { .. } => "transfer_returned",
-            Self::Listed(_) => "listed",
-            Self::ListingEnded(_) => "listing_ended",
-            Self::ListingRecalled(_) => "listing_recalled",
-            Self::Resold(_) => "resold",
-            Self::BallotLocked(_) => "ballot_locked",
-            Self::BallotEnded(_) => "ballot_ended",
-        }
+        self.into()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use strum::VariantNames as _;
+
+    #[test]
+    fn kinds_keep_their_stored_names() {
+        let stored = "held offered extended released expired payment_begun payment_confirmed payment_declined \
+            refund_begun refunded refund_failed waitlist_joined waitlist_left blocked unblocked \
+            deposit_awaited late_sold performance_cancelled refund_account_given requests_forgotten \
+            sale_paused sale_resumed terms_changed performance_deleted rested rest_ended \
+            settlement_awaited orders_forgotten deposit_cancelled allotment_released seats_exchanged \
+            ticket_reissued scanned scan_amended scan_undone scanner_created scanner_revoked admitted \
+            request_recorded intent_created postponed group_joined group_left group_offered \
+            transfer_offered transfer_cancelled transfer_accepted transfer_returned listed listing_ended \
+            listing_recalled resold ballot_locked ballot_ended";
+        assert!(super::Event::VARIANTS.starts_with(&stored.split(' ').collect::<Vec<_>>()));
     }
 }

@@ -40,6 +40,7 @@ number_id!(
 );
 number_id!(
     /// Position of an entry in the journal: 1, 2, 3, … without gaps.
+    #[derive(Default)]
     Sequence(u64)
 );
 number_id!(

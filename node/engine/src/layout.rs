@@ -70,6 +70,13 @@ pub struct SeatPlace {
 }
 
 impl Layout {
+    /// The score by which best available compares seats; smaller is better.
+    #[must_use]
+    pub fn seat_score(&self, seat: SeatIndex) -> u64 {
+        let place = &self.seats[seat.as_usize()];
+        u64::from(self.rows[place.row.0 as usize].front_distance) + u64::from(place.centre_distance)
+    }
+
     /// Number of seats.
     #[must_use]
     pub fn capacity(&self) -> usize {

@@ -462,7 +462,8 @@ pub enum LimitOverTimeKind {
     CommandsPerMinute,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
+#[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub enum OrderStateName {
     /// The provider has not answered yet.
     Paying,

@@ -2,27 +2,19 @@
 
 use std::fmt;
 use std::marker::PhantomData;
-use std::ops::Deref;
 
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{Error, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 
 /// A text on one line. A number is read as its digits, and `null` as empty.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, derive_more::Deref)]
+#[deref(forward)]
 pub(crate) struct Label(Box<str>);
 
 impl From<&str> for Label {
     fn from(text: &str) -> Self {
         Self(text.replace("\r\n", " ").replace(['\n', '\r', '\t'], " ").into())
-    }
-}
-
-impl Deref for Label {
-    type Target = str;
-
-    fn deref(&self) -> &str {
-        &self.0
     }
 }
 
@@ -59,20 +51,13 @@ impl Visitor<'_> for LabelVisitor {
 }
 
 /// A list of at most `MAX` items. `null` is read as empty.
-#[derive(Debug)]
+#[derive(Debug, derive_more::Deref)]
+#[deref(forward)]
 pub(crate) struct List<T, const MAX: usize>(pub(crate) Vec<T>);
 
 impl<T, const MAX: usize> Default for List<T, MAX> {
     fn default() -> Self {
         Self(Vec::new())
-    }
-}
-
-impl<T, const MAX: usize> Deref for List<T, MAX> {
-    type Target = [T];
-
-    fn deref(&self) -> &[T] {
-        &self.0
     }
 }
 

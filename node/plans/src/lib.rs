@@ -40,7 +40,7 @@ pub use earlybird_tables::ListOptions;
 pub use error::PlanError;
 pub use hints::{FrontPoint, NamedFront, SeatingHints};
 pub use import::{ImportedPlan, import_plan, import_venue, import_with_options};
-pub use ranking::{apply_hints, check_hints, seat_score};
+pub use ranking::{apply_hints, check_hints};
 pub use seat_search::SeatFilter;
 pub use standing::NewStandingArea;
 pub use venue::{

@@ -2,7 +2,7 @@
 //!
 //! Journals record the seats that best available chose, not how it chose them. So a ranking can change without changing a replay.
 
-use earlybird_engine::{Layout, SeatIndex};
+use earlybird_engine::Layout;
 use earlybird_text::names::find_name;
 
 use crate::bounds::check_count;
@@ -19,13 +19,6 @@ use crate::wheelchairs::mark_wheelchair_places;
 const SURROUNDED_SHARE_MAX: f64 = 0.3;
 /// The front is in a corner if the seats' middle is further from it than this share of half the hall, in both directions.
 const CORNER_SHARE_MIN: f64 = 0.7;
-
-/// The score by which best available compares seats; smaller is better.
-#[must_use]
-pub fn seat_score(layout: &Layout, seat: SeatIndex) -> u64 {
-    let place = &layout.seats[seat.as_usize()];
-    u64::from(layout.rows[place.row.0 as usize].front_distance) + u64::from(place.centre_distance)
-}
 
 /// Checks hints against a venue. Returns them with each category as the venue spells it.
 ///

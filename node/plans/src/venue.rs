@@ -41,26 +41,10 @@ pub struct SeatLabel {
 }
 
 /// A layout that all performances at a venue share.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, derive_more::From)]
+#[serde(transparent)]
+#[from(Layout)]
 pub struct SharedLayout(pub Arc<Layout>);
-
-impl From<Layout> for SharedLayout {
-    fn from(layout: Layout) -> Self {
-        Self(Arc::new(layout))
-    }
-}
-
-impl Serialize for SharedLayout {
-    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.0.serialize(serializer)
-    }
-}
-
-impl<'de> Deserialize<'de> for SharedLayout {
-    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Layout::deserialize(deserializer).map(Self::from)
-    }
-}
 
 /// Fields of a venue that format 8 does not have.
 #[derive(Clone, PartialEq, Eq, Message, Serialize)]

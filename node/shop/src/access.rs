@@ -11,21 +11,15 @@ use crate::visit::Visit;
 pub(crate) const PAYER_ONLY: &str = "PAYER_ONLY";
 
 /// An order that the node has opened for the visitor.
+#[derive(derive_more::Deref)]
 pub(crate) struct OpenedOrder {
+    #[deref]
     order: v1::Order,
     pub(crate) contact: v1::OrderContact,
     pub(crate) may_refund: bool,
     pub(crate) may_correct: bool,
     /// The buyer id for pages: see [`Visit::choose_alias`].
     pub(crate) alias: String,
-}
-
-impl std::ops::Deref for OpenedOrder {
-    type Target = v1::Order;
-
-    fn deref(&self) -> &v1::Order {
-        &self.order
-    }
 }
 
 impl OpenedOrder {

@@ -23,7 +23,8 @@ const CALL_TIME_MAX: Duration = Duration::from_secs(10);
 const RETRY_PAUSES_MS: [u64; 4] = [50, 200, 600, 1_200];
 
 /// A refusal by the node, or a failure of the shop.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, derive_more::Display)]
+#[display("{message}")]
 pub struct ShopError {
     pub code: Code,
     /// Empty if the node gave none.
@@ -80,12 +81,6 @@ impl From<Status> for ShopError {
             status.get_details_error_info().map(|info| (info.reason, info.metadata)).unwrap_or_default();
         let retry_after = status.get_details_retry_info().and_then(|info| info.retry_delay);
         Self { code: status.code(), reason, metadata, retry_after, message: status.message().to_owned() }
-    }
-}
-
-impl std::fmt::Display for ShopError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(&self.message)
     }
 }
 

@@ -11,7 +11,8 @@ const WAITING_MAX: usize = 1_024;
 /// A slower request waits for another server, and must not keep the place from pages that do not need it.
 const PLACE_KEPT_MAX: Duration = Duration::from_secs(1);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
 pub(crate) enum Priority {
     Payment,
     /// The pages of a hold or an order, and the next step of anything else that a buyer has begun.
@@ -29,14 +30,6 @@ impl Priority {
             (_, "" | "events" | "queue") | (false, "ballots" | "record") => Self::Visitor,
             _ if path == "/sign-in" || path == "/performances/{performance}" && !has_offer => Self::Visitor,
             _ => Self::Checkout,
-        }
-    }
-
-    fn label(self) -> &'static str {
-        match self {
-            Self::Payment => "payment",
-            Self::Checkout => "checkout",
-            Self::Visitor => "visitor",
         }
     }
 }
@@ -71,7 +64,7 @@ impl RequestQueues {
         {
             return Some(RequestPlace { _permit: permit });
         }
-        metrics::counter!("earlybird_shop_shed_total", "priority" => priority.label()).increment(1);
+        metrics::counter!("earlybird_shop_shed_total", "priority" => <&str>::from(priority)).increment(1);
         None
     }
 }

@@ -1,6 +1,5 @@
 //! Whether load balancers may send calls to the node.
 
-use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -17,27 +16,17 @@ enum NodeStage {
 }
 
 /// Why the node is not ready.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
 pub enum NotReady {
+    #[display("starting")]
     Starting,
+    #[display("draining")]
     Draining,
     /// The store has not answered for this long.
+    #[display("the store has been silent for {} s", _0.as_secs())]
     StoreSilent(Duration),
     /// The store answers, but cannot write.
     Disk(DiskError),
-}
-
-impl fmt::Display for NotReady {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Starting => formatter.write_str("starting"),
-            Self::Draining => formatter.write_str("draining"),
-            Self::Disk(error) => error.fmt(formatter),
-            Self::StoreSilent(silence) => {
-                write!(formatter, "the store has been silent for {} s", silence.as_secs())
-            }
-        }
-    }
 }
 
 #[derive(Debug)]

@@ -11,7 +11,6 @@
 mod files;
 mod material;
 
-use std::fmt;
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
@@ -34,15 +33,11 @@ pub(crate) enum Visitors {
 }
 
 /// The certificates in use, and the paths of their files.
+#[derive(derive_more::Debug)]
+#[debug("Tls {{ paths: {paths:?}, .. }}")]
 pub(crate) struct Tls {
     paths: TlsConfig,
     current: ArcSwap<Material>,
-}
-
-impl fmt::Debug for Tls {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.debug_struct("Tls").field("paths", &self.paths).finish_non_exhaustive()
-    }
 }
 
 impl Tls {

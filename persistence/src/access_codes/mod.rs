@@ -4,7 +4,7 @@ pub(crate) mod redeem;
 pub(crate) mod rows;
 pub(crate) mod spellings;
 
-use std::fmt::{self, Debug};
+use std::fmt::Debug;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -16,14 +16,9 @@ use crate::base::ids::{AccessCodeSetId, BuyerId, PerformanceId, UnixMillis};
 use crate::base::requests::{Fingerprint, RequestId};
 
 /// Identifies a code among those of all organisers. Codes must stay out of logs, so `Debug` does not show it.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Debug)]
+#[debug("AccessCodeKey(…)")]
 pub struct AccessCodeKey(pub Arc<str>);
-
-impl Debug for AccessCodeKey {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("AccessCodeKey(…)")
-    }
-}
 
 /// The terms that the codes of one call share.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -1,6 +1,5 @@
 //! Where a store is, how it connects and how long it waits.
 
-use std::fmt;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
@@ -14,8 +13,9 @@ const CONNECTIONS_MAX: usize = 64;
 
 /// What a node is told of its store: the keys of `[store]` in `node/earlybird.example.toml`, which explains them. The defaults
 /// suit one node beside a database in the same zone.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, derive_more::Debug)]
 #[serde(default, deny_unknown_fields)]
+#[debug("StoreOptions {{ .. }}")]
 pub struct StoreOptions {
     #[serde(with = "text")]
     pub url: String,
@@ -56,13 +56,6 @@ impl Default for StoreOptions {
             idle_in_transaction_timeout: Duration::from_secs(2),
             form_max: Form::NEWEST,
         }
-    }
-}
-
-/// Says nothing of the address, which may hold a password.
-impl fmt::Debug for StoreOptions {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.debug_struct("StoreOptions").finish_non_exhaustive()
     }
 }
 

@@ -28,3 +28,12 @@ pub enum CreateOutcome<Row> {
     /// The name is taken by another request.
     AlreadyExists,
 }
+
+impl<Row> CreateOutcome<Row> {
+    /// The outcome of an insert that met a conflict. `earlier` is the row with its request id.
+    pub(crate) fn of_conflict(earlier: Option<Row>, is_same: impl Fn(&Row) -> bool) -> Self {
+        earlier.map_or(Self::AlreadyExists, |row| {
+            if is_same(&row) { Self::Replayed(row) } else { Self::RequestIdReused }
+        })
+    }
+}

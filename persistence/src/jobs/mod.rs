@@ -91,7 +91,8 @@ pub struct JobCursor {
 }
 
 /// How a job ends.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
 pub enum JobEnd {
     /// It is done.
     Succeeded,

@@ -20,7 +20,8 @@ pub struct WebhookRow {
 }
 
 /// The account that the buyer of an order is to pay into.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, derive_more::Debug)]
+#[debug("DepositAccountRow({performance:?}, {order:?}, {order_reference:?}, {deadline:?})")] // Without the secret.
 pub struct DepositAccountRow {
     /// The performance of the order.
     pub performance: PerformanceId,
@@ -35,32 +36,14 @@ pub struct DepositAccountRow {
     pub deadline: UnixMillis,
 }
 
-impl std::fmt::Debug for DepositAccountRow {
-    /// Without the secret.
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("DepositAccountRow")
-            .field("performance", &self.performance)
-            .field("order", &self.order)
-            .field("order_reference", &self.order_reference)
-            .field("deadline", &self.deadline)
-            .finish_non_exhaustive()
-    }
-}
-
 /// The account of a buyer that a refund goes to.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, derive_more::Debug)]
+#[debug("RefundAccount {{ .. }}")] // The account is the buyer's, and logs are read by many.
 pub struct RefundAccount {
     pub bank_code: Box<str>,
     pub account_number: Box<str>,
     /// Whose it is.
     pub holder_name: Box<str>,
-}
-
-impl std::fmt::Debug for RefundAccount {
-    /// Nothing of it: it is the buyer's, and logs are read by many.
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("RefundAccount").finish_non_exhaustive()
-    }
 }
 
 /// Payments beside the orders. Only the accounts that buyers name for refunds are fenced. The rest is what the provider said, which

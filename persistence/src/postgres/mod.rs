@@ -24,7 +24,6 @@ mod pooler;
 mod session;
 mod snapshots;
 
-use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -58,6 +57,8 @@ const TRANSFER_CONNECTIONS: usize = 2;
 const ROOM_CONNECTIONS: usize = 2;
 
 /// A [`Store`] in a PostgreSQL database.
+#[derive(derive_more::Debug)]
+#[debug("PostgresStore {{ .. }}")] // Without the address, which may hold a password.
 pub struct PostgresStore {
     pub(crate) options: StoreOptions,
     pub(crate) writers: Lanes,
@@ -190,13 +191,6 @@ impl PostgresStore {
             lanes.forget_lost(&lost);
         }
         Ok(())
-    }
-}
-
-impl fmt::Debug for PostgresStore {
-    /// Without the address, which may hold a password.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("PostgresStore").field("options", &self.options).finish_non_exhaustive()
     }
 }
 

@@ -52,15 +52,7 @@ for_both_stores!(
             request: &ChangeRequest,
             venue: &VenueChangesRow,
         ) -> Result<ChangeOutcome, StoreError> {
-            let outcome = on!(self.workers, |connection| async {
-                let mut transaction = match queries::begin_change(connection, request).await? {
-                    Ok(transaction) => transaction,
-                    Err(outcome) => return Ok(outcome),
-                };
-                let changed = put_venue_changes(&mut transaction, venue).await?;
-                queries::end_change(transaction, changed).await
-            })?;
-            confirm_change(self, outcome).await
+            change_once!(self, request, |transaction| { put_venue_changes(&mut transaction, venue).await? })
         }
 
         async fn performances_of_venue(
@@ -83,25 +75,19 @@ for_both_stores!(
             venue: &VenueChangesRow,
             performances: usize,
         ) -> Result<ChangeOutcome, StoreError> {
-            let outcome = on!(self.workers, |connection| async {
-                let mut transaction = match queries::begin_change(connection, request).await? {
-                    Ok(transaction) => transaction,
-                    Err(outcome) => return Ok(outcome),
-                };
+            change_once!(self, request, |transaction| {
                 let lock = include_str!(concat!("../../sql/", dialect!(), "/lock_venue.sql"));
                 let lock = sqlx::query(lock).bind(venue.venue.as_str());
                 lock.execute(&mut *transaction).await?;
                 let count = include_str!("../../sql/shared/count_performances_of_venue.sql");
                 let count = sqlx::query_scalar::<_, i64>(count).bind(venue.venue.as_str());
                 let found = count.fetch_one(&mut *transaction).await?;
-                let changed = if usize::try_from(found) == Ok(performances) {
+                if usize::try_from(found) == Ok(performances) {
                     put_venue_changes(&mut transaction, venue).await?
                 } else {
                     0
-                };
-                queries::end_change(transaction, changed).await
-            })?;
-            confirm_change(self, outcome).await
+                }
+            })
         }
 
         async fn update_campaign(
@@ -111,11 +97,7 @@ for_both_stores!(
             read_at: UnixMillis,
             answer: &[u8],
         ) -> Result<ChangeOutcome, StoreError> {
-            let outcome = on!(self.workers, |connection| async {
-                let mut transaction = match queries::begin_change(connection, request).await? {
-                    Ok(transaction) => transaction,
-                    Err(outcome) => return Ok(outcome),
-                };
+            change_once!(self, request, |transaction| {
                 let campaign = &row.campaign;
                 let changed = sqlx::query(include_str!("../../sql/shared/update_campaign.sql"))
                     .bind(campaign.id.as_str())
@@ -138,9 +120,8 @@ for_both_stores!(
                 if rows_changed > 0 {
                     queries::put_change_answer(&mut transaction, request.id, answer).await?;
                 }
-                queries::end_change(transaction, rows_changed).await
-            })?;
-            confirm_change(self, outcome).await
+                rows_changed
+            })
         }
 
         async fn revoke_coupon(
@@ -149,18 +130,12 @@ for_both_stores!(
             coupon: CouponId,
             by: &str,
         ) -> Result<ChangeOutcome, StoreError> {
-            let outcome = on!(self.workers, |connection| async {
-                let mut transaction = match queries::begin_change(connection, request).await? {
-                    Ok(transaction) => transaction,
-                    Err(outcome) => return Ok(outcome),
-                };
+            change_once!(self, request, |transaction| {
                 let revoke = sqlx::query(include_str!("../../sql/shared/revoke_coupon.sql"))
                     .bind(saturating(coupon.0))
                     .bind(saturating(request.at.0));
-                let changed = queries::execute_with_cause(&mut transaction, revoke, by).await?;
-                queries::end_change(transaction, changed).await
-            })?;
-            confirm_change(self, outcome).await
+                queries::execute_with_cause(&mut transaction, revoke, by).await?
+            })
         }
     }
 

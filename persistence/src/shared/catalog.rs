@@ -36,11 +36,8 @@ for_both_stores!(
                 let RequestId(request_id) = new.request_id;
                 let sql = include_str!("../../sql/shared/venue_by_request.sql");
                 let earlier = sqlx::query_as(sql).bind(&request_id[..]).fetch_optional(connection).await?;
-                Ok(match earlier.map(rows::venue).transpose()? {
-                    Some(row) if row.fingerprint == new.fingerprint => CreateOutcome::Replayed(row),
-                    Some(_) => CreateOutcome::RequestIdReused,
-                    None => CreateOutcome::AlreadyExists,
-                })
+                let earlier = earlier.map(rows::venue).transpose()?;
+                Ok(CreateOutcome::of_conflict(earlier, |row| row.fingerprint == new.fingerprint))
             })?;
             confirm_earlier(self, outcome).await
         }
@@ -201,10 +198,7 @@ for_both_stores!(
         let RequestId(request_id) = new.request_id;
         let sql = include_str!("../../sql/shared/performance_by_request.sql");
         let earlier = sqlx::query_as(sql).bind(&request_id[..]).fetch_optional(connection).await?;
-        Ok(match earlier.map(rows::performance).transpose()? {
-            Some(row) if row.fingerprint == new.fingerprint => CreateOutcome::Replayed(row),
-            Some(_) => CreateOutcome::RequestIdReused,
-            None => CreateOutcome::AlreadyExists,
-        })
+        let earlier = earlier.map(rows::performance).transpose()?;
+        Ok(CreateOutcome::of_conflict(earlier, |row| row.fingerprint == new.fingerprint))
     }
 );

@@ -97,11 +97,8 @@ for_both_stores!(
                 if done.rows_affected() == 1 {
                     return Ok(CreateOutcome::Created);
                 }
-                Ok(match campaign_by_request(connection, new.request_id).await? {
-                    Some(row) if row.campaign.fingerprint == new.fingerprint => CreateOutcome::Replayed(row),
-                    Some(_) => CreateOutcome::RequestIdReused,
-                    None => CreateOutcome::AlreadyExists,
-                })
+                let earlier = campaign_by_request(connection, new.request_id).await?;
+                Ok(CreateOutcome::of_conflict(earlier, |row| row.campaign.fingerprint == new.fingerprint))
             })
         }
 

@@ -67,11 +67,8 @@ with_own_statements!(
                 let earlier = query.fetch_optional(connection).await?;
                 let same =
                     [fingerprint, fingerprint.shortened()].map(|fingerprint| Some((request, fingerprint)));
-                Ok(match earlier.as_ref().map(read_job).transpose()? {
-                    Some(row) if same.contains(&row.job.request) => CreateOutcome::Replayed(row),
-                    Some(_) => CreateOutcome::RequestIdReused,
-                    None => CreateOutcome::AlreadyExists,
-                })
+                let earlier = earlier.as_ref().map(read_job).transpose()?;
+                Ok(CreateOutcome::of_conflict(earlier, |row| same.contains(&row.job.request)))
             })
         }
 

@@ -47,6 +47,21 @@ macro_rules! for_both_stores {
     };
 }
 
+/// Makes an administrator's change in one transaction, unless its request was noted before. The block gives the number of changed rows.
+macro_rules! change_once {
+    ($store:ident, $request:ident, |$transaction:ident| $change:block) => {{
+        let outcome = on!($store.workers, |connection| async {
+            let mut $transaction = match queries::begin_change(connection, $request).await? {
+                Ok(transaction) => transaction,
+                Err(outcome) => return Ok(outcome),
+            };
+            let rows_changed = $change;
+            queries::end_change($transaction, rows_changed).await
+        })?;
+        crate::shared::replays::confirm_change($store, outcome).await
+    }};
+}
+
 mod access_codes;
 mod admin_changes;
 mod admin_log;

@@ -6,7 +6,6 @@ use sqlx::{FromRow, Row as _};
 use crate::admin_changes::{ChangeOutcome, ChangeRequest, queries};
 use crate::base::error::StoreError;
 use crate::sellers::{PictureRow, SellerRow, SellerStore};
-use crate::shared::replays::confirm_change;
 
 for_both_stores!(
     impl FromRow<'_, SqlRow> for SellerRow {
@@ -30,16 +29,11 @@ for_both_stores!(
 
         async fn change_seller(&self, request: &ChangeRequest, seller: &SellerRow, answer: &[u8]) -> Result<ChangeOutcome, StoreError> {
             let put = sqlx::query(include_str!("../../sql/shared/put_seller.sql")).bind(&seller.organiser).bind(seller.revision).bind(&seller.body);
-            let outcome = on!(self.workers, |connection| async {
-                let mut transaction = match queries::begin_change(connection, request).await? {
-                    Ok(transaction) => transaction,
-                    Err(outcome) => return Ok(outcome),
-                };
+            change_once!(self, request, |transaction| {
                 let changed = put.execute(&mut *transaction).await?;
                 queries::put_change_answer(&mut transaction, request.id, answer).await?;
-                queries::end_change(transaction, changed.rows_affected()).await
-            })?;
-            confirm_change(self, outcome).await
+                changed.rows_affected()
+            })
         }
 
         async fn picture(&self, id: &str) -> Result<Option<PictureRow>, StoreError> {

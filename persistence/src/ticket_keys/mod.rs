@@ -2,7 +2,7 @@
 
 pub(crate) mod queries;
 
-use std::fmt::{self, Debug};
+use std::fmt::Debug;
 
 use async_trait::async_trait;
 
@@ -11,14 +11,9 @@ use crate::base::ids::UnixMillis;
 use crate::base::requests::RequestId;
 
 /// The private part of an Ed25519 key. It is never printed.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, derive_more::Debug)]
+#[debug("KeySeed(..)")]
 pub struct KeySeed(pub [u8; 32]);
-
-impl Debug for KeySeed {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str("KeySeed(..)")
-    }
-}
 
 /// A key before the store has given it a start.
 #[derive(Clone, PartialEq, Eq, Debug)]

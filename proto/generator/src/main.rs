@@ -98,6 +98,9 @@ fn generate_code(out: &Path) -> Result<(), Box<dyn Error>> {
         .bytes(".earlybird.v1.ImportVenueRequest.seating_plan")
         // Replies are moved often, and few have an order, which is large.
         .boxed(".earlybird.v1.SessionResponse.result.order")
+        // The JSON of `earlybird audit` and of `earlybirdctl audit` has these as they are.
+        .type_attribute(".earlybird.v1.AuditCheck", "#[derive(serde::Serialize, serde::Deserialize)]")
+        .type_attribute(".earlybird.v1.AuditMoney", "#[derive(serde::Serialize, serde::Deserialize)]")
         .skip_debug(["earlybird.v1.RefundAccount", "earlybird.v1.Receiver"])
         .compile_fds(descriptors)?;
     shorten_client_calls(&out.join("earlybird.v1.rs"))

@@ -4373,6 +4373,7 @@ pub struct AuditCaller {
     pub events: ::std::collections::HashMap<::prost::alloc::string::String, u64>,
 }
 /// What the orders and refunds of a journal add up to.
+#[derive(serde::Serialize, serde::Deserialize)]
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AuditMoney {
     /// ISO 4217 code.
@@ -4389,6 +4390,7 @@ pub struct AuditMoney {
     pub refunded_minor: i64,
 }
 /// One invariant.
+#[derive(serde::Serialize, serde::Deserialize)]
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AuditCheck {
     /// Its id, such as `I1`.

@@ -5,7 +5,7 @@ use std::io::Read as _;
 use std::path::Path;
 
 use earlybird_engine::SeatIndex;
-use earlybird_plans::{ImportedPlan, PLAN_BYTES_MAX, SeatingHints, Venue, import_with_options, seat_score};
+use earlybird_plans::{ImportedPlan, PLAN_BYTES_MAX, SeatingHints, Venue, import_with_options};
 use serde::Serialize;
 
 use crate::cli::PlanFile;
@@ -153,6 +153,6 @@ fn rank_seats(venue: &Venue) -> Vec<SeatIndex> {
     let seats = seats
         .filter(|(seat, place)| !place.is_for_wheelchair && layout.companion_of(SeatIndex(*seat)).is_none());
     let mut ranked: Vec<SeatIndex> = seats.map(|(seat, _)| SeatIndex(seat)).collect();
-    ranked.sort_by_key(|seat| seat_score(layout, *seat));
+    ranked.sort_by_key(|seat| layout.seat_score(*seat));
     ranked
 }

@@ -111,15 +111,11 @@ pub(crate) struct MemberListReport {
 pub(crate) type ListedMember = Result<(u64, Member), RowFault>;
 
 /// Why reading ends early.
+#[derive(derive_more::From)]
 enum Interruption {
+    #[from]
     Table(TableError),
     Visitor(Failure),
-}
-
-impl From<TableError> for Interruption {
-    fn from(error: TableError) -> Self {
-        Self::Table(error)
-    }
 }
 
 impl MemberList {

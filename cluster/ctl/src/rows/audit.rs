@@ -20,18 +20,9 @@ struct AuditRow {
     clean: bool,
     entries: u64,
     last_sequence: u64,
-    checks: Vec<CheckRow>,
+    checks: Vec<AuditCheck>,
     /// What frontends and administrators have caused, by kinds of events.
     callers: BTreeMap<String, BTreeMap<String, u64>>,
-}
-
-#[derive(Debug, Serialize)]
-struct CheckRow {
-    id: String,
-    description: String,
-    checked: u64,
-    violations: u64,
-    examples: Vec<String>,
 }
 
 impl Audit {
@@ -41,7 +32,7 @@ impl Audit {
             clean: report.clean,
             entries: report.entries,
             last_sequence: report.last_sequence,
-            checks: report.checks.into_iter().map(CheckRow::from).collect(),
+            checks: report.checks,
             callers: report
                 .callers
                 .into_iter()
@@ -56,18 +47,11 @@ impl Audit {
     }
 }
 
-impl From<AuditCheck> for CheckRow {
-    fn from(check: AuditCheck) -> Self {
-        let AuditCheck { id, description, checked, violations, examples } = check;
-        Self { id, description, checked, violations, examples }
-    }
-}
-
 impl Row for AuditRow {
     const HEADER: &'static [&'static str] = &["performance", " entries", " checked", " violations"];
 
     fn cells(&self) -> Vec<String> {
-        let sum = |count: fn(&CheckRow) -> u64| self.checks.iter().map(count).sum::<u64>().to_string();
+        let sum = |count: fn(&AuditCheck) -> u64| self.checks.iter().map(count).sum::<u64>().to_string();
         vec![
             self.performance.clone(),
             self.entries.to_string(),
@@ -88,7 +72,7 @@ impl Shown for Audit {
                 text.push_str(&format!("\n{}: {name}: {}", row.performance, events.join(", ")));
             }
             for check in row.checks.iter().filter(|check| check.violations > 0) {
-                let CheckRow { id, description, .. } = check;
+                let AuditCheck { id, description, .. } = check;
                 text.push_str(&format!("\n{}: {id} does not hold: {description}", row.performance));
                 for example in &check.examples {
                     text.push_str(&format!("\n  {}", escape_controls(example)));

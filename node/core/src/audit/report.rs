@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use earlybird_persistence::StoreError;
 use earlybird_proto::time::timestamp;
 use earlybird_proto::v1;
+pub use earlybird_proto::v1::{AuditCheck as Check, AuditMoney as MoneySum};
 use serde::{Deserialize, Serialize};
 use tokio::task::JoinError;
 
@@ -44,32 +45,6 @@ pub struct AuditReport {
     pub clean: bool,
 }
 
-/// The sums of all orders and refunds in a journal.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MoneySum {
-    /// ISO 4217 code.
-    pub currency_code: String,
-    /// The number of captured payments.
-    pub payments: u64,
-    /// Their sum, in minor units.
-    pub captured_minor: i64,
-    /// The sum of all refunds, in minor units.
-    pub refunded_minor: i64,
-}
-
-/// One check with its result.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Check {
-    /// The id of its invariant, such as `I1`.
-    pub id: String,
-    pub description: String,
-    /// How often it was checked.
-    pub checked: u64,
-    pub violations: u64,
-    /// The first violations, at most 20.
-    pub examples: Vec<String>,
-}
-
 /// How long after their deadlines holds expired.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lateness {
@@ -94,7 +69,7 @@ impl From<AuditReport> for v1::AuditReport {
             performance: report.performance,
             entries: report.entries,
             last_sequence: report.last_sequence,
-            checks: report.checks.into_iter().map(Into::into).collect(),
+            checks: report.checks,
             events: report.events.into_iter().collect(),
             callers: report
                 .callers
@@ -102,23 +77,9 @@ impl From<AuditReport> for v1::AuditReport {
                 .map(|(name, events)| v1::AuditCaller { name, events: events.into_iter().collect() })
                 .collect(),
             audit_time: Some(timestamp(report.audited_at_ms)),
-            money: Some(report.money.into()),
+            money: Some(report.money),
             clean: report.clean,
         }
-    }
-}
-
-impl From<MoneySum> for v1::AuditMoney {
-    fn from(money: MoneySum) -> Self {
-        let MoneySum { currency_code, payments, captured_minor, refunded_minor } = money;
-        Self { currency_code, payments, captured_minor, refunded_minor }
-    }
-}
-
-impl From<Check> for v1::AuditCheck {
-    fn from(check: Check) -> Self {
-        let Check { id, description, checked, violations, examples } = check;
-        Self { id, description, checked, violations, examples }
     }
 }
 

@@ -127,23 +127,6 @@ impl Rule {
 
     /// The rule for a violation that the engine's own check has found.
     pub(super) fn of_engine(id: &str) -> Self {
-        match id {
-            "I1" => Self::OneClaim,
-            "I2" => Self::StaysSold,
-            "I3" => Self::Money,
-            "I6" => Self::JoinOrder,
-            "I7" => Self::NobodyPassedOver,
-            "I8" => Self::OneEffect,
-            "I10" => Self::AllOrNothing,
-            "I11" => Self::Counts,
-            "I14" => Self::Coupons,
-            "I15" => Self::Allotments,
-            "I17" => Self::Exchanges,
-            "I18" => Self::Tickets,
-            "I19" => Self::CheckIns,
-            "I23" => Self::Resale,
-            "I24" => Self::Transfers,
-            _ => Self::Journal,
-        }
+        Self::VARIANTS.iter().copied().find(|rule| rule.id_and_description().0 == id).unwrap_or(Self::Journal)
     }
 }

@@ -192,15 +192,11 @@ impl Weighter<VenueId, Arc<VenueSummary>> for ByBytes {
 }
 
 /// As an error, "not found" does not enter a cache.
+#[derive(derive_more::From)]
 enum LoadError {
     NotFound,
+    #[from]
     Store(StoreError),
-}
-
-impl From<StoreError> for LoadError {
-    fn from(error: StoreError) -> Self {
-        Self::Store(error)
-    }
 }
 
 impl Catalog {

@@ -42,7 +42,8 @@ const PROOF_AGE_MS_MAX: u64 = 15 * 60 * 1000;
 const KEY_BYTES_MIN: usize = 16;
 
 /// The key of a cluster, as one of its nodes has it.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("ClusterKey")]
 pub struct ClusterKey(Arc<Member>);
 
 struct Member {
@@ -65,12 +66,6 @@ struct Call {
     run: u64,
     number: u64,
     made_at_ms: u64,
-}
-
-impl std::fmt::Debug for ClusterKey {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        formatter.write_str("ClusterKey")
-    }
 }
 
 impl ClusterKey {

@@ -30,7 +30,6 @@ use tokio_util::task::TaskTracker;
 pub use kind::decode_arguments;
 pub use kind::{Arguments, DueJob, JobKind, Step, StepError};
 pub(crate) use kind::{expect_arguments, required_argument};
-pub use runner::outcome_name;
 
 use crate::config::JobsConfig;
 use crate::runtime::clock::{Clock, millis};

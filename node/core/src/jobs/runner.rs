@@ -136,7 +136,7 @@ impl Jobs {
                 tracing::info!(job = %id, done = held.progress.done, ?end, "a job ended");
             }
         }
-        metrics::counter!("earlybird_jobs_ended_total", "outcome" => outcome_name(&end)).increment(1);
+        metrics::counter!("earlybird_jobs_ended_total", "outcome" => <&str>::from(&end)).increment(1);
         // If this fails, a node takes the job again when the lease is over, and ends it.
         if let Err(error) = self.store.end_job(&held, &end, self.now()).await {
             tracing::warn!(%error, job = %id, "cannot note the end of a job");
@@ -251,15 +251,6 @@ impl Jobs {
             }
         }
         Some(())
-    }
-}
-
-/// The name in metrics.
-pub fn outcome_name(end: &JobEnd) -> &'static str {
-    match end {
-        JobEnd::Succeeded => "succeeded",
-        JobEnd::Failed(_) => "failed",
-        JobEnd::Cancelled => "cancelled",
     }
 }
 

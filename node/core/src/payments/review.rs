@@ -28,18 +28,13 @@ pub(super) enum ReviewOutcome {
 }
 
 /// Why a review has no outcome.
-#[derive(Debug)]
+#[derive(Debug, derive_more::From)]
 pub(super) enum ReviewError {
     /// This node cannot read the performance.
     OutOfReach(OutOfReach),
     /// The provider gave no definite answer.
+    #[from]
     Provider(GatewayError),
-}
-
-impl From<GatewayError> for ReviewError {
-    fn from(error: GatewayError) -> Self {
-        Self::Provider(error)
-    }
 }
 
 /// An order beside the provider's record of its payment.

@@ -1,7 +1,5 @@
 //! Looks at all shows, one after the other. Ten thousand of them take some milliseconds, and each condition is a line.
 
-use std::fmt;
-
 use earlybird_engine::Timestamp;
 
 use super::index::{IndexedDate, IndexedShow, ListedShow, ShowIndex};
@@ -54,7 +52,8 @@ pub enum ShowOrder {
 }
 
 /// Where a show is in a list: by the order that was asked for, then by its name.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, derive_more::Display)]
+#[display("{number}/{id}/{text}")]
 pub struct ShowPlace {
     number: u64,
     text: Box<str>,
@@ -66,12 +65,6 @@ pub struct FoundShow {
     pub place: ShowPlace,
     /// With the dates that were found, the earliest first, [`DATES_FOUND_MAX`] at most.
     pub show: ListedShow,
-}
-
-impl fmt::Display for ShowPlace {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{}/{}/{}", self.number, self.id, self.text)
-    }
 }
 
 impl ShowPlace {

@@ -1,7 +1,7 @@
 //! The front, the axis and the wheelchair places of halls of several shapes.
 
 use earlybird_engine::SeatIndex;
-use earlybird_plans::{FrontPoint, NamedFront, SeatingHints, Venue, apply_hints, import_plan, seat_score};
+use earlybird_plans::{FrontPoint, NamedFront, SeatingHints, Venue, apply_hints, import_plan};
 use serde_json::{Value, json};
 
 use crate::{best_seat, import, try_import};
@@ -103,7 +103,7 @@ fn gap_before_a_balcony_is_no_pitch() {
 /// The row and number of the best seat of each zone, the best zone first.
 fn best_of_each_zone(venue: &Venue) -> Vec<String> {
     let mut seats: Vec<SeatIndex> = (0..venue.capacity() as u32).map(SeatIndex).collect();
-    seats.sort_by_key(|seat| seat_score(&venue.layout.0, *seat));
+    seats.sort_by_key(|seat| venue.layout.0.seat_score(*seat));
     let mut best: Vec<String> = Vec::new();
     for seat in seats.into_iter().map(|seat| venue.seat(seat).unwrap()) {
         if !best.iter().any(|known| known.starts_with(seat.zone)) {

@@ -10,7 +10,7 @@ mod seat_search;
 mod standing_areas;
 
 use earlybird_engine::SeatIndex;
-use earlybird_plans::{ImportedPlan, SeatingHints, Venue, import_plan, seat_score};
+use earlybird_plans::{ImportedPlan, SeatingHints, Venue, import_plan};
 
 fn try_import(file: impl AsRef<[u8]>) -> Result<ImportedPlan, String> {
     import_plan(file.as_ref(), &SeatingHints::default()).map_err(|error| error.to_string())
@@ -23,6 +23,6 @@ fn import(plan: &serde_json::Value) -> ImportedPlan {
 /// The zone, row and number of the first seat with the best score.
 fn best_seat(venue: &Venue) -> String {
     let seats = (0..venue.capacity() as u32).map(SeatIndex);
-    let seat = venue.seat(seats.min_by_key(|seat| seat_score(&venue.layout.0, *seat)).unwrap()).unwrap();
+    let seat = venue.seat(seats.min_by_key(|seat| venue.layout.0.seat_score(*seat)).unwrap()).unwrap();
     format!("{} {} {}", seat.zone, seat.row, seat.label.number)
 }

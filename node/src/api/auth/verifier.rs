@@ -36,6 +36,8 @@ const REMEMBERED_MAX: usize = 100_000;
 const RETRY_AFTER: Duration = Duration::from_millis(100);
 
 /// Verifies tokens with the configured keys, issuer and audience.
+#[derive(derive_more::Debug)]
+#[debug("Verifier {{ keys: {:?}, .. }}", current.load().keys)]
 pub struct Verifier {
     config: AuthConfig,
     clock: Arc<Clock>,
@@ -68,12 +70,6 @@ struct VerifiedToken {
     caller: Caller,
     not_before: Timestamp,
     expires_at: Timestamp,
-}
-
-impl std::fmt::Debug for Verifier {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        formatter.debug_struct("Verifier").field("keys", &self.current.load().keys).finish_non_exhaustive()
-    }
 }
 
 impl Verifier {

@@ -9,9 +9,7 @@ impl Mutation for v1::BeginPaymentRequest {
     const LABEL: &str = "begin_payment";
     type Reply = v1::Order;
 
-    fn write_fingerprint(&self, body: &mut Body<'_>) {
-        body.add_message(&Self { request_id: String::new(), ..self.clone() });
-    }
+    fingerprint_whole_message!();
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
         let stamp = self.stamp(&self.request_id, by)?;
@@ -46,12 +44,7 @@ impl Mutation for v1::BeginPaymentRequest {
     }
 }
 
-impl WriteReply<v1::BeginPaymentRequest> for v1::Order {
-    fn write_reply(api: &Api, decided: DecidedMutation) -> Option<impl PendingReply<Self>> {
-        let Answer::PaymentBegun { order, .. } = decided.answer else { return None };
-        Some(async move { api.order_now(&decided.shard, order).await })
-    }
-}
+impl BeginsOrder for v1::BeginPaymentRequest {}
 
 #[cfg(test)]
 mod tests {

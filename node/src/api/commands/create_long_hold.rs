@@ -11,9 +11,7 @@ impl Mutation for v1::CreateLongHoldRequest {
     const LABEL: &str = "create_long_hold";
     type Reply = v1::Hold;
 
-    fn write_fingerprint(&self, body: &mut Body<'_>) {
-        body.add_message(&Self { request_id: String::new(), ..self.clone() });
-    }
+    fingerprint_whole_message!();
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
         let named = validate::seats(&self.seats, validate::SEATS_NAMED_MAX)?;

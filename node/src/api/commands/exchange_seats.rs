@@ -12,9 +12,7 @@ impl Mutation for v1::ExchangeSeatsRequest {
     const LABEL: &str = "exchange_seats";
     type Reply = v1::Order;
 
-    fn write_fingerprint(&self, body: &mut Body<'_>) {
-        body.add_message(&Self { request_id: String::new(), ..self.clone() });
-    }
+    fingerprint_whole_message!();
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
         let (id, order) = names::order("name", &self.name)?;

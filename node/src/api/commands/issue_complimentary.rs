@@ -11,9 +11,7 @@ impl Mutation for v1::IssueComplimentaryRequest {
     const LABEL: &str = "issue_complimentary";
     type Reply = v1::Order;
 
-    fn write_fingerprint(&self, body: &mut Body<'_>) {
-        body.add_message(&Self { request_id: String::new(), ..self.clone() });
-    }
+    fingerprint_whole_message!();
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
         let named = validate::seats(&self.seats, validate::SEATS_NAMED_MAX)?;
@@ -51,9 +49,4 @@ pub(super) fn choose_seats(
     Ok((seats, has_filter.then(|| Box::new(Filter { category, zone }))))
 }
 
-impl WriteReply<v1::IssueComplimentaryRequest> for v1::Order {
-    fn write_reply(api: &Api, decided: DecidedMutation) -> Option<impl PendingReply<Self>> {
-        let Answer::PaymentBegun { order, .. } = decided.answer else { return None };
-        Some(async move { api.order_now(&decided.shard, order).await })
-    }
-}
+impl BeginsOrder for v1::IssueComplimentaryRequest {}

@@ -1,6 +1,15 @@
 //! The methods that change a performance, one file each. `mutation.rs` runs them as unary calls, and `session/` in
 //! batches. The files share the imports of this module.
 
+/// `Mutation::write_fingerprint` for a request whose encoding is its fingerprint.
+macro_rules! fingerprint_whole_message {
+    () => {
+        fn write_fingerprint(&self, body: &mut Body<'_>) {
+            body.add_message(&Self { request_id: String::new(), ..self.clone() });
+        }
+    };
+}
+
 mod begin_payment;
 mod block_seats;
 mod cancel_deposit;
@@ -174,6 +183,16 @@ impl<T, F: Future<Output = Result<T, Problem>> + Send> PendingReply<T> for F {}
 impl<M> WriteReply<M> for v1::Hold {
     fn write_reply(_: &Api, decided: DecidedMutation) -> Option<impl PendingReply<Self>> {
         write_hold(&decided.shard, decided.buyer, decided.answer).map(|hold| ready(Ok(hold)))
+    }
+}
+
+/// A mutation whose response is its new order, without waiting for a provider.
+pub(super) trait BeginsOrder {}
+
+impl<M: BeginsOrder> WriteReply<M> for v1::Order {
+    fn write_reply(api: &Api, decided: DecidedMutation) -> Option<impl PendingReply<Self>> {
+        let Answer::PaymentBegun { order, .. } = decided.answer else { return None };
+        Some(async move { api.order_now(&decided.shard, order).await })
     }
 }
 

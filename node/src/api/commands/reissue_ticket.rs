@@ -7,9 +7,7 @@ impl Mutation for v1::ReissueTicketRequest {
     const LABEL: &str = "reissue_ticket";
     type Reply = v1::IssuedTicket;
 
-    fn write_fingerprint(&self, body: &mut Body<'_>) {
-        body.add_message(&Self { request_id: String::new(), ..self.clone() });
-    }
+    fingerprint_whole_message!();
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
         let id_len = names::performance("performance", &self.performance)?.len();

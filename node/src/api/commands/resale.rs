@@ -7,9 +7,7 @@ impl Mutation for v1::ListForResaleRequest {
     const LABEL: &str = "list_for_resale";
     type Reply = v1::Order;
 
-    fn write_fingerprint(&self, body: &mut Body<'_>) {
-        body.add_message(&Self { request_id: String::new(), ..self.clone() });
-    }
+    fingerprint_whole_message!();
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
         let stamp = self.stamp(&self.request_id, by)?;
@@ -33,9 +31,7 @@ impl Mutation for v1::WithdrawFromResaleRequest {
     const LABEL: &str = "withdraw_from_resale";
     type Reply = v1::Order;
 
-    fn write_fingerprint(&self, body: &mut Body<'_>) {
-        body.add_message(&Self { request_id: String::new(), ..self.clone() });
-    }
+    fingerprint_whole_message!();
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
         let stamp = self.stamp(&self.request_id, by)?;

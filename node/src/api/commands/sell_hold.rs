@@ -9,9 +9,7 @@ impl Mutation for v1::SellHoldRequest {
     const LABEL: &str = "sell_hold";
     type Reply = v1::Order;
 
-    fn write_fingerprint(&self, body: &mut Body<'_>) {
-        body.add_message(&Self { request_id: String::new(), ..self.clone() });
-    }
+    fingerprint_whole_message!();
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
         let stamp = self.stamp(&self.request_id, by)?;
@@ -41,9 +39,4 @@ impl Mutation for v1::SellHoldRequest {
     }
 }
 
-impl WriteReply<v1::SellHoldRequest> for v1::Order {
-    fn write_reply(api: &Api, decided: DecidedMutation) -> Option<impl PendingReply<Self>> {
-        let Answer::PaymentBegun { order, .. } = decided.answer else { return None };
-        Some(async move { api.order_now(&decided.shard, order).await })
-    }
-}
+impl BeginsOrder for v1::SellHoldRequest {}

@@ -10,9 +10,7 @@ impl Mutation for v1::TransferTicketRequest {
     const LABEL: &str = "transfer_ticket";
     type Reply = v1::TicketTransfer;
 
-    fn write_fingerprint(&self, body: &mut Body<'_>) {
-        body.add_message(&Self { request_id: String::new(), ..self.clone() });
-    }
+    fingerprint_whole_message!();
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
         let stamp = self.stamp(&self.request_id, by)?;
@@ -32,9 +30,7 @@ impl Mutation for v1::AcceptTransferRequest {
     const LABEL: &str = "accept_transfer";
     type Reply = v1::TicketTransfer;
 
-    fn write_fingerprint(&self, body: &mut Body<'_>) {
-        body.add_message(&Self { request_id: String::new(), ..self.clone() });
-    }
+    fingerprint_whole_message!();
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
         let stamp = self.stamp(&self.request_id, by)?;
@@ -55,9 +51,7 @@ impl Mutation for v1::CancelTransferRequest {
     const LABEL: &str = "cancel_transfer";
     type Reply = v1::TicketTransfer;
 
-    fn write_fingerprint(&self, body: &mut Body<'_>) {
-        body.add_message(&Self { request_id: String::new(), ..self.clone() });
-    }
+    fingerprint_whole_message!();
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
         let stamp = self.stamp(&self.request_id, by)?;
@@ -78,9 +72,7 @@ impl Mutation for v1::ReturnTicketRequest {
     const LABEL: &str = "return_ticket";
     type Reply = v1::TicketTransfer;
 
-    fn write_fingerprint(&self, body: &mut Body<'_>) {
-        body.add_message(&Self { request_id: String::new(), ..self.clone() });
-    }
+    fingerprint_whole_message!();
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
         let stamp = self.stamp(&self.request_id, by)?;

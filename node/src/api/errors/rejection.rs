@@ -146,11 +146,12 @@ impl Problem {
                     .with_fact("paid_minor", paid_minor.to_string())
             }
             Rejection::OrderState(state) => {
-                Self::new(Reason::OrderState, rejection.to_string()).with_fact("state", state_text(state))
+                Self::new(Reason::OrderState, rejection.to_string()).with_fact("state", <&str>::from(state))
             }
             Rejection::DepositAwaited { .. } => {
                 let message = "the order awaits its deposit, so there is nothing to refund: call CancelDeposit to cancel it";
-                Self::new(Reason::OrderState, message).with_fact("state", state_text(OrderStateName::Paying))
+                Self::new(Reason::OrderState, message)
+                    .with_fact("state", <&str>::from(OrderStateName::Paying))
             }
             Rejection::WaitlistNotOpen => Self::new(Reason::WaitlistNotOpen, "the waitlist is not open"),
             Rejection::HoldNotFound => Self::new(Reason::HoldNotFound, "no such hold"),
@@ -336,16 +337,6 @@ fn limit_reached_for_now(limit: LimitOverTimeKind, max: u64) -> Problem {
         }
     };
     Problem::limit_reached(subject, format!("at most {max} {what}")).with_fact("max", max.to_string())
-}
-
-fn state_text(state: OrderStateName) -> &'static str {
-    match state {
-        OrderStateName::Paying => "PAYING",
-        OrderStateName::Paid => "PAID",
-        OrderStateName::Declined => "DECLINED",
-        OrderStateName::Refunding => "REFUNDING",
-        OrderStateName::Refunded => "REFUNDED",
-    }
 }
 
 #[cfg(test)]

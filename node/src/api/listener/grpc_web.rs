@@ -71,13 +71,9 @@ fn encode_as_text(mut response: Response<Body>) -> Response<Body> {
 }
 
 /// A frame in Base64. It keeps the binary frame, and so its share of the memory budget, until it has been sent.
+#[derive(derive_more::AsRef)]
 struct TextFrame {
+    #[as_ref([u8])]
     text: String,
     _binary: Bytes,
-}
-
-impl AsRef<[u8]> for TextFrame {
-    fn as_ref(&self) -> &[u8] {
-        self.text.as_bytes()
-    }
 }

@@ -131,15 +131,11 @@ impl ResourceMemory {
     }
 }
 
+#[derive(derive_more::AsRef)]
 struct CountedResource {
+    #[as_ref([u8])]
     content: Box<[u8]>,
     memory: Arc<ResourceMemory>,
-}
-
-impl AsRef<[u8]> for CountedResource {
-    fn as_ref(&self) -> &[u8] {
-        &self.content
-    }
 }
 
 impl Drop for CountedResource {

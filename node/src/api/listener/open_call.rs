@@ -85,7 +85,9 @@ impl OpenCall {
 }
 
 /// Data of a response that was not sent yet. HTTP/2 drops it when the connection has taken it.
+#[derive(derive_more::AsRef)]
 pub(super) struct UnsentData {
+    #[as_ref([u8])]
     data: Bytes,
     call: Arc<OpenCall>,
     _unread: Option<Arc<()>>,
@@ -102,12 +104,6 @@ impl UnsentData {
     pub(super) fn keep_counted(data: Bytes, call: &Arc<OpenCall>) -> Bytes {
         let unread = call.connection.as_ref().map(|connection| connection.backlog.begin_data());
         Bytes::from_owner(Self { data, call: Arc::clone(call), _unread: unread })
-    }
-}
-
-impl AsRef<[u8]> for UnsentData {
-    fn as_ref(&self) -> &[u8] {
-        &self.data
     }
 }
 

@@ -65,15 +65,11 @@ impl HttpBody for PageBody {
 }
 
 /// A part of a page that was not sent yet.
+#[derive(derive_more::AsRef)]
 struct Piece {
+    #[as_ref([u8])]
     data: Bytes,
     _page: OpenPage,
-}
-
-impl AsRef<[u8]> for Piece {
-    fn as_ref(&self) -> &[u8] {
-        &self.data
-    }
 }
 
 #[cfg(test)]

@@ -23,10 +23,7 @@ const ID_BYTES_MAX: usize = 63;
 /// # Errors
 /// `INVALID_FIELD` for `field` when the name has another form.
 pub fn performance<'n>(field: &'static str, name: &'n str) -> Result<&'n str, Problem> {
-    match name.strip_prefix("performances/") {
-        Some(id) if is_id(id) => Ok(id),
-        _ => Err(malformed_name(field, name, "performances/{performance}")),
-    }
+    id_after("performances/", name).ok_or_else(|| malformed_name(field, name, "performances/{performance}"))
 }
 
 /// The `{venue}` of `venues/{venue}`.
@@ -34,10 +31,7 @@ pub fn performance<'n>(field: &'static str, name: &'n str) -> Result<&'n str, Pr
 /// # Errors
 /// `INVALID_FIELD` for `field` when the name has another form.
 pub fn venue<'n>(field: &'static str, name: &'n str) -> Result<&'n str, Problem> {
-    match name.strip_prefix("venues/") {
-        Some(id) if is_id(id) => Ok(id),
-        _ => Err(malformed_name(field, name, "venues/{venue}")),
-    }
+    id_after("venues/", name).ok_or_else(|| malformed_name(field, name, "venues/{venue}"))
 }
 
 /// The `{show}` of `shows/{show}`.
@@ -45,10 +39,7 @@ pub fn venue<'n>(field: &'static str, name: &'n str) -> Result<&'n str, Problem>
 /// # Errors
 /// `INVALID_FIELD` for `field` when the name has another form.
 pub fn show<'n>(field: &'static str, name: &'n str) -> Result<&'n str, Problem> {
-    match name.strip_prefix("shows/") {
-        Some(id) if is_id(id) => Ok(id),
-        _ => Err(malformed_name(field, name, "shows/{show}")),
-    }
+    id_after("shows/", name).ok_or_else(|| malformed_name(field, name, "shows/{show}"))
 }
 
 /// The `{receiver}` of `receivers/{receiver}`.
@@ -56,10 +47,7 @@ pub fn show<'n>(field: &'static str, name: &'n str) -> Result<&'n str, Problem> 
 /// # Errors
 /// `INVALID_FIELD` for `field` when the name has another form.
 pub fn receiver<'n>(field: &'static str, name: &'n str) -> Result<&'n str, Problem> {
-    match name.strip_prefix("receivers/") {
-        Some(id) if is_id(id) => Ok(id),
-        _ => Err(malformed_name(field, name, "receivers/{receiver}")),
-    }
+    id_after("receivers/", name).ok_or_else(|| malformed_name(field, name, "receivers/{receiver}"))
 }
 
 /// The `{room}` of `waitingRooms/{room}`.
@@ -76,7 +64,7 @@ pub fn waiting_room<'n>(field: &'static str, name: &'n str) -> Result<&'n str, P
 /// The `{room}` of a valid name of a waiting room.
 #[must_use]
 pub fn waiting_room_in(name: &str) -> Option<&str> {
-    name.strip_prefix("waitingRooms/").filter(|id| is_id(id))
+    id_after("waitingRooms/", name)
 }
 
 /// The `{node}` of `nodes/{node}`.
@@ -120,10 +108,7 @@ pub fn order<'n>(field: &'static str, name: &'n str) -> Result<(&'n str, OrderId
 /// # Errors
 /// `INVALID_FIELD` for `field` when the name has another form.
 pub fn campaign<'n>(field: &'static str, name: &'n str) -> Result<&'n str, Problem> {
-    match name.strip_prefix("campaigns/") {
-        Some(id) if is_id(id) => Ok(id),
-        _ => Err(malformed_name(field, name, "campaigns/{campaign}")),
-    }
+    id_after("campaigns/", name).ok_or_else(|| malformed_name(field, name, "campaigns/{campaign}"))
 }
 
 /// The `{set}` of `accessCodeSets/{set}`.
@@ -180,6 +165,10 @@ pub fn is_id(id: &str) -> bool {
         && bytes.first().is_some_and(u8::is_ascii_lowercase)
         && bytes.last() != Some(&b'-')
         && bytes.iter().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-'))
+}
+
+fn id_after<'n>(collection: &str, name: &'n str) -> Option<&'n str> {
+    name.strip_prefix(collection).filter(|id| is_id(id))
 }
 
 fn split_child<'n>(name: &'n str, collection: &str) -> Option<(&'n str, u64)> {

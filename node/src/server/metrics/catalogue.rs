@@ -5,7 +5,6 @@
 //! commands are registered when they first occur.
 
 use earlybird_core::audit;
-use earlybird_core::jobs;
 use earlybird_core::mail::MAIL_OUTCOMES;
 use earlybird_core::node::SEAT_STATES;
 use earlybird_core::payments::DifferenceKind;
@@ -152,7 +151,7 @@ fn register_labelled() {
         "earlybird_jobs_ended_total",
         "jobs that this node has ended, by outcome",
         "outcome",
-        ends.iter().map(jobs::outcome_name),
+        ends.iter().map(<&str>::from),
     );
     register_counters(
         "earlybird_webhooks_total",

@@ -1,33 +1,25 @@
 //! The owner of each seat.
 
 use std::collections::BTreeSet;
-use std::fmt;
 
 use earlybird_engine::{Counts, HoldId, Layout, OrderId, SeatIndex, StandingArea};
 
 use crate::audit::findings::Findings;
 use crate::audit::rule::Rule;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
 pub(in crate::audit) enum SeatOwner {
+    #[display("free")]
     Nobody,
+    #[display("held by hold {_0}")]
     Hold(HoldId),
     /// A hold that is being paid.
+    #[display("being paid by hold {_0}")]
     Payment(HoldId),
+    #[display("sold to order {_0}")]
     Order(OrderId),
+    #[display("blocked")]
     Administrator,
-}
-
-impl fmt::Display for SeatOwner {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Nobody => formatter.write_str("free"),
-            Self::Hold(hold) => write!(formatter, "held by hold {hold}"),
-            Self::Payment(hold) => write!(formatter, "being paid by hold {hold}"),
-            Self::Order(order) => write!(formatter, "sold to order {order}"),
-            Self::Administrator => formatter.write_str("blocked"),
-        }
-    }
 }
 
 #[derive(Debug)]

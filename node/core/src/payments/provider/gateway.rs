@@ -66,20 +66,14 @@ pub enum Confirmation {
 }
 
 /// A virtual account that a buyer is to pay into.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, derive_more::Debug)]
+#[debug("Deposit {{ deadline: {deadline:?}, .. }}")] // Without the secret.
 pub struct Deposit {
     pub deadline: Option<Timestamp>,
     pub bank_code: String,
     pub account_number: String,
     /// The provider's webhooks about this deposit contain it, which shows that they are genuine.
     pub secret: String,
-}
-
-impl std::fmt::Debug for Deposit {
-    /// Without the secret.
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        formatter.debug_struct("Deposit").field("deadline", &self.deadline).finish_non_exhaustive()
-    }
 }
 
 /// The provider's record of a payment.

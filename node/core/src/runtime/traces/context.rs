@@ -1,7 +1,6 @@
 //! The place in a trace that work belongs to, as the W3C's Trace Context writes it.
 
 use std::cell::RefCell;
-use std::fmt;
 use std::marker::PhantomData;
 use std::pin::Pin;
 use std::sync::Arc;
@@ -19,7 +18,8 @@ static TRACEPARENT: http::HeaderName = http::HeaderName::from_static("traceparen
 /// The length of the header in the one version that there is.
 const TRACEPARENT_BYTES: usize = 55;
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, derive_more::Display)]
+#[display("00-{trace_id:032x}-{span_id:016x}-{:02x}", u8::from(*is_sampled))]
 pub struct TraceContext {
     /// Never 0.
     pub trace_id: u128,
@@ -80,13 +80,6 @@ impl TraceContext {
             Some(state) => headers.insert(TRACESTATE, state),
             None => headers.remove(TRACESTATE),
         };
-    }
-}
-
-impl fmt::Display for TraceContext {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { trace_id, span_id, is_sampled, .. } = self;
-        write!(formatter, "00-{trace_id:032x}-{span_id:016x}-{:02x}", u8::from(*is_sampled))
     }
 }
 

@@ -127,16 +127,7 @@ fn refund_details(state: &State, order: &OrderView<'_>, refund: &RefundView<'_>)
 /// The reason of a refund as the API and the `orders` table name it.
 #[must_use]
 pub fn refund_reason_name(reason: RefundReason) -> &'static str {
-    match reason {
-        RefundReason::Buyer => "BUYER",
-        RefundReason::Admin => "ADMIN",
-        RefundReason::PerformanceCancelled => "PERFORMANCE_CANCELLED",
-        RefundReason::LateCapture => "LATE_CAPTURE",
-        RefundReason::DepositReverted => "DEPOSIT_REVERTED",
-        RefundReason::PaidOutside => "PAID_OUTSIDE",
-        RefundReason::PaidByProvider => "PAID_BY_PROVIDER",
-        RefundReason::Resale => "RESALE",
-    }
+    reason.into()
 }
 
 /// Replaces the zero character, which PostgreSQL cannot store: a provider's text must not keep an entry from being written.

@@ -37,6 +37,7 @@ pub struct TableUpdate {
 }
 
 /// The last copy of the tickets. It takes no memory before the first poll.
+#[derive(Default)]
 pub(super) struct ScannerTable {
     /// Random, so that the version of another owner or activation does not fit.
     generation: u64,
@@ -49,20 +50,6 @@ pub(super) struct ScannerTable {
     complete_to: Sequence,
     /// The last entry whose effects it may have.
     read_to: Sequence,
-}
-
-impl Default for ScannerTable {
-    fn default() -> Self {
-        let (complete_to, read_to) = (Sequence(0), Sequence(0));
-        Self {
-            generation: 0,
-            revision: 0,
-            tickets: Vec::new(),
-            ticket_types: Vec::new(),
-            complete_to,
-            read_to,
-        }
-    }
 }
 
 impl Shard {

@@ -65,15 +65,11 @@ fn write_message(message: Bytes, shape: &MessageShape, format: BodyFormat) -> Re
 }
 
 /// A response in JSON. It keeps the binary message, and so its share of the memory budget, until it has been sent.
+#[derive(derive_more::AsRef)]
 struct JsonFrame {
+    #[as_ref([u8])]
     json: Vec<u8>,
     _binary: Bytes,
-}
-
-impl AsRef<[u8]> for JsonFrame {
-    fn as_ref(&self) -> &[u8] {
-        &self.json
-    }
 }
 
 /// Writes the error of Connect. Its `details` are in Base64, so their facts are repeated as plain fields, which Connect clients
