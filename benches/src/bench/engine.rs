@@ -125,6 +125,8 @@ pub(crate) fn make_offers(groups: u32, is_drawn: bool, batches: u32) -> anyhow::
     settings.returns.is_drawn = is_drawn;
     (settings.limits.over_time.unpaid_holds_per_day_max, settings.limits.over_time.commands_per_minute_max) =
         (0, 0);
+    // The clock stands still, so a group would never be eligible again for the seats that it gave back.
+    settings.limits.over_time.hold_again_after_ms = Millis(0);
     let (mut state, mut changed) = (state_with(settings), Vec::new());
     for seat in 2..SEATS {
         commit(
@@ -265,5 +267,15 @@ fn settings() -> Settings {
         returns: ReturnPolicy::default(),
         deposit_ttl_ms: None,
         extension: None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn groups_get_offers_again_after_each_has_had_one() {
+        for is_drawn in [false, true] {
+            assert_eq!(super::make_offers(10, is_drawn, 1).map_err(|error| error.to_string()), Ok(()));
+        }
     }
 }
