@@ -44,7 +44,7 @@ impl Lane {
             && self.exceeds(self.count_commits(self.depth() + undecided), SHED_FROM)
     }
 
-    /// Call it while the depth still includes the commit.
+    /// The depth of the lane must still include the commit.
     pub(super) fn record_commit_time(&self, took: Duration) {
         let [last, before] = &self.commit_micros;
         let micros = u64::try_from(took.as_micros()).unwrap_or(u64::MAX);
