@@ -22,5 +22,9 @@ BEGIN
         UPDATE promotion
         SET count = count + CASE WHEN timeline IS NULL THEN 0 ELSE greatest(present - timeline, 1) END, timeline = present
         WHERE timeline IS DISTINCT FROM present;
+        IF FOUND THEN
+            -- Orders and shops remember the numbers of lost coupons.
+            PERFORM setval('coupon_coupon_id_seq', last_value + count * 1000000) FROM coupon_coupon_id_seq, promotion WHERE count > 0;
+        END IF;
     END IF;
 END $$

@@ -24,7 +24,7 @@ pub(super) struct CouponTables {
     occasions: BTreeMap<CouponId, Box<str>>,
     /// By request id, the coupon as that request has got it.
     claims: BTreeMap<[u8; 16], CouponRow>,
-    last_number: u64,
+    pub(super) last_number: u64,
 }
 
 fn describe_change(kind: &str, row: &CouponRow, at: UnixMillis, by: &str) -> PersonChange {

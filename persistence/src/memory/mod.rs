@@ -60,6 +60,7 @@ use crate::base::options::StoreOptions;
 use crate::clock::ClockStore;
 use crate::differences::DifferenceRow;
 use crate::jobs::JobRow;
+use crate::journal::batch::SnapshotRow;
 use crate::members::MemberRow;
 use crate::orders::OrderRow;
 use crate::seals::{JournalHead, Seal};
@@ -162,6 +163,22 @@ impl MemoryDatabase {
     pub fn fail_over(&self, copy: DatabaseCopy) {
         let mut tables = self.tables.lock();
         *tables = Tables { promotions: tables.promotions + 1, ..copy.0 };
+        tables.coupons.last_number += tables.promotions * 1_000_000;
+    }
+
+    /// Another database with the same tables, except that `change` has edited a performance's orders and its newest snapshot.
+    pub fn tamper<T>(
+        &self,
+        performance: &PerformanceId,
+        change: impl FnOnce(&mut Vec<OrderRow>, Option<&mut SnapshotRow>) -> T,
+    ) -> (Self, T) {
+        let mut tables = self.copy().0;
+        let rows = tables.orders.extract_if(.., |(of, _), _| of == performance);
+        let mut orders = rows.map(|(_, row)| row).collect();
+        let snapshots = tables.snapshots.get_mut(performance);
+        let result = change(&mut orders, snapshots.and_then(|stored| stored.rows.values_mut().next_back()));
+        tables.orders.extend(orders.into_iter().map(|row| ((performance.clone(), row.order), row)));
+        (Self { tables: Arc::new(Mutex::new(tables)), ..Self::new(Arc::clone(&self.clock)) }, result)
     }
 
     /// The last entry of each snapshot that is kept of a performance, for tests. A store shows only the newest.
