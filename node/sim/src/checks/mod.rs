@@ -18,6 +18,7 @@ mod entries;
 mod erasure;
 mod evidence;
 mod feed;
+mod forgeries;
 mod forgery;
 mod hold_numbers;
 mod holders;
@@ -34,6 +35,7 @@ mod refusals;
 mod retries;
 mod room;
 mod settling;
+mod tampering;
 mod turns;
 mod watches;
 
