@@ -108,6 +108,7 @@ pub(crate) fn draw_config(world: &World, node: usize, is_upgraded: bool) -> anyh
             ("mail.from", "tickets@example.com".to_owned()),
             ("mail.timeout", "1s".to_owned()),
             ("mail.order_url", "https://shop.invalid/{order}?key={key}".to_owned()),
+            ("mail.transfer_url", "https://shop.invalid/{performance}/{token}".to_owned()),
             ("mail.connections", dice.text(&["1", "4"])),
         ]);
     }

@@ -16,6 +16,7 @@ use crate::methods::message;
 use crate::model::{to_time, wire_span, wire_time};
 use crate::world::DAY_MS;
 
+const CASES: u32 = 8;
 /// More than the error of any clock, so that a window holds exactly the payments that were made in it.
 const MARGIN: Duration = Duration::from_secs(6);
 
@@ -24,17 +25,37 @@ type Gap = (Kind, i64, i64);
 
 impl Client {
     pub(super) async fn drill_books(&self) -> Result<()> {
-        let terms = self.create_spare(self.draft_spare_terms(12, self.now_ms() - DAY_MS).await?).await?;
-        match self.dice.below(8) {
-            0 => self.sum_up_sales(&terms.name).await,
-            1 | 2 => self.refund_by_hand(&terms.name).await,
-            3 if self.sale.profile.has_stripe => self.dispute_payment(&terms.name).await,
-            3 => self.capture_strangely(&terms).await,
-            4 => self.end_stuck_refund(&terms.name).await,
-            6 => self.refund_cents().await,
-            5 => self.refuse_own_refund(&terms.name).await,
-            _ => self.cancel_with_refusal(&terms.name).await,
+        for case in (0..CASES).filter(|_| self.dice.roll(0.35)) {
+            let terms = self.create_spare(self.draft_spare_terms(12, self.now_ms() - DAY_MS).await?).await?;
+            match case {
+                0 => self.sum_up_sales(&terms.name).await,
+                1 => self.refund_by_hand(&terms.name).await,
+                2 => self.decline_card(&terms.name).await,
+                3 if self.sale.profile.has_stripe => self.dispute_payment(&terms.name).await,
+                3 => self.capture_strangely(&terms).await,
+                4 => self.end_stuck_refund(&terms.name).await,
+                5 => self.refuse_own_refund(&terms.name).await,
+                6 => self.refund_cents().await,
+                _ => self.cancel_with_refusal(&terms.name).await,
+            }?;
         }
+        Ok(())
+    }
+
+    async fn decline_card(&self, performance: &str) -> Result<()> {
+        let code = if self.sale.profile.has_stripe {
+            self.dice.pick(&["expired_card", "insufficient_funds"])
+        } else {
+            "REJECT_CARD_PAYMENT"
+        };
+        let payment =
+            self.draft_payment(&self.hold_spare(performance, "ann", vec![0]).await?, &format!("sim.{code}."));
+        let refusal = self.demand_refusal(payment.clone(), Reason::PaymentDeclined).await?;
+        ensure!(
+            refusal.metadata.get("provider_reason").is_some_and(|told| told == code),
+            "{code} is told as {refusal:?}"
+        );
+        self.require_balance(&payment.payment_key, 0).await
     }
 
     /// Money counts in the period in which it moves.
@@ -97,20 +118,24 @@ impl Client {
         Ok(())
     }
 
-    /// The provider counts dollars, and the node cents.
+    /// The provider counts in other units than the node.
     async fn refund_cents(&self) -> Result<()> {
-        let (mut terms, price_minor) =
+        // Each currency with an amount in our units, and the same in those of the provider's books.
+        let units = [("USD", 1, 1), ("ISK", 1, 100), ("MGA", 100, 1)];
+        let (currency, ours, theirs) =
+            if self.sale.profile.has_stripe { self.dice.pick(&units) } else { units[0] };
+        let (mut terms, price) =
             (self.draft_spare_terms(2, self.now_ms() - DAY_MS).await?, self.dice.pick(&[1_029, 115, 9_000]));
-        (terms.currency_code, terms.prices[0].amount_minor) = ("USD".into(), price_minor);
+        (terms.currency_code, terms.prices[0].amount_minor) = (currency.into(), price * ours);
         let order =
             self.buy_spare(&self.create_spare(terms).await?.name, "ann", vec![0, 1], "sim.USD.").await?;
         self.demand(v1::RefundOrderRequest {
             seats: vec![1],
-            fee_minor: Some(7),
+            fee_minor: Some(7 * ours),
             ..self.draft_refund(&order)
         })
         .await?;
-        self.require_balance(&order.payment_key, price_minor + 7).await?;
+        self.require_balance(&order.payment_key, (price + 7) * theirs).await?;
         self.require_gap(&order.payment_key, None).await
     }
 
@@ -318,11 +343,6 @@ impl Client {
             );
         }
         Ok(())
-    }
-
-    /// Whether the nodes have the provider's time.
-    fn has_true_clock(&self) -> bool {
-        !self.sale.profile.has_faults
     }
 
     fn draft_refund(&self, order: &v1::Order) -> v1::RefundOrderRequest {

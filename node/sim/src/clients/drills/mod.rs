@@ -3,8 +3,12 @@
 //! No other client and no fault interferes, so each answer can be required exactly. Their sizes and choices follow the seed.
 
 mod accounts;
+mod actions;
+mod ballots;
 mod books;
+mod codes;
 mod contacts;
+mod counter;
 mod crowd;
 mod drafts;
 mod jobs;
@@ -29,7 +33,7 @@ use crate::dice::Dice;
 use crate::methods::{Rpc, message};
 use crate::model::wire_time;
 use crate::told::{Attempt, Failure};
-use crate::world::DAY_MS;
+use crate::world::{DAY_MS, FaultKind};
 
 const ATTEMPTS_MAX: u32 = 40;
 const PATIENCE: Duration = Duration::from_secs(30);
@@ -40,7 +44,7 @@ const PRICE_MINOR: i64 = 9_000;
 type Drill = for<'c> fn(&'c Client) -> BoxFuture<'c, Result<()>>;
 
 /// Each with the share of runs that have it. Placement is last, because it moves everything.
-const DRILLS: [(&str, Drill, f64); 12] = [
+const DRILLS: [(&str, Drill, f64); 16] = [
     ("books", |client| client.drill_books().boxed(), 0.25),
     ("room", |client| client.drill_room().boxed(), 0.15),
     ("shows", |client| client.drill_shows().boxed(), 0.1),
@@ -49,9 +53,13 @@ const DRILLS: [(&str, Drill, f64); 12] = [
     ("upkeep", |client| client.drill_upkeep().boxed(), 0.12),
     ("crowd", |client| client.drill_crowd().boxed(), 0.04),
     ("drafts", |client| client.drill_drafts().boxed(), 0.08),
-    ("accounts", |client| client.drill_accounts().boxed(), 0.12),
-    ("contacts", |client| client.drill_contacts().boxed(), 0.12),
-    ("mail", |client| client.drill_mail().boxed(), 0.12),
+    ("accounts", |client| client.drill_accounts().boxed(), 0.25),
+    ("contacts", |client| client.drill_contacts().boxed(), 0.25),
+    ("mail", |client| client.drill_mail().boxed(), 0.25),
+    ("actions", |client| client.drill_actions().boxed(), 0.2),
+    ("ballots", |client| client.drill_ballots().boxed(), 0.1),
+    ("codes", |client| client.drill_codes().boxed(), 0.05),
+    ("counter", |client| client.drill_counter().boxed(), 0.1),
     ("placement", |client| client.drill_placement().boxed(), 0.08),
 ];
 
@@ -125,6 +133,14 @@ impl Client {
             }
         }
         bail!("the polls have no end")
+    }
+
+    /// Whether the nodes have the provider's time.
+    fn has_true_clock(&self) -> bool {
+        use FaultKind::{ClockDrift, ClockStep, Freeze};
+        let moves_clock =
+            |kind| matches!(kind, ClockStep { .. } | ClockDrift { .. } | Freeze { stops_clock: true, .. });
+        !self.world().faults().iter().any(|fault| moves_clock(fault.kind))
     }
 
     fn draw_spare_id(&self) -> String {

@@ -58,6 +58,8 @@ impl Client {
         compare_pages!(self, ListWaitingRoomsRequest, waiting_rooms, name);
         compare_pages!(self, ListCampaignsRequest, campaigns, name);
         compare_pages!(self, ListMembersRequest, members, member_id);
+        compare_pages!(self, ListBallotsRequest, ballots, name);
+        compare_pages!(self, SearchContactsRequest, contacts, buyer_id);
         self.require_true_time().await
     }
 
