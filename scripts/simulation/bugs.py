@@ -16,7 +16,7 @@ from simulation.switches import Bug, find_changed_bodies, plant
 PATCHES = ROOT / "node/sim/planted-bugs"
 CARGO_MUTANTS_VERSION = "27.1.0"
 # The simulation was tuned on all of these samples but the last, whose result is published.
-SAMPLES = (1, 2, 3, 4)
+SAMPLES = (1, 2, 3, 4, 5)
 # About a quarter of these do not compile.
 SAMPLE_SIZE = 150
 

@@ -77,16 +77,16 @@ impl Allowances {
     }
 
     /// Whether a former owner may give out the numbers of this answer again. This is a known gap of the product: if a failover loses
-    /// the replacement of a paused node, that node commits under its old epoch before it notices the promotion.
+    /// the replacement of a paused or cut-off node, that node still commits what it has decided under its old epoch.
     pub(super) fn may_repeat_numbers(&self, attempt: &Attempt) -> bool {
-        let is_paused_at = |moment| {
+        let is_absent_at = |moment| {
             self.faults.iter().any(|fault| {
-                matches!(fault.kind, FaultKind::Freeze { stops_clock: true, .. })
+                matches!(fault.kind, FaultKind::Freeze { .. } | FaultKind::StoreOutage)
                     && (fault.from..fault.until).contains(&moment)
             })
         };
         self.failovers().any(|failover| {
-            failover.from < attempt.ended && attempt.sent < failover.until && is_paused_at(attempt.ended)
+            failover.from < attempt.ended && attempt.sent < failover.until && is_absent_at(attempt.ended)
         })
     }
 

@@ -109,8 +109,10 @@ pub(super) fn check_money(records: &Records<'_>, allowances: &Allowances) -> Vec
         // A refund that finds its deposit taken back by the bank is booked as paid, so that both sums cancel out.
         // An order that was refunded before that, with a fee, or that waits for a refund account, keeps its books.
         let is_given_back = orders.iter().all(|order| order.contains(", REFUND"));
-        let is_reverted =
-            key.contains("virtual-account") && captured == 0 && (sold == refunded || is_given_back);
+        // A former owner can close the account just after the bank has taken the deposit back. People must then be told.
+        let is_reverted = key.contains("virtual-account")
+            && captured == 0
+            && (sold == refunded || is_given_back || records.differing_keys.contains(key));
         let fault = if is_returned || is_reverted {
             continue;
         } else if captured < sold {

@@ -29,7 +29,7 @@ pub(super) struct Records<'s> {
     pub entrants: Vec<String>,
     pub ledger: Vec<Line>,
     pub letters: Vec<SentLetter>,
-    /// The payments with a failing refund that the store lists as differences.
+    /// The payments with a failing refund or a closed account that the store lists as differences.
     pub differing_keys: BTreeSet<String>,
     pub arrivals: Vec<Arrival>,
     /// The store's clock.
@@ -39,7 +39,12 @@ pub(super) struct Records<'s> {
 impl<'s> Records<'s> {
     pub(super) fn new(sale: &'s Sale) -> Self {
         Self {
-            outside: Outside { sale, coupons: BTreeMap::new(), erased: Default::default() },
+            outside: Outside {
+                sale,
+                coupons: BTreeMap::new(),
+                told_campaigns: BTreeMap::new(),
+                erased: Default::default(),
+            },
             told: Told::default(),
             journals: (0..sale.performances.len()).map(|index| SaleJournal::new(sale, index)).collect(),
             commits: Vec::new(),
@@ -78,13 +83,25 @@ impl<'s> Records<'s> {
         self.ledger = crowd.around.provider.list_payments();
         self.letters = crowd.around.mail_server.letters.lock().clone();
         self.differing_keys.clear();
-        for line in self.ledger.iter().filter(|line| line.payment_key.contains("refund-fails")) {
+        let is_closed = |line: &Line| line.status == "Canceled" && line.captured_amount == 0;
+        for line in
+            self.ledger.iter().filter(|line| line.payment_key.contains("refund-fails") || is_closed(line))
+        {
             self.differing_keys
                 .extend(store.difference(&line.payment_key).await?.map(|_| line.payment_key.clone()));
         }
         self.arrivals = crowd.around.receiver.arrivals();
         self.jobs = store.list_jobs(None, 1_000).await?;
         self.outside.erased = self.told.calls.iter().filter_map(find_erased_buyer).cloned().collect();
+        let issues = self
+            .told
+            .calls
+            .iter()
+            .filter(|call| matches!(*call.request, Request::ClaimCoupon(_) | Request::IssueCoupon(_)));
+        let issued = issues
+            .flat_map(|call| &call.attempts)
+            .filter_map(|attempt| attempt.reply::<earlybird_proto::v1::Coupon>());
+        self.outside.told_campaigns = issued.map(|coupon| (coupon.name, coupon.campaign)).collect();
         self.entrants = read_entrants(store, self.sale()).await?;
         self.read_commits(store).await.context("I12: the stored data cannot be read")?;
         for (index, journal) in self.journals.iter_mut().enumerate() {

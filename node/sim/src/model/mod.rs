@@ -93,6 +93,8 @@ pub(crate) struct Outside<'s> {
     pub sale: &'s Sale,
     /// By name, as the store has them at the end.
     pub coupons: BTreeMap<String, CouponRow>,
+    /// The campaign of each coupon that a client has got, also if a failover has lost it.
+    pub told_campaigns: BTreeMap<String, String>,
     /// The buyers whose erasure was asked for. The journal may have an alias for them, so their answers are not judged.
     pub erased: BTreeSet<String>,
 }
@@ -110,8 +112,9 @@ impl Outside<'_> {
     }
 
     pub(crate) fn find_campaign(&self, coupon: &str) -> Option<&v1::Campaign> {
-        let id = &self.coupons.get(coupon)?.campaign;
-        self.sale.campaigns.iter().find(|campaign| last_segment(&campaign.name) == id.as_str())
+        let stored = self.coupons.get(coupon).map(|row| row.campaign.as_str());
+        let id = stored.or_else(|| Some(last_segment(self.told_campaigns.get(coupon)?)))?;
+        self.sale.campaigns.iter().find(|campaign| last_segment(&campaign.name) == id)
     }
 
     /// An access code comes first, then the request's grade, and then the member's.
