@@ -13,6 +13,7 @@ mod crowd;
 mod drafts;
 mod jobs;
 mod mail;
+mod overlaps;
 mod placement;
 mod room;
 mod shows;
@@ -44,7 +45,7 @@ const PRICE_MINOR: i64 = 9_000;
 type Drill = for<'c> fn(&'c Client) -> BoxFuture<'c, Result<()>>;
 
 /// Each with the share of runs that have it. Placement is last, because it moves everything.
-const DRILLS: [(&str, Drill, f64); 16] = [
+const DRILLS: [(&str, Drill, f64); 17] = [
     ("books", |client| client.drill_books().boxed(), 0.25),
     ("room", |client| client.drill_room().boxed(), 0.15),
     ("shows", |client| client.drill_shows().boxed(), 0.1),
@@ -60,6 +61,7 @@ const DRILLS: [(&str, Drill, f64); 16] = [
     ("ballots", |client| client.drill_ballots().boxed(), 0.1),
     ("codes", |client| client.drill_codes().boxed(), 0.05),
     ("counter", |client| client.drill_counter().boxed(), 0.1),
+    ("overlaps", |client| client.drill_overlaps().boxed(), 0.1),
     ("placement", |client| client.drill_placement().boxed(), 0.08),
 ];
 
