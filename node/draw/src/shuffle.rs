@@ -31,11 +31,6 @@ impl Shuffle {
         self.permute(arrival, 0..ROUNDS)
     }
 
-    /// The arrival that has a queue number. Each round undoes itself, so the inverse runs them backwards.
-    pub fn arrival_of(&self, number: u32) -> u32 {
-        self.permute(number, (0..ROUNDS).rev())
-    }
-
     fn permute(&self, place: u32, rounds: impl Iterator<Item = u8>) -> u32 {
         if !(1..=self.count).contains(&place) {
             return place;
@@ -61,7 +56,9 @@ mod tests {
         for count in [0, 1, 2, 3, 64, 1_001] {
             let shuffle = Shuffle::new(ROOM, count, &[7; 32]);
             let mut numbers: Vec<u32> = (1..=count).map(|arrival| shuffle.number_of(arrival)).collect();
-            let arrivals: Vec<u32> = numbers.iter().map(|&number| shuffle.arrival_of(number)).collect();
+            // Each round undoes itself, so the inverse runs them backwards.
+            let arrivals: Vec<u32> =
+                numbers.iter().map(|&number| shuffle.permute(number, (0..ROUNDS).rev())).collect();
             numbers.sort_unstable();
             assert_eq!(numbers, (1..=count).collect::<Vec<_>>());
             assert_eq!(arrivals, numbers, "the inverse");

@@ -318,8 +318,11 @@ async fn a_coupon_is_one_payments_at_a_time(house: Option<House>) {
     assert!(matches!(reserve("ann", loser, now).await, Err(CouponError::Reserved)));
     people.coupons.give_back_coupon(coupon, &token(winner)).await;
     assert_eq!(reserve("ann", loser, now).await.ok(), Some(1_200));
-    let missing =
-        people.coupons.quote_discount(CouponId(999_999), &"ann".into(), &token(1), &price, now).await;
+    let missing = people
+        .coupons
+        .quote_coupon(CouponId(999_999), &"ann".into(), &token(1), &price, now)
+        .await
+        .map(|quote| quote.0);
     assert!(matches!(missing, Err(CouponError::NotFound)), "{missing:?}");
 }
 

@@ -96,23 +96,11 @@ impl Coupons {
         self.store.campaign(id).await?.as_ref().map(decode_terms).transpose()
     }
 
-    /// The discount that a coupon would give on the price of a hold. Reserves nothing.
+    /// The discount that a coupon would give on the price of a hold, with its row and its campaign's terms. Reserves nothing.
     ///
     /// # Errors
     /// See [`CouponError`].
-    pub async fn quote_discount(
-        &self,
-        coupon: CouponId,
-        buyer: &BuyerId,
-        token: &HoldToken,
-        price: &Price<'_>,
-        now: Timestamp,
-    ) -> Result<ReservedCoupon, CouponError> {
-        Ok(self.quote_coupon(coupon, buyer, token, price, now).await?.0)
-    }
-
-    /// The discount of a coupon, with its row and its campaign's terms.
-    async fn quote_coupon(
+    pub async fn quote_coupon(
         &self,
         coupon: CouponId,
         buyer: &BuyerId,

@@ -25,7 +25,11 @@ async fn coupons_of_an_organiser_are_for_its_own_performances(house: Option<Hous
         let line = PriceLine { index: CategoryIndex(0), amount_minor: 12_000, fee_minor: 0 };
         let price = Price { performance, currency: "KRW", categories: &[], lines: vec![line] };
         let token = HoldToken { performance: performance.into(), hold: HoldId(1) };
-        people.coupons.quote_discount(coupon, &performance.into(), &token, &price, now).await
+        people
+            .coupons
+            .quote_coupon(coupon, &performance.into(), &token, &price, now)
+            .await
+            .map(|quote| quote.0)
     };
     assert_eq!(quote("sale--2027", "carmen").await.expect("it is for all").applied.discount_minor, 1_200);
     assert_eq!(

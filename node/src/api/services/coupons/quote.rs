@@ -78,7 +78,7 @@ impl Api {
         if let Some(coupon) = coupon {
             let token = HoldToken { performance: info.id.clone(), hold: HoldId(hold.0) };
             let (buyer, price) = ((&*buyer.0).into(), price_seats(info, &seats, &charges));
-            let reserved = self.node.coupons.quote_discount(coupon, &buyer, &token, &price, now).await?;
+            let reserved = self.node.coupons.quote_coupon(coupon, &buyer, &token, &price, now).await?.0;
             apply_coupon(&info.layout, &seats, &mut charges, &reserved).map_err(refused)?;
         }
         let payable_minor: i64 = charges.iter().map(SeatCharge::paid_minor).sum();
