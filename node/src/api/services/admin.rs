@@ -77,7 +77,8 @@ impl Api {
         let shard = self.find_shard(id).await?;
         let ending = self.node.payments.end_refund(&shard, order, &request.reason);
         if let Ok(Err(rejection)) = tokio::time::timeout_at(expires_at, ending).await {
-            return Err(Problem::from_rejection(rejection, &shard.performance().name));
+            let failure = shard.refuse_durably(rejection, expires_at).await;
+            return Err(Problem::from_failure(failure, &shard.performance().name));
         }
         let shard = self.find_shard(id).await?;
         order::read_durable_order(&self.node, &shard, order).await

@@ -49,11 +49,8 @@ impl Payments {
                 return Ok(Err(Failure::DeadlineExceeded));
             };
             if kept?.is_some_and(|kept| kept != account) {
-                // Told only once a crash cannot take the refund back.
-                let patience = expires_at.saturating_duration_since(Instant::now());
-                let durable = shard.wait_until_durable(shard.read_state(State::sequence), patience).await;
-                let refusal = Failure::Rejected(Rejection::OrderState(OrderStateName::Refunding));
-                return Ok(Err(durable.err().map_or(refusal, Failure::Unavailable)));
+                let refusal = Rejection::OrderState(OrderStateName::Refunding);
+                return Ok(Err(shard.refuse_durably(refusal, expires_at).await));
             }
         }
         // 3. Store the account, if the refund would be accepted now. Otherwise the shard answers: with the reason, or with

@@ -259,6 +259,13 @@ impl Shard {
         }
     }
 
+    /// Returns the rejection once a crash cannot take its cause back.
+    pub async fn refuse_durably(&self, rejection: Rejection, expires_at: Instant) -> Failure {
+        let patience = expires_at.saturating_duration_since(Instant::now());
+        let durable = self.wait_until_durable(self.read_state(State::sequence), patience).await;
+        durable.err().map_or(Failure::Rejected(rejection), Failure::Unavailable)
+    }
+
     /// Checks holds against the state before they are queued; `requests` are their ids. This counts as use, so that a
     /// performance that is sold out stays active while buyers still try.
     #[must_use]

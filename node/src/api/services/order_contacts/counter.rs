@@ -41,9 +41,8 @@ impl CounterContact {
             (names::hold("hold", &request.hold)?, validate::buyer(request.buyer_id.clone())?);
         let shard = api.find_visible_shard(&self.caller, id).await?;
         let is_buyers = |state: &State| state.hold(hold).is_some_and(|hold| *hold.buyer == buyer);
-        let (Ok(deadline), true) = (find_unpaid_deadline(&shard, hold), shard.read_state(is_buyers)) else {
-            return Ok(());
-        };
+        let deadline = find_unpaid_deadline(api, &shard, hold).await;
+        let (Ok(deadline), true) = (deadline, shard.read_state(is_buyers)) else { return Ok(()) };
         let row = api
             .node
             .contacts

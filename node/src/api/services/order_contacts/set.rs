@@ -36,7 +36,7 @@ impl Api {
             .ok_or_else(|| Problem::invalid_field("visitor", "needs an account_id or a guest_id"))?;
         let (found, deadline) = if let Some(hold) = hold {
             let found = self.reach_hold(&shard, hold, &visitor).await?.0;
-            (found, find_unpaid_deadline(&shard, hold)?)
+            (found, find_unpaid_deadline(self, &shard, hold).await?)
         } else {
             let buyer = Some(check_buyer(buyer_id)?).filter(|buyer| visitor.has_id(buyer));
             let buyer = buyer
@@ -132,12 +132,18 @@ pub(super) fn changes_address(found: &HolderContact, typed: &ContactRow) -> bool
     !found.contact.email.is_empty() && email_key(&found.contact.email) != email_key(&typed.email)
 }
 
-pub(super) fn find_unpaid_deadline(shard: &Shard, hold: HoldId) -> Result<Timestamp, Problem> {
+pub(super) async fn find_unpaid_deadline(
+    api: &Api,
+    shard: &Shard,
+    hold: HoldId,
+) -> Result<Timestamp, Problem> {
     match shard.read_state(|state| {
         state.live_hold(shard.now(), state.hold(hold)?).map(|hold| (hold.order, hold.deadline))
     }) {
         Some((None, deadline)) => Ok(deadline),
-        Some((Some(order), _)) => Err(reject(shard, Rejection::PaymentInProgress(order))),
+        Some((Some(order), _)) => {
+            Err(reject(shard, api.read_durably(shard, |_| Rejection::PaymentInProgress(order)).await?))
+        }
         None => Err(reject(shard, Rejection::HoldNotFound)),
     }
 }

@@ -67,7 +67,7 @@ impl Api {
             (!request.coupon.is_empty()).then(|| names::coupon("coupon", &request.coupon)).transpose()?;
         let (shard, visitor) =
             (self.find_visible_shard(caller, id).await?, self.check_visitor(request.visitor).await?);
-        find_unpaid_deadline(&shard, hold)?;
+        find_unpaid_deadline(self, &shard, hold).await?;
         let own = self
             .node
             .store
