@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_engine::{Action, BuyerId, HoldId, OrderId, OrderStateName, Timestamp};
+use earlybird_engine::{Action, BuyerId, HoldId, OrderId, OrderStateName, Rejection, Timestamp};
 use earlybird_persistence as store;
 use earlybird_persistence::{CouponId, Fingerprint, HoldToken, NewCampaign, RequestId, UnixMillis};
 use tokio::time::Instant;
@@ -13,6 +13,7 @@ use crate::node::Node;
 use crate::node::node_tests::{House, command, held, hold, provider, until};
 use crate::payments::PaymentOutcome;
 use crate::payments::tasks::Task;
+use crate::sale::reply::Failure;
 use crate::sale::shard::Shard;
 
 async fn issue_coupon(node: &Node) -> CouponId {
@@ -147,4 +148,35 @@ async fn late_money_goes_back_once_the_performance_has_begun_and_the_hold_is_gon
     let totals = simulator.provider().read(toss_sim::ledger::Ledger::totals);
     assert_eq!((totals.captured_amount, totals.refunded_amount), (1_000, 1_000));
     node.drain().await;
+}
+
+/// One thread, so that the decline is queued but not yet decided when the second payment looks at the hold.
+#[tokio::test]
+async fn payment_behind_a_decline_gets_no_unreserved_coupon() {
+    let (_simulator, config) = provider().await;
+    let house = House::new();
+    let (node, shard) = house.start(&config).await;
+    let coupon = issue_coupon(&node).await;
+    let id = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+    let pay = |payment_key: &str| Action::BeginPayment {
+        buyer: BuyerId::from("ann"),
+        hold: id,
+        tickets: Box::default(),
+        amount_minor: 1_000,
+        payment_key: payment_key.into(),
+        coupon: None,
+        reference: None,
+        route: None,
+    };
+    shard.submit_and_wait(command(2, pay("sim.delay-5000.1")), None).await.expect("the payment begins");
+
+    let decline = Action::DeclinePayment { order: OrderId(1), reason: "no funds".into() };
+    let expires_at = Instant::now() + Duration::from_secs(20);
+    let (declined, second) = tokio::join!(
+        shard.submit_and_wait(decline.into(), None),
+        node.payments.pay_with_coupon(&shard, command(3, pay("second")), coupon, expires_at)
+    );
+    declined.expect("the payment is under way");
+    assert_eq!(second.expect("it fits"), Err(Failure::Rejected(Rejection::PaymentInProgress(OrderId(1)))));
+    assert!(shard.read_state(|state| state.order(OrderId(2)).is_none()));
 }

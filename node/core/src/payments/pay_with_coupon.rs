@@ -54,6 +54,12 @@ impl Payments {
             return Ok(Err(Failure::DeadlineExceeded));
         };
         let (reserved, _hold_lock) = reserved?;
+        let reserved = match reserved {
+            Ok(reserved) => reserved,
+            Err(order) => {
+                return Ok(Err(shard.refuse_durably(Rejection::PaymentInProgress(order), expires_at).await));
+            }
+        };
         // 2. Have the shard begin the payment for the price less the discount.
         self.clock.machine().pass_failpoint("coupon-reserved");
         let is_reserved = reserved.is_some();
@@ -72,9 +78,9 @@ impl Payments {
         Ok(reply)
     }
 
-    /// Reserves the coupon for the hold, and returns it with its discount. Returns none, and reserves nothing, in three
-    /// cases that the shard answers: the hold is gone, another buyer's or being paid; there are no such tickets for it; or the
-    /// same request was answered before, and gets that answer again, whatever became of its coupon since (I8).
+    /// Reserves the coupon for the hold, and returns it with its discount. Returns none, and reserves nothing, where the shard
+    /// answers: the hold is gone or another buyer's, it has no such tickets, or the same request was answered before (I8).
+    /// If the hold is being paid, returns that order: the payment could end before the shard decides.
     async fn reserve_coupon(
         &self,
         shard: &Shard,
@@ -83,20 +89,18 @@ impl Payments {
         buyer: &BuyerId,
         coupon: CouponId,
         token: &HoldToken,
-    ) -> Result<Option<ReservedCoupon>, CouponError> {
+    ) -> Result<Result<Option<ReservedCoupon>, OrderId>, CouponError> {
         let info = shard.performance();
         let price = shard.read_state(|state| {
             if request.is_some_and(|stamp| state.has_answered(stamp.id)) {
                 return None;
             }
-            let view = state.hold(hold)?;
+            let view = state.hold(hold).filter(|view| *view.buyer.0 == *buyer.as_str())?;
             let charges = state.price_tickets(hold, view.seats, tickets).ok()?;
-            (*view.buyer.0 == *buyer.as_str() && view.order.is_none())
-                .then(|| price_seats(info, view.seats, &charges))
+            Some(view.order.map_or_else(|| Ok(price_seats(info, view.seats, &charges)), Err))
         });
-        let Some(price) = price else { return Ok(None) };
-        let now = self.clock.now();
-        self.coupons.reserve_coupon(coupon, buyer, token, &price, now).await.map(Some)
+        let Some(Ok(price)) = price else { return Ok(price.transpose().map(|_| None)) };
+        Ok(Ok(Some(self.coupons.reserve_coupon(coupon, buyer, token, &price, self.clock.now()).await?)))
     }
 }
 
