@@ -481,6 +481,22 @@ async fn a_history_tells_of_its_subject_alone() {
     assert_eq!(history(HistorySubject::Buyer("dan".into()), None, 100).await, ["15 CANCELLED  []"]);
 }
 
+#[tokio::test]
+async fn seat_that_returns_to_its_seller_is_not_freed_with_its_rest() {
+    let mut journals = Journals::new().await;
+    let seats = [SeatIndex(1), SeatIndex(2)].into_iter().collect();
+    let rested = Event::Rested { hold: HoldId(1), seats, deadline: Timestamp(9_000) };
+    let listing = earlybird_engine::Listing { order: 1, seats: vec![2], payouts_minor: Vec::new() };
+    journals
+        .write("a", [rested, Event::ListingEnded(listing.into()), Event::RestEnded { hold: HoldId(1) }])
+        .await;
+
+    let changes = journals.changes();
+    let history = async |seat| tell_history(&changes, HistorySubject::Seat(SeatIndex(seat)), None, 100).await;
+    assert_eq!(history(1).await, ["1 RESTING  [1, 2]", "3 FREED  [1]"]);
+    assert_eq!(history(2).await, ["1 RESTING  [1, 2]", "2 LISTING_ENDED  [2]"]);
+}
+
 /// Nobody has them, and nobody is told until when. Ben is drawn for a seat that he does not wait for.
 #[tokio::test]
 async fn seats_that_rest_are_free_only_afterwards() {

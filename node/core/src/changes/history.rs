@@ -109,6 +109,14 @@ impl HistorySearch {
 
     /// None for an event that does not belong to the history.
     fn find_owner(&mut self, event: &Event) -> Option<Owner> {
+        // A seat that returns to its seller leaves its resale delay, whose end then does not free it.
+        if let (Event::ListingEnded(listing), HistorySubject::Seat(subject)) = (event, &self.subject) {
+            self.claims.retain(|claim, owner| {
+                let is_rest = matches!(claim, Claim::Hold(_)) && owner.buyer.is_empty();
+                owner.seats.retain(|seat| !is_rest || !listing.seats.contains(seat));
+                !is_rest || owner.seats.contains(&subject.0)
+            });
+        }
         let claim = match event {
             Event::Held { hold, buyer, seats, .. } => self.add_hold(*hold, buyer, seats),
             Event::Offered { hold, buyer, seat, draw, .. } => {
