@@ -67,7 +67,8 @@ pub(super) fn check_delay(row: &SignInRow, now: Timestamp) -> Result<(), MailErr
     refuse_until(
         "wrong_codes",
         now,
-        (row.wrong_codes > 0).then(|| from_store(row.issued_at).plus(find_delay(row.wrong_codes))),
+        (row.wrong_codes >= 2 * ATTEMPTS_MAX)
+            .then(|| from_store(row.issued_at).plus(find_delay(row.wrong_codes))),
     )
 }
 
@@ -85,6 +86,17 @@ fn find_delay(wrong_codes: u64) -> Millis {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn clock_that_lags_causes_no_delay() {
+        let row = |wrong_codes| SignInRow {
+            wrong_codes,
+            issued_at: earlybird_persistence::UnixMillis(1_000),
+            ..SignInRow::default()
+        };
+        assert!(check_delay(&row(9), Timestamp(999)).is_ok());
+        assert!(check_delay(&row(10), Timestamp(999)).is_err());
+    }
 
     #[test]
     fn delay_doubles_up_to_six_hours() {
