@@ -127,6 +127,7 @@ impl Mail {
                         .all(|&seat| state.ticket(SeatIndex(seat)).is_none_or(|ticket| ticket.order != order))
                 }) =>
             {
+                shard.read_state(|state| require_no_quick_refund(state, order, shard.now()))?;
                 return Err(MailError::Outdated("the tickets are not valid"));
             }
             // A listed or transferred seat may come back before the reveal.

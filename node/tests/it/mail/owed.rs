@@ -106,6 +106,28 @@ async fn cash_seller_hears_of_the_sale_and_can_use_the_other_tickets() {
 }
 
 #[tokio::test]
+async fn ticket_comes_back_by_mail_if_a_slow_refund_and_then_a_quick_one_fail() {
+    let Some(theatre) = Theatre::open_market().await else { return };
+    let held = theatre.hold_for_ann(&[0]).await;
+    let sale = json!({"hold": held["name"], "buyer_id": "ann", "amount_minor": held["amount_minor"], "channel": "BOX_OFFICE_CASH"});
+    let order = theatre.call("BoxOffice/SellHold", sale).await["name"].clone();
+    let refund = async || theatre.call("Orders/RefundOrder", json!({"name": order})).await["refunds"].clone();
+    let refuse = async |refund: &Value| {
+        let refusal =
+            json!({"name": order, "refund": refund["number"], "outcome": "REFUSED", "reason": "no cash"});
+        theatre.call("Orders/SettleRefund", refusal).await
+    };
+    let slow = refund().await;
+    theatre.inbox.take(ANN, "Tickets cancelled").await;
+    refuse(&slow[0]).await;
+    let quick = refund().await;
+    // Meanwhile the node writes the message about the first failure.
+    tokio::time::sleep(std::time::Duration::from_secs(2)).await;
+    refuse(&quick[1]).await;
+    theatre.inbox.take(ANN, "Your tickets are valid again").await;
+}
+
+#[tokio::test]
 async fn lost_dispute_takes_the_fee_of_a_resale_too() {
     let Some(mut theatre) = Theatre::open_market().await else { return };
     let stripe = theatre.switch_to_stripe(Behaviour::default()).await;
