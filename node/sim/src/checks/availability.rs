@@ -34,9 +34,13 @@ pub(super) fn check_availability(records: &Records<'_>, allowances: &Allowances)
             Reason::RequestIdReused => !records.outside.erased.iter().any(|buyer| names_buyer(call, buyer)),
             Reason::PerformanceNotFound => call.performance.is_some(),
             Reason::OlderNodes => records.sale().has_newest_format(),
-            // The late repetition of a refused postponement can name a time that has passed.
+            // The late repetition of a refused postponement can name a time that has passed. A node whose clock is behind can
+            // make a key start before its predecessor.
             Reason::InvalidField
-                if failure.metadata.values().any(|field| field == "full_refund_close_time") =>
+                if failure
+                    .metadata
+                    .values()
+                    .any(|field| field == "full_refund_close_time" || field == "start_after") =>
             {
                 false
             }
@@ -47,6 +51,13 @@ pub(super) fn check_availability(records: &Records<'_>, allowances: &Allowances)
             }
             Reason::Overloaded => {
                 is_calm && !profile.has_tiny_queues && !call.request.method().ends_with("AuditPerformance")
+            }
+            // An erasure interrupts an audit.
+            Reason::ShardRestarted
+                if call.request.method().ends_with("AuditPerformance")
+                    && !records.outside.erased.is_empty() =>
+            {
+                false
             }
             Reason::ShardRestarted => is_calm && !profile.passivates,
             Reason::NotOwner | Reason::Draining | Reason::OwnerLost => is_calm,

@@ -38,7 +38,13 @@ fn find_use(request: &Request) -> Option<(&str, &str)> {
 fn may_enter_again(records: &Records<'_>, call: &Call) -> bool {
     let Request::EnterWaitingRoom(sent) = &*call.request else { return false };
     records.told.calls.iter().any(|other| {
-        let Request::EnterWaitingRoom(first) = &*other.request else { return false };
+        let first = match &*other.request {
+            Request::EnterWaitingRoom(first) => first,
+            Request::AdmitBuyer(admit) => {
+                return admit.buyer_id == sent.buyer_ids[0] && other.may_be_executed();
+            }
+            _ => return false,
+        };
         // Two calls with one code must not excuse each other.
         let may_be_first = other.first_sent < call.first_sent
             || first.access_code != sent.access_code

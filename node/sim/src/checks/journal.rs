@@ -70,7 +70,15 @@ impl SaleJournal {
                 self.len() + 1
             );
             let cause = match entry.events.first() {
-                Some(Event::Scanned { scan }) => calls.get(&(scan.id, scan.scanner)),
+                Some(Event::Scanned { scan }) => {
+                    // The offline scans of a scanner that a failover has lost are recorded without a scanner.
+                    let is_maker = |number: u32| {
+                        number == scan.scanner
+                            || scan.scanner == 0 && self.last_state().find_scanner(number).is_none()
+                    };
+                    let senders = calls.range((scan.id, 0)..=(scan.id, u32::MAX));
+                    senders.filter(|((_, number), _)| is_maker(*number)).map(|(_, call)| call).min()
+                }
                 _ => entry.request.and_then(|stamp| calls.get(&(stamp.id, 0))),
             }
             .copied();

@@ -130,11 +130,13 @@ impl Client {
             .obtain(message!(ListDifferencesRequest { show_closed: self.dice.roll(0.3) }))
             .await?
             .differences;
-        let payment_key = self.dice.pick_any(&differences).ok_or(Gone)?.payment_key;
+        let v1::PaymentDifference { payment_key, kind, .. } = self.dice.pick_any(&differences).ok_or(Gone)?;
         let closed = self.obtain(v1::CloseDifferenceRequest { payment_key, reason: "known".into() }).await?;
-        self.expect(closed.close_time.is_some() && closed.close_reason == "known", || {
-            format!("reports: a closed difference is {closed:?}")
-        });
+        // A difference of another kind opens the row again.
+        self.expect(
+            closed.close_time.is_some() && closed.close_reason == "known" || closed.kind != kind,
+            || format!("reports: a closed difference is {closed:?}"),
+        );
         Ok(())
     }
 

@@ -104,14 +104,16 @@ impl SaleModel {
                 });
             }
             Event::SaleResumed => self.resume(at),
-            Event::TermsChanged { .. } => {
+            Event::TermsChanged { terms: decided } => {
                 let terms = match request {
                     Some(Request::UpdatePerformance(sent)) => {
                         let has_buyers = !self.sellers.is_empty()
                             || self.claims.values().any(|claim| !matches!(claim, Claim::Blocked));
                         self.terms.update(sent, has_buyers || entry.form < earlybird_engine::Form::V11)
                     }
-                    Some(Request::PostponePerformance(sent)) => self.terms.postpone(sent, at),
+                    Some(Request::PostponePerformance(sent)) => {
+                        self.terms.postpone(sent, at, decided.settings.allotments())
+                    }
                     _ => return Err("I8: the terms change without a request".into()),
                 };
                 let is_told = entry.events.iter().any(|event| matches!(event, Event::Postponed(_)));

@@ -7,6 +7,8 @@ use super::{to_ms, to_time, wire_span, wire_time};
 use crate::world::DAY_MS;
 
 const FORMER_STARTS_MAX: usize = 10;
+/// The longest deadline of a client.
+const REQUEST_MS_MAX: u64 = 5_000;
 
 /// The only time zone of the runs is that of Seoul, which has no summer time.
 const ZONE_OFFSET_MS: u64 = 9 * 3_600_000;
@@ -87,24 +89,34 @@ impl SaleTerms {
         Self::new(wire, self.revision + 1)
     }
 
-    /// The terms after a postponement at `at`. No run has a sale at the door.
-    pub(super) fn postpone(&self, sent: &v1::PostponePerformanceRequest, at: u64) -> Self {
+    /// The terms after a postponement at `at`. No run has a sale at the door. An allotment that is released during the request may
+    /// move or stay, so `decided` says which.
+    pub(super) fn postpone(
+        &self,
+        sent: &v1::PostponePerformanceRequest,
+        at: u64,
+        decided: &[earlybird_engine::Allotment],
+    ) -> Self {
         let (mut wire, start) = (self.wire.clone(), to_time(sent.start_time).unwrap_or(0));
         let shift = |time: &mut Option<prost_types::Timestamp>| {
             *time = to_time(*time).and_then(|time| wire_time(time + start - self.starts_at()))
         };
         wire.phases.last_mut().into_iter().for_each(|last| shift(&mut last.close_time));
         wire.refund_policy.iter_mut().for_each(|policy| shift(&mut policy.close_time));
-        wire.allotments
-            .iter_mut()
-            .filter(|it| to_time(it.release_time) > Some(at))
-            .for_each(|it| shift(&mut it.release_time));
+        let is_unreleased = |allotment: &v1::Allotment| {
+            to_time(allotment.release_time).is_some_and(|release| {
+                let has_moved =
+                    decided.iter().any(|new| new.id == allotment.id && new.release_at_ms > Some(release));
+                at < release || has_moved && at < release + REQUEST_MS_MAX
+            })
+        };
+        wire.allotments.iter_mut().filter(|it| is_unreleased(it)).for_each(|it| shift(&mut it.release_time));
         shift(&mut wire.companion_release_time);
         for (allotment, before) in wire.allotments.iter_mut().zip(&self.wire.allotments) {
             let opens_at = to_time(allotment.open_time);
             let is_at_door = opens_at > to_time(self.wire.phases[0].open_time)
                 && opens_at >= Some(self.starts_at() - DAY_MS);
-            if is_at_door && to_time(before.release_time).is_none_or(|release| at < release) {
+            if is_at_door && (before.release_time.is_none() || is_unreleased(before)) {
                 shift(&mut allotment.open_time);
             }
         }
