@@ -12,12 +12,13 @@ use crate::told::{Attempt, Call, Outcome};
 use crate::world::Moment;
 
 /// These fields have keys, salts or signatures in them, which differ between two processes with one seed.
-const UNSEEDED_FIELDS: [&str; 12] = [
+const UNSEEDED_FIELDS: [&str; 13] = [
     "accessCode",
     "accessCodes",
     "browserProof",
     "browserProofs",
     "code",
+    "codes",
     "cursor",
     "linkSecrets",
     "nextPageToken",
