@@ -204,6 +204,20 @@ test("a taken seat is waited for from the list as well, and given up", async () 
   await eventually("empty waitlist", async () => !(await house.waitlist.listWaitlistEntries({ parent: house.performance, buyerId: "ann" })).entries.length);
 });
 
+test("the list keeps the chosen block when the hidden map comes to rest", async () => {
+  await open({ browser: ANIMATED });
+  await element().getByRole("button", { name: "List" }).waitFor();
+  const last = await element().evaluate(({ root }) => {
+    for (const action of ["closer", "list"]) root.querySelector(`[data-do=${action}]`).click();
+    const select = root.querySelector("select");
+    select.selectedIndex = select.length - 1;
+    select.dispatchEvent(new Event("change", { bubbles: true }));
+    return select.value;
+  });
+  await eventually("rest", () => element().evaluate(({ map, isStale }) => !map.isMoving && !isStale));
+  assert.equal(await element().locator("select").inputValue(), last);
+});
+
 test("the hall comes as a plain resource, and is the one that the list of seats gives", async () => {
   await open({ plan: "arena", change: ({ zones }) => (zones[1].position.x -= 5_000.25) });
   const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(entry => new URL(entry.name).pathname));

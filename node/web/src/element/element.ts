@@ -198,7 +198,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
       // The first picture is public, so it also loads on an origin that may make no call.
       if (this.state ? this.state.sale.liveSince < Infinity || document.hidden : this.message.textContent !== words.loading) return;
       this.message.textContent = delayText;
-      console.warn(`earlybird-seat-map: the seat map has not connected. Check that ${server} is reachable, that its browsers.origins lists ${location.origin} (CORS), and that the page sets "token" on the "earlybird-token" event.`);
+      console.warn(`earlybird-seat-map: not connected. Check that ${server} is reachable, its browsers.origins lists ${location.origin} (CORS), and the page sets "token" on the "earlybird-token" event.`);
     }, LOADING_MS);
     signal.addEventListener("abort", () => clearTimeout(slow));
     try {
@@ -385,7 +385,7 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
     if (!state || !map) return;
     this.isStale = map.isMoving;
     const { words } = state;
-    if (this.hasMoved && !map.isMoving) {
+    if (!this.isList && this.hasMoved && !map.isMoving) {
       this.hasMoved = false;
       if (this.reached.seat < 0 || !map.showsSeat(this.reached.seat)) this.openBlock = map.findBlockInSight(this.openBlock);
     }
