@@ -151,6 +151,15 @@ async fn examples_of_the_page_work_and_an_unused_room_is_deleted() {
             operator.json(&command[1..].join(" ")).await;
         }
     }
+    // `apply` reads the room's status, which follows the entry with the next tick.
+    let has_entrants = async || {
+        let request = json!({"name": "waitingRooms/on-sale"}).to_string();
+        let reply =
+            operator.server.post_json("WaitingRooms/GetWaitingRoomStatus", request).send().await.ok()?;
+        let status: Value = serde_json::from_str(&reply.text().await.ok()?).ok()?;
+        (status["entered"].as_u64()? > 0).then_some(())
+    };
+    eventually("the status counts the buyers", has_entrants).await;
     let late_draw = operator.write_sale(&[OPEN_NOW, (TICK, "draw_time = 2098-01-01 10:00")]);
     operator.assert_says(&late_draw, 1, ":8: draw_time cannot be set once buyers have numbers").await;
     operator.assert_says("waiting-rooms admit on-sale cem", 2, "--for").await;
