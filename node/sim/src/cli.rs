@@ -150,7 +150,7 @@ fn print_search(totals: &SearchTotals, has_toss: bool) -> anyhow::Result<bool> {
             "FAILED: fewer than {BUSY_SEEDS_MIN} busy seeds reached this: {description}. Aim a fault or a client at it."
         )?;
     }
-    let unreached = find_unreached_methods(&totals.answered_methods);
+    let unreached = find_unreached_methods(&totals.answered_methods, has_toss);
     if !unreached.is_empty() {
         let methods = unreached.join(", ");
         writeln!(
