@@ -100,6 +100,21 @@ export async function loseReplies(page, method) {
   return () => page.unroute(`**/${method}`, lose);
 }
 
+/** The page gets the messages of a method's stream, but not its end until the returned function is called. */
+export async function holdStreamOpen(page, method) {
+  const gate = await page.evaluateHandle(path => {
+    const { fetch } = window;
+    const { promise, resolve } = Promise.withResolvers();
+    window.fetch = async (url, options) => {
+      const response = await fetch(url, options);
+      if (!String(url).endsWith(path)) return response;
+      return new Response(response.body.pipeThrough(new TransformStream({ flush: () => promise })), response);
+    };
+    return resolve;
+  }, `/${method}`);
+  return () => gate.evaluate(open => open());
+}
+
 /** Checks a page on a phone and on a laptop: nothing is wider than the window, no heading or error has a resource name, and axe finds nothing. */
 export async function review(page, name) {
   await page.locator("h1:visible").waitFor();

@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 import { Earlybird } from "@earlybird/sdk";
 import { openBrowser, openPage } from "./browser.mjs";
 import { openCluster, skip } from "./cluster.mjs";
-import { fill, follow, openAs, openEmptyNode, press, review } from "./console.mjs";
+import { fill, follow, holdStreamOpen, openAs, openEmptyNode, press, review } from "./console.mjs";
 import { eventually, PLANS } from "./house.mjs";
 import { concert, sell } from "./sales.mjs";
 
@@ -91,12 +91,18 @@ test("an operator moves a performance, empties a node and shares the work out an
 
   await page.getByRole("button", { name: "Rebalance" }).click();
   await page.getByText(/^Buckets .* to move/).waitFor();
+  // The moves can be over between two looks for their bar.
+  const endStream = await holdStreamOpen(page, "ApplyRebalance");
   await page.getByRole("button", { name: "Start rebalance" }).click();
   await page.getByRole("progressbar").waitFor();
   // The moves go on behind another page.
   await follow(page, "Activity");
   await page.getByRole("heading", { name: "Admin log" }).waitFor();
   await follow(page, "Nodes");
+  await page.getByRole("progressbar").waitFor();
+  await endStream();
+  await page.getByRole("progressbar").waitFor({ state: "detached" });
+  await page.getByText(/^Buckets moved: \d+\.$/).waitFor();
   await node.getByRole("cell", { name: /^(4|5)\d%$/ }).waitFor();
   await eventually("sixth sale", () => bought > 5);
   isOver = true;
