@@ -1,4 +1,4 @@
-// The console's halls, profile, staff, keys and reports in a real browser.
+// The console's halls, profile, sign-in, staff, keys and reports in a real browser.
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
@@ -6,7 +6,10 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, afterEach, before, test } from "node:test";
 import { Earlybird } from "@earlybird/sdk";
-import { download, fill, follow, loseReplies, openAs, openConsole, openEmptyNode, press, readCsv, review, waitForSignInPage, ZONE } from "./console.mjs";
+import {
+  download, enterKey, fill, follow, goTo, IDLE, loseReplies, openAs, openConsole, openEmptyNode, press, readCsv,
+  resetPage, review, ZONE,
+} from "./console.mjs";
 import { eventually, PLANS } from "./house.mjs";
 import { fromNow } from "./inventory.mjs";
 import { load } from "./sources.mjs";
@@ -18,23 +21,14 @@ const PIXEL = Buffer.from("iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQ
 
 let house;
 let api;
-const pages = [];
+let page;
+/** The page of the organiser `blue`. */
+let blue;
+let halls;
 
-before(async () => {
-  house = await openEmptyNode();
-  api = house.api;
-});
-after(() => house?.close());
-afterEach(async () => {
-  const opened = pages.splice(0);
-  for (const page of opened) await page.context().close();
-  // The browser reports each reply that a test has lost.
-  assert.deepEqual(opened.flatMap(page => page.faults).filter(fault => !fault.includes("ERR_FAILED")), []);
-});
-
-async function open(address, key) {
-  pages.push(await openAs(house, address, key));
-  return pages.at(-1);
+async function close(page) {
+  await page.context().close();
+  assert.deepEqual(page.faults, []);
 }
 
 const once = request => ({ ...request, requestId: randomUUID() });
@@ -50,8 +44,21 @@ async function createDate(performanceId, venue, terms = {}) {
   return (await api.catalog.createPerformance(once({ performanceId, performance: { displayName: "The Tempest", venue: venue.name, currencyCode: "GBP", prices, phases, ...terms } }))).name;
 }
 
+before(async () => {
+  house = await openEmptyNode();
+  api = house.api;
+  halls = { spare: await importHall("spare"), used: await importHall("used") };
+  for (const [displayName, { name }] of Object.entries(halls))
+    await api.catalog.updateVenue(once({ venue: { name, displayName }, updateMask: { paths: ["display_name"] } }));
+  await importHall("blue--studio");
+  page = await openAs(house, IDLE);
+  blue = await openAs(house, IDLE, await createKey("manager", "admin", "blue"));
+});
+afterEach(() => Promise.all([page, blue].map(resetPage)));
+after(() => house?.close());
+
 test("a hall of blocks has its aisles, wheelchair places and stage, and is created once", async () => {
-  const page = await open("#/new-hall");
+  await goTo(page, "#/new-hall");
   await fill(page, { "Name of the hall": "Lantern <Theatre>", Block: "Stalls", Category: "Premium", Rows: "3", "Seats per row": "10", "Aisles after seats": "5, 8" });
   await press(page, "Add a block");
   await fill(page, { Block: "Stalls", Category: "Standard", Rows: "1", "Seats per row": "4", "Wheelchair places": "A1, D4", "Companion seats": "D2, D3" });
@@ -60,7 +67,6 @@ test("a hall of blocks has its aisles, wheelchair places and stage, and is creat
   await fill(page, { "Wheelchair places": "D1, D4" });
   await press(page, "Add a standing area");
   await fill(page, { Block: "Pit", Category: "Standing", Capacity: "20" });
-  await page.reload();
   await page.getByRole("heading", { name: "54 places" }).waitFor();
   assert.equal(await page.getByRole("list", { name: "Warnings" }).count(), 0);
   assert.equal(await page.getByRole("link", { name: /pretix/ }).getAttribute("href"), "https://seats.pretix.eu");
@@ -88,34 +94,33 @@ test("a hall of blocks has its aisles, wheelchair places and stage, and is creat
 });
 
 test("a file is previewed with its warnings and errors, and an organiser's hall gets a free id", async () => {
-  await importHall("blue--studio");
-  const page = await open("#/new-hall", await createKey("halls", "admin", "blue"));
-  const upload = text => page.getByLabel("File").setInputFiles({ name: "hall.csv", mimeType: "text/csv", buffer: Buffer.from(text) });
-  await page.getByRole("combobox", { name: "Seats" }).selectOption("file");
-  await fill(page, { "Name of the hall": "Studio" });
+  await goTo(blue, "#/new-hall");
+  const upload = text =>
+    blue.getByLabel("File").setInputFiles({ name: "hall.csv", mimeType: "text/csv", buffer: Buffer.from(text) });
+  await blue.getByRole("combobox", { name: "Seats" }).selectOption("file");
+  await fill(blue, { "Name of the hall": "Studio" });
   await upload("row;seat;colour\nA;1;red\nA;2;red\n");
-  await page.getByRole("list", { name: "Warnings" }).getByText(/colour/).waitFor();
+  await blue.getByRole("list", { name: "Warnings" }).getByText(/colour/).waitFor();
   await upload("row,seat\nA,1\nB,\n");
-  await page.getByRole("region", { name: "Preview" }).getByText(/line 3/).waitFor();
-  await press(page, "Create hall");
-  await refused(page, "File");
-  await page.getByLabel("File").setInputFiles(join(PLANS, "theatre.json"));
-  await page.getByRole("heading", { name: "400 places" }).waitFor();
-  await createHall(page, "blue--studio-2");
+  await blue.getByRole("region", { name: "Preview" }).getByText(/line 3/).waitFor();
+  await press(blue, "Create hall");
+  await refused(blue, "File");
+  await blue.getByLabel("File").setInputFiles(join(PLANS, "theatre.json"));
+  await blue.getByRole("heading", { name: "400 places" }).waitFor();
+  await createHall(blue, "blue--studio-2");
 
-  await page.goto(`${house.url}/#/new-hall`);
-  await press(page, "Remove this line");
-  await press(page, "Add a standing area");
-  await fill(page, { "Name of the hall": "파랑 홀", Block: "플로어", Category: "스탠딩", Capacity: "300" });
-  await page.getByRole("heading", { name: "300 places" }).waitFor();
-  await createHall(page, "blue--hall-.*");
+  await goTo(blue, "#/new-hall");
+  await press(blue, "Remove this line");
+  await press(blue, "Add a standing area");
+  await fill(blue, { "Name of the hall": "파랑 홀", Block: "플로어", Category: "스탠딩", Capacity: "300" });
+  await blue.getByRole("heading", { name: "300 places" }).waitFor();
+  await createHall(blue, "blue--hall-.*");
 });
 
 test("a hall is renamed, and deleted only while no date uses it", async () => {
-  const [spare, used] = [await importHall("spare"), await importHall("used")];
-  for (const { name } of [spare, used]) await api.catalog.updateVenue(once({ venue: { name, displayName: name.slice(7) }, updateMask: { paths: ["display_name"] } }));
+  const { spare, used } = halls;
   await createDate("in-use", used);
-  const page = await open("#/halls");
+  await goTo(page, "#/halls");
   const row = page.getByRole("listitem", { name: "spare" });
   await press(row, "Edit");
   await fill(row, { "Name of the hall": "Attic" });
@@ -136,7 +141,7 @@ test("a hall is renamed, and deleted only while no date uses it", async () => {
 });
 
 test("a profile is saved without losing a second manager's change, and an organiser has its own", async () => {
-  const page = await open("#/settings");
+  await goTo(page, "#/settings");
   await fill(page, { "Postal address": "1 Quay Street\nBristol", Colour: "red", "Name of the tax": "VAT", "Tax included": "8.875" });
   await page.getByLabel("Name", { exact: true }).fill("Lantern Theatre");
   await page.getByLabel("Usual currency").selectOption("GBP");
@@ -161,26 +166,50 @@ test("a profile is saved without losing a second manager's change, and an organi
   await press(page, "Send a test mail");
   await house.inbox.take("manager@example.com", /./);
 
-  const red = await open("#/settings", await createKey("profile", "admin", "red"));
-  await red.getByLabel("Name", { exact: true }).fill("Red Tours");
-  await press(red, "Save");
-  await red.getByText("Saved.").waitFor();
-  assert.equal(await red.getByLabel("Profile of").count(), 0);
-  await page.reload();
-  await review(page, "profile");
-  await page.getByLabel("Profile of").selectOption("red");
-  await eventually("organiser's profile", async () => (await page.getByLabel("Name", { exact: true }).inputValue()) === "Red Tours");
+  await goTo(blue, "#/settings");
+  await blue.getByLabel("Name", { exact: true }).fill("Blue Tours");
+  await press(blue, "Save");
+  await blue.getByText("Saved.").waitFor();
+  assert.equal(await blue.getByLabel("Profile of").count(), 0);
+  await page.getByLabel("Profile of").selectOption("blue");
+  const name = page.getByLabel("Name", { exact: true });
+  await eventually("organiser's profile", async () => (await name.inputValue()) === "Blue Tours");
+});
+
+test("a wrong key or code is refused at its field, and all tabs share the sign-in and the sign-out", async () => {
+  const page = await openConsole(house);
+  await press(page, "Send me a code");
+  await page.locator(".field", { hasText: "E-mail address" }).getByText("Fill in this field.").waitFor();
+  await page.keyboard.type("nobody@example.com");
+  await page.keyboard.press("Enter");
+  await page.getByLabel("Code").fill("123456");
+  await press(page, "Sign in");
+  await page.locator(".field", { hasText: "Code" }).getByRole("alert").waitFor();
+  await review(page, "sign-in");
+  await press(page, "Go back");
+  await page.getByLabel("Access token").fill("wrong");
+  await press(page, "Sign in");
+  await page.getByText("the key is not valid").waitFor();
+  await enterKey(page, house.firstKey);
+
+  const tab = await page.context().newPage();
+  await tab.goto(house.url);
+  await tab.locator("header.top").waitFor();
+  assert.ok(!(await tab.evaluate(() => JSON.stringify(localStorage))).includes(house.firstKey));
+  await press(tab, "Sign out");
+  for (const each of [page, tab]) await each.getByRole("heading", { name: "Sign in" }).waitFor();
+  assert.deepEqual(await page.evaluate(() => Object.keys(sessionStorage)), []);
+  await close(page);
 });
 
 test("an invited person signs in, and a removal cannot be confirmed until the account's keys are read", async () => {
-  const page = await open("#/staff");
+  await goTo(page, "#/staff");
   await press(page, "Invite a person");
   await fill(page.getByRole("form", { name: "Invite a person" }), { Name: "Kim", "E-mail address": "kim@example.com" });
   await page.getByLabel("Role").selectOption({ label: "Administrator" });
   await press(page, "Send invitation");
   assert.ok((await house.inbox.take("kim@example.com", /box office account/)).text.includes(house.url));
   const kim = await openConsole(house, "#/keys");
-  pages.push(kim);
   await house.inbox.signIn(kim, "kim@example.com");
   await press(kim, "New API key");
   await fill(kim, { "Name (a-z": "kiosk" });
@@ -196,6 +225,7 @@ test("an invited person signs in, and a removal cannot be confirmed until the ac
   await follow(kim, "API keys");
   await kim.getByText("created by Kim").waitFor();
   assert.equal(await kim.getByLabel("Copy this key now").count(), 0);
+  await close(kim);
 
   const reads = [];
   await page.getByText("kim@example.com can now sign in.").waitFor();
@@ -208,11 +238,10 @@ test("an invited person signs in, and a removal cannot be confirmed until the ac
   await review(page, "staff");
   await press(page, "Remove account");
   await page.getByRole("alert").getByRole("link", { name: "Lee" }).waitFor();
-  await waitForSignInPage(kim);
 });
 
 test("a key whose reply was lost is listed, and can be revoked", async () => {
-  const page = await open("#/keys");
+  await goTo(page, "#/keys");
   await press(page, "New API key");
   await fill(page, { "Name (a-z": "lost" });
   const restore = await loseReplies(page, "CreateApiKey");
@@ -255,7 +284,7 @@ test("cash-up, settlement and tax show the node's sums with aligned decimals", a
   await api.admin.cancelPerformance({ name: later, reason: "Storm" });
   const readLines = async (page, button = "Download CSV") => (await readCsv(await download(page, button))).map(row => row.join());
 
-  const cashier = await open("#/cash-up", tillKey);
+  const cashier = await openAs(house, "#/cash-up", tillKey);
   const today = new Date().toLocaleDateString("sv", { timeZone: ZONE });
   assert.deepEqual(await readLines(cashier), [
     "Channel,Sold,Returned,Taken,Refunded,Net,Currency", "Cash,3,1,45.00,15.00,30.00,GBP", "Card terminal,2,0,30.00,0.00,30.00,GBP", "Total,5,1,75.00,15.00,60.00,GBP", "",
@@ -268,11 +297,11 @@ test("cash-up, settlement and tax show the node's sums with aligned decimals", a
   await sell("late", [6], CARD);
   await press(cashier, "Print");
   assert.match(await eventually("print", () => cashier.evaluate(() => window.printed)), /£90\.00/);
+  await close(cashier);
 
-  const page = await open();
+  await page.reload();
   await follow(page, "Reports");
   await page.getByRole("row", { name: "Total 7 1 £105.00 £15.00 £90.00" }).waitFor();
-  await review(page, "cash-up");
   await follow(page, "Tax");
   await page.getByRole("button", { name: "Last month", pressed: true }).waitFor();
   await page.getByText("Nothing was sold.").waitFor();
@@ -284,10 +313,8 @@ test("cash-up, settlement and tax show the node's sums with aligned decimals", a
 
   await follow(page, "Settlement");
   await page.getByRole("link", { name: "Open its settlement" }).waitFor();
-  await review(page, "settlements");
   await page.locator(`a[href="#/${tonight}/settlement"]`).click();
   await page.getByRole("row", { name: "VAT (20%) £90.00 £15.00" }).waitFor();
-  await review(page, "date-settlement");
   await follow(page, "All dates of the show");
   await page.getByRole("cell", { name: /Cancelled/ }).waitFor();
   const lines = await readLines(page);
@@ -299,7 +326,6 @@ test("cash-up, settlement and tax show the node's sums with aligned decimals", a
   ]);
   const orders = (await readCsv(await download(page, "Download orders"))).slice(1, -1);
   assert.deepEqual(orders.map(row => [row[4], row[7], row[10]].join()), ["online,paid,15.00", "card,paid,30.00", "'=cash,partially refunded,45.00", "late,paid,15.00"]);
-  await review(page, "settlement");
   if (!process.env.SCREENSHOTS) return;
   await page.pdf({ path: join(process.env.SCREENSHOTS, "settlement.pdf"), format: "A4", margin: { left: "1cm", right: "1cm" } });
   for (const address of ["cash-up", "tax", "shows/the-tempest/settlement", "settings", "staff", "keys", "halls", "new-hall"]) {

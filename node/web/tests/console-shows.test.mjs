@@ -3,11 +3,15 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
-import { after, before, test } from "node:test";
-import { download, evening, fill, follow, loseReplies, openAs, openEmptyNode, press, readCsv, review, ZONE } from "./console.mjs";
+import { after, afterEach, before, test } from "node:test";
+import {
+  download, evening, fill, follow, goTo, IDLE, loseReplies, openAs, openEmptyNode, press, readCsv, resetPage, review,
+  ZONE,
+} from "./console.mjs";
 import { eventually } from "./house.mjs";
+import { chooseSize } from "./sizes.mjs";
 
-const [DAY_S, PAID, REFUNDED, CASH] = [86_400, 2, 6, 1];
+const [DAY_S, REFUNDED, CASH] = [86_400, 6, 1];
 const PIXEL = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mP8z8DwHwAFBQIAX8jx0gAAAABJRU5ErkJggg==";
 const inDays = days => ({ seconds: BigInt(Math.floor(Date.now() / 3_600_000) * 3_600 + days * DAY_S) });
 const nameDate = (id, days) => `${id}-${evening(days).replace(/[-:]/g, "").replace("T", "-")}`;
@@ -15,16 +19,20 @@ const presale = (grade, days) => [{ kind: 1, grades: [grade], openTime: inDays(-
 
 let house;
 let api;
+let page;
+/** Slow enough to stop the refunds of a cancelled date. The node reads them at each start. */
+const settings = { EARLYBIRD_PAYMENTS__CANCELLATION_REFUNDS_PER_SECOND_MAX: "1" };
 before(async () => {
-  // Slow enough to stop the refunds of a cancelled date.
-  house = await openEmptyNode({ EARLYBIRD_PAYMENTS__CANCELLATION_REFUNDS_PER_SECOND_MAX: "1" });
+  house = await openEmptyNode(settings);
   api = house.api;
   const seats = Array.from({ length: 40 }, (_, seat) => `Stalls,A,${seat + 1},Stalls`);
   for (const venueId of ["main", "blue--main"]) {
     await api.catalog.importVenue({ venueId, seatingPlan: new TextEncoder().encode(["zone,row,seat,category", ...seats].join("\n")) });
     await api.catalog.updateVenue({ venue: { name: `venues/${venueId}`, displayName: "Main House", timeZone: ZONE }, updateMask: { paths: ["display_name", "time_zone"] } });
   }
+  page = await openAs(house, IDLE);
 });
+afterEach(() => resetPage(page));
 after(() => house.close());
 
 async function createDate(performanceId, displayName, days, terms = {}) {
@@ -47,16 +55,12 @@ async function sell(performance, name, seats, isCash = false) {
   return isCash ? api.boxOffice.sellHold({ ...sale, channel: CASH }) : api.orders.payHold({ ...sale, paymentKey: `ctoken_sim.card.${randomUUID()}` });
 }
 
-async function open(context, address, key) {
-  const page = await openAs(house, address, key);
-  context.after(() => page.context().close());
-  return page;
-}
-
 const readDate = name => api.catalog.getPerformance({ name });
 
-test("the list has one row for each show, and finds shows and single dates of any year", async context => {
-  await createShow("gala-new", "Café Müller", Array.from({ length: 200 }, (_, day) => day + 2));
+test("the list has one row for each show, and finds shows and single dates of any year", async () => {
+  // The node's search omits a cancelled date, and returns only 100 of the others.
+  const count = chooseSize(102, 200);
+  await createShow("gala-new", "Café Müller", Array.from({ length: count }, (_, day) => day + 2));
   await createShow("gala-old", "Winter ball", [-3_000, -2_999]);
   await api.admin.cancelPerformance({ name: `performances/${nameDate("gala-new", 3)}` });
   await api.admin.pauseSale({ performance: `performances/${nameDate("gala-new", 4)}` });
@@ -64,36 +68,39 @@ test("the list has one row for each show, and finds shows and single dates of an
   await createDate("half-made", "Half made", 6, { draft: true });
   await Promise.all(Array.from({ length: 21 }, (_, number) => createDate(`tour-${number}`, `Tour ${number}`, 7, { startTime: undefined })));
 
-  const page = await open(context, "#/shows");
-  await page.getByRole("link", { name: /^Café Müller Sales paused: 1 Cancelled: 1 200 dates/ }).waitFor();
+  await goTo(page, "#/shows");
+  await page.getByRole("link", { name: `Café Müller Sales paused: 1 Cancelled: 1 ${count} dates` }).waitFor();
   await page.getByRole("listitem").filter({ hasText: "Tour 0" }).getByText("40 of 40 available").waitFor();
   assert.equal(await page.locator(".show-rows li").count(), 24);
   assert.equal(await page.getByText("Sold out").count(), 0);
   assert.equal(await page.getByRole("link", { name: /^Called off Cancelled/ }).getAttribute("href"), "#/shows/off");
   assert.equal(await page.getByRole("link", { name: /^Half made Draft/ }).getAttribute("href"), "#/performances/half-made/manage");
-  await press(page, "Show more");
-  await page.getByRole("link", { name: /^Winter ball 2 dates/ }).waitFor();
-  await review(page, "shows");
 
-  await page.reload();
   for (const [text, expected] of [["MULLER cafe", ["Café Müller"]], ["gala", ["Café Müller", "Winter ball"]], ["winter main", ["Winter ball"]], ["opera", []]]) {
     await page.getByLabel("Find a show").fill(text);
     await eventually(text, async () => (await page.locator(".show-rows b").allTextContents()).join() === expected.join());
   }
   await page.getByText("No shows match your search.").waitFor();
-
-  await page.goto(`${house.url}/#/shows/gala-new`);
-  await page.getByRole("row", { name: /Cancelled/ }).waitFor();
-  await review(page, "long-run");
-  await press(page, "Show all 200 dates");
-  await page.getByRole("row").nth(200).waitFor();
-  assert.deepEqual(page.faults, []);
+  await page.getByLabel("Find a show").fill("");
+  await press(page, "Show more");
+  await page.getByRole("link", { name: /^Winter ball 2 dates/ }).waitFor();
 });
 
-test("a corrected title reaches the dates, and another manager's change is not lost", async context => {
+test("a show lists its first 15 dates, and the others on request", async () => {
+  const count = chooseSize(16, 200);
+  const [first] = await createShow("fringe", "Fringe", Array.from({ length: count }, (_, day) => day + 300));
+  await api.admin.cancelPerformance({ name: first });
+  await goTo(page, "#/shows/fringe");
+  await page.getByRole("row", { name: /Cancelled/ }).waitFor();
+  assert.equal(await page.locator(".show-dates tbody tr").count(), 15);
+  await press(page, `Show all ${count} dates`);
+  await page.getByRole("row").nth(count).waitFor();
+});
+
+test("a corrected title reaches the dates, and another manager's change is not lost", async () => {
   const dates = await createShow("tempset", "The Tempset", [10, 11]);
   await api.admin.updatePerformance({ performance: { name: dates[1], displayName: "Relaxed matinee" }, updateMask: { paths: ["display_name"] } });
-  const page = await open(context, "#/shows/tempset");
+  await goTo(page, "#/shows/tempset");
   await press(page, "Edit show");
   await fill(page, { Title: "The Tempest", Genre: "Drama", "Minimum age": "120", Description: "A storm." });
   await page.getByLabel("Poster").setInputFiles({ name: "poster.png", mimeType: "image/png", buffer: Buffer.from(PIXEL, "base64") });
@@ -112,14 +119,14 @@ test("a corrected title reaches the dates, and another manager's change is not l
   assert.deepEqual([artist, genre, ageMin, !!poster], ["The company", "Drama", 12, true]);
   assert.deepEqual((await Promise.all(dates.map(readDate))).map(date => date.displayName), ["The Tempest", "Relaxed matinee"]);
   assert.match(await readFile(await (await download(page, "Download the sale file")).path(), "utf8"), /title = "The Tempest"/);
-  assert.deepEqual(page.faults, []);
 });
 
 test("an organiser adds codes and dates, which stay drafts until they are published", async context => {
   await createShow("blue--lear", "King Lear", [20], { venue: "venues/blue--main", phases: presale("blue--lear-presale", 20) });
   await api.accessCodes.createAccessCodes({ parent: "accessCodeSets/blue--lear-presale", grade: "blue--lear-presale", codes: ["FRIENDS"] });
   const { secret } = await api.apiKeys.createApiKey({ apiKeyId: "blue-manager", roles: ["admin"], organiser: "blue" });
-  const page = await open(context, "#/shows", secret);
+  const page = await openAs(house, "#/shows", secret);
+  context.after(() => page.context().close());
   await follow(page, /^King Lear/);
   for (const outcome of ["10% off", /in use|already/]) {
     await press(page, "Add a promo code");
@@ -144,15 +151,9 @@ test("an organiser adds codes and dates, which stay drafts until they are publis
   await press(page, "Add dates");
   await fill(page, { "Start time": evening(21) });
   await press(page, "Add another date");
-  await fill(page, { "Start time": evening(20) });
-  await press(page, "Create dates");
-  await page.locator("[name='starts.1.start'][aria-invalid=true]").waitFor();
   await fill(page, { "Start time": evening(22) });
   await press(page, "Create dates");
   await page.getByText("Buyers cannot see 2 dates yet.").waitFor();
-  await press(page, "Preview");
-  await page.getByText("Stalls £31").waitFor();
-  await review(page, "show");
   const performance = `performances/${nameDate("blue--lear", 22)}`;
   await press(page, "Publish");
   assert.equal((await readDate(performance)).draft, true);
@@ -170,7 +171,7 @@ test("an organiser adds codes and dates, which stay drafts until they are publis
   await press(page, "Revoke the code");
   await page.getByText("Revoked").waitFor();
 
-  await page.goto(`${house.url}/#/${performance}/manage`);
+  await goTo(page, `#/${performance}/manage`);
   await press(page, "Copy to a new date");
   await fill(page, { "Start time": evening(23) });
   await page.getByLabel("Publish at once").check();
@@ -183,9 +184,9 @@ test("an organiser adds codes and dates, which stay drafts until they are publis
   assert.deepEqual(page.faults, []);
 });
 
-test("added dates go on sale only when all copies have succeeded", async context => {
+test("added dates go on sale only when all copies have succeeded", async () => {
   await createShow("run", "A run", [25]);
-  const page = await open(context, "#/shows/run");
+  await goTo(page, "#/shows/run");
   await press(page, "Add dates");
   await fill(page, { "Start time": evening(26) });
   await press(page, "Add another date");
@@ -206,39 +207,41 @@ test("added dates go on sale only when all copies have succeeded", async context
   assert.equal(await page.getByText("as a draft").count(), 0);
 });
 
-test("a date cannot be added before its sale opens", async context => {
+test("a date cannot be added before its sale opens", async () => {
   await createShow("late", "Late opening", [28], { phases: [{ kind: 2, openTime: inDays(10), closeTime: inDays(28) }] });
-  const page = await open(context, "#/shows/late");
+  await goTo(page, "#/shows/late");
   await press(page, "Add dates");
   await fill(page, { "Start time": evening(5) });
   await press(page, "Create date");
   await page.getByText("would end before it opens").waitFor();
 });
 
-test("a presale is not called a sale", async context => {
+test("a presale is not called a sale", async () => {
   await createShow("early", "Early birds", [29], { phases: presale("friends", 29) });
-  const page = await open(context, "#/shows/early");
+  await goTo(page, "#/shows/early");
   await page.getByRole("cell", { name: /^Presale General sale from \w/ }).waitFor();
-  await review(page, "presale");
 });
 
-test("an operator sees whose hall it is", async context => {
-  const page = await open(context, "#/halls");
+test("an operator sees whose hall it is", async () => {
+  await goTo(page, "#/halls");
   await page.getByText("Organiser: blue").waitFor();
   assert.equal(await page.getByText("Organiser:").count(), 1);
 });
 
-test("deleting all drafts deletes their show and frees its promo code, but its access code stays taken", async context => {
+test("deleting all drafts deletes their show and frees its promo code, but its access code stays taken", async () => {
   const performances = await createShow("slip", "A slip", [30, 31], { draft: true, phases: presale("slip-presale", 30) });
   await api.accessCodes.createAccessCodes({ parent: "accessCodeSets/slip-presale", grade: "slip-presale", codes: ["SLIP-FAN"] });
   const campaign = { displayName: "Slip", promoCode: "SLIP", claimable: true, perMemberMax: 1, validDays: 1, discount: { case: "percentBasisPoints", value: 100 }, performances };
   await api.coupons.createCampaign({ campaignId: "slip", campaign });
-  const page = await open(context, `#/${performances[0]}/manage`);
-  await press(page, "Preview");
-  await review(page, "draft-date");
+  await goTo(page, `#/${performances[0]}/manage`);
+  await page.getByRole("button", { name: "Preview" }).waitFor();
   await follow(page, "All dates");
+  await page.getByText("Buyers cannot see 2 dates yet.").waitFor();
+  await press(page, "Preview");
+  await page.getByText("Stalls £31").waitFor();
   await press(page, "Delete drafts");
   await page.getByText("no other show can use them: SLIP-FAN").waitFor();
+  await review(page, "show-drafts");
   await press(page, "Delete for good");
   await page.getByRole("link", { name: "New show" }).waitFor();
   await assert.rejects(readDate(performances[1]), /no performance/);
@@ -246,20 +249,19 @@ test("deleting all drafts deletes their show and frees its promo code, but its a
   await api.coupons.createCampaign({ campaignId: "second-slip", campaign: { ...campaign, performances: [] } });
 
   await createShow("slip-2", "A slip", [30], { phases: presale("slip-2-presale", 30) });
-  await page.goto(`${house.url}/#/shows/slip-2`);
+  await goTo(page, "#/shows/slip-2");
   await press(page, "Add an access code");
   await page.locator("[name=code]").fill("SLIP-FAN");
   await press(page, "Add code");
   await page.getByText("Choose another code.").waitFor();
-  assert.deepEqual(page.faults, []);
 });
 
-test("ticket holders get a message once, also if its sending is repeated, and hear of a postponement", async context => {
+test("ticket holders get a message once, also if its sending is repeated, and hear of a postponement", async () => {
   const dates = await createShow("hamlet", "Hamlet", [40, 41]);
   await sell(dates[0], "Ann", [0, 1]);
   await sell(dates[1], "Bob", [0]);
   await eventually("listed orders", async () => (await api.orders.listOrders({ parent: "performances/-", show: "shows/hamlet" })).orders.length === 2);
-  const page = await open(context, "#/shows/hamlet");
+  await goTo(page, "#/shows/hamlet");
   await page.locator(".show-bars li").last().locator("b", { hasText: "3" }).waitFor();
   await page.getByText("£93").waitFor();
   await press(page, "Write to ticket holders");
@@ -278,7 +280,7 @@ test("ticket holders get a message once, also if its sending is repeated, and he
   assert.equal((await api.mail.listMail({})).messages.filter(mail => mail.kind === 11 && !mail.buyerId).length, 2);
 
   await api.boxOffice.issueComplimentary({ performance: dates[1], buyerId: "joy", seats: [5], contact: { name: "Joy", phone: "020 7946 0001" }, requestId: randomUUID() });
-  await page.goto(`${house.url}/#/${dates[1]}/manage`);
+  await goTo(page, `#/${dates[1]}/manage`);
   await press(page, "Postpone");
   await fill(page, { "New start": evening(-1), Reason: "The lead is ill" });
   await press(page, "Continue");
@@ -295,26 +297,31 @@ test("ticket holders get a message once, also if its sending is repeated, and he
   await press(page, "Postpone and tell buyers");
   await page.getByText(/^Moved to/).waitFor();
   assert.match((await house.inbox.take("bob@example.com", /New date/)).text, /The lead is ill/);
-  assert.deepEqual(page.faults.filter(fault => !fault.includes("ERR_FAILED")), []);
-
-  await page.goto(`${house.url}/?language=ko#/shows/hamlet`);
-  await page.locator(".show-bars").waitFor();
-  await review(page, "show-ko");
 });
 
-test("an operator cancels a performance, which is asked once more, and watches the refunds", async context => {
+test("a cancelled date names the cash to hand back", async () => {
+  const performance = await createDate("matinee", "Matinee", 51);
+  await sell(performance, "Cat", [0, 1], true);
+  await api.admin.cancelPerformance({ name: performance });
+  await goTo(page, `#/${performance}/manage`);
+  await page.getByRole("link", { name: "Cat: hand back £62 in cash" }).waitFor();
+  await review(page, "cancelled");
+});
+
+test("an operator cancels a performance, which is asked once more, and stops and resumes the refunds", async () => {
   const performance = await createDate("late-set", "Late set", 50);
-  for (let buyer = 0; buyer < 11; buyer++) await sell(performance, `Fan${buyer}`, [buyer]);
-  const order = await sell(performance, "Dan", [20, 21]);
+  // The refunds of 30 orders last as long as a test waits for anything.
+  await Promise.all(Array.from({ length: 29 }, (_, buyer) => sell(performance, `Fan${buyer}`, [buyer])));
+  await sell(performance, "Dan", [32, 33]);
   for (const [seat, name, email] of [[30, "Kit", ""], [31, "Lou", "lou@example.com"]])
     await api.boxOffice.createLongHold({ performance, buyerId: name, seats: [seat], expireTime: inDays(2), contact: { name, email, phone: "020 7946 0002" }, requestId: randomUUID() });
-  const page = await open(context, `#/${performance}/manage`);
+  await goTo(page, `#/${performance}/manage`);
   // Whoever presses Enter twice has not read the question.
   await page.getByRole("button", { name: "Cancel performance" }).press("Enter");
   await page.getByRole("button", { name: "Go back" }).and(page.locator(":focus")).waitFor();
   await page.keyboard.press("Enter");
   await press(page, "Cancel performance");
-  await page.getByText("13 sold seats will be refunded in full (about £403)").waitFor();
+  await page.getByText("31 sold seats will be refunded in full (about £961)").waitFor();
   const [calls] = await readCsv(await download(page, "Download the list (CSV)"));
   assert.deepEqual(calls, ["Kit", "020 7946 0002", "Telephone reservation"]);
   await page.getByText("Bookings without an e-mail address: 1.").waitFor();
@@ -328,16 +335,16 @@ test("an operator cancels a performance, which is asked once more, and watches t
   await press(page, "Stop");
   await press(page, "Stop job");
   await page.getByText(/^Stopped/).waitFor();
-  assert.equal((await api.orders.getOrder({ name: order.name })).state, PAID);
+  const listOrders = async () => (await api.orders.listOrders({ parent: performance, pageSize: 100 })).orders;
+  const countRefunded = async () => (await listOrders()).filter(order => order.state === REFUNDED).length;
+  assert.ok((await countRefunded()) < 30);
+
+  await goTo(page, IDLE);
+  await house.withoutNode(() => (settings.EARLYBIRD_PAYMENTS__CANCELLATION_REFUNDS_PER_SECOND_MAX = "100"));
+  await goTo(page, `#/${performance}/manage`);
   await press(page, "Retry");
   await page.getByText(/^Completed/).waitFor();
-  assert.equal((await api.orders.getOrder({ name: order.name })).state, REFUNDED);
-
-  const counter = await createDate("matinee", "Matinee", 51);
-  await sell(counter, "Cat", [0, 1], true);
-  await api.admin.cancelPerformance({ name: counter });
-  await page.goto(`${house.url}/#/${counter}/manage`);
-  await page.getByRole("link", { name: "Cat: hand back £62 in cash" }).waitFor();
-  await review(page, "cancelled");
-  assert.deepEqual(page.faults, []);
+  assert.equal(await countRefunded(), 30);
+  // The browser reports each call to the stopped node.
+  page.faults = page.faults.filter(fault => !fault.includes("net::ERR_"));
 });

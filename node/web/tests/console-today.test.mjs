@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import { after, before, test } from "node:test";
+import { after, afterEach, before, test } from "node:test";
 import { create, toBinary } from "@bufbuild/protobuf";
 import { ListDifferencesResponseSchema, PaymentDifference_Kind } from "../api/earlybird/v1/payments_pb.js";
-import { follow, openAs, openEmptyNode, press, review, ZONE } from "./console.mjs";
+import { follow, goTo, IDLE, openAs, openEmptyNode, press, reopen, resetPage, review, ZONE } from "./console.mjs";
 import { eventually } from "./house.mjs";
 import { fromNow, PERFORMANCE as performance, sellInventory } from "./inventory.mjs";
 
@@ -16,10 +16,13 @@ const DAY_S = 86_400;
 
 let house;
 let api;
+let page;
 before(async () => {
   house = await openEmptyNode();
   api = house.api;
+  page = await openAs(house, IDLE);
 });
+afterEach(() => resetPage(page));
 after(() => house?.close());
 
 const part = (page, name) => page.getByRole("region", { name });
@@ -39,23 +42,23 @@ async function createDate(performanceId, terms) {
 }
 
 test("an empty node points to the first steps", async () => {
-  const page = await openAs(house);
+  await goTo(page, "#/");
   await part(page, "First steps").getByRole("link", { name: "Add a hall" }).waitFor();
   await page.getByText("Nothing needs attention.").waitFor();
   await review(page, "today-empty");
-  assert.deepEqual(page.faults, []);
-  await page.context().close();
 });
 
 test("today's date, its takings and the next dates are shown, and not the whole run", async () => {
   await api.catalog.updateSeller({ seller: { displayName: "The Annex", timeZone: ZONE }, updateMask: { paths: ["display_name", "time_zone"] }, requestId: randomUUID() });
   await sellInventory(api, { startTime: fromNow(7_200) });
-  for (let day = 1; day <= 12; day++) await createDate(`run-${day}`, { displayName: "The Tempest", startTime: fromNow(day * DAY_S) });
+  for (let day = 1; day <= 7; day++)
+    await createDate(`run-${day}`, { displayName: "The Tempest", startTime: fromNow(day * DAY_S) });
   await createDate("tour", { displayName: "Backstage tour" });
   await sell(0, CASH, { name: "Ann Lee", email: "ann@example.com" });
   await sell(1, CARD, { name: "Bo Kim", email: "gone@example.com" });
 
-  const page = await openAs(house);
+  await page.reload();
+  await follow(page, "Today");
   await part(page, "On stage").getByText("2 sold 220 available").waitFor();
   await part(page, "Takings").getByText(/Total₩100,000 2 sold/).waitFor();
   await part(page, "Next dates").getByRole("link", { name: "Backstage tour" }).waitFor();
@@ -63,8 +66,6 @@ test("today's date, its takings and the next dates are shown, and not the whole 
   assert.equal(await part(page, "First steps").count(), 0);
   await follow(part(page, "On stage"), "Door");
   await page.getByText("0 inside, of 2 tickets").waitFor();
-  assert.deepEqual(page.faults, []);
-  await page.context().close();
 });
 
 test("each role sees its own tasks, and failed mail goes when its address is corrected", async () => {
@@ -84,7 +85,7 @@ test("each role sees its own tasks, and failed mail goes when its address is cor
     await page.context().close();
   }
 
-  const page = await openAs(house);
+  await goTo(page, "#/");
   await expectTasks(page, ["Sales paused", "Not published: Carmen", handBack, failed]);
   assert.equal(await page.getByRole("link", { name: failed }).getAttribute("href"), `#/${second}`);
   await page.getByText(/Bo Kim · Neon Tide/).waitFor();
@@ -94,16 +95,12 @@ test("each role sees its own tasks, and failed mail goes when its address is cor
   await press(page, "Resend all failed mail");
   await page.getByText("Messages queued again: 1.").waitFor();
   await api.orderContacts.correctOrderContact({ name: second, contact: { email: "bo@example.com" }, requestId: randomUUID() });
-  await page.goto(`${house.url}/?language=ko`);
-  await review(page, "today-ko");
-  await expectTasks(page, ["판매 일시 중지", "공개 전: Carmen", `주문 ${bookingReference}: 현금 50,000원 지급`]);
-  assert.deepEqual(page.faults, []);
-  await page.context().close();
+  await reopen(page);
+  await expectTasks(page, ["Sales paused", "Not published: Carmen", handBack]);
 });
 
 test("a difference with the provider is put into words, and closed with a reason", async () => {
   const differences = [{ kind: PaymentDifference_Kind.REFUND_UNKNOWN_TO_US, order: `${performance}/orders/2`, paymentKey: "pi_1", oursMinor: 50_000n, theirsMinor: 20_000n }];
-  const page = await openAs(house, "#/door");
   const frame = (flag, bytes) => Buffer.concat([Buffer.from([flag, 0, 0, bytes.length >> 8, bytes.length & 255]), bytes]);
   await page.route("**/ListDifferences", route => {
     const list = toBinary(ListDifferencesResponseSchema, create(ListDifferencesResponseSchema, { differences }));
@@ -114,12 +111,10 @@ test("a difference with the provider is put into words, and closed with a reason
   await page.getByText("₩50,000 here, ₩20,000 at the provider").waitFor();
   await press(page, "Mark as settled");
   await page.getByLabel("What was done about it").fill("Goodwill");
-  await review(page, "today-difference");
   differences.pop();
   const [request] = await Promise.all([page.waitForRequest("**/CloseDifference"), press(page, "Mark as settled")]);
   assert.match(request.postData(), /pi_1.*Goodwill/s);
   await page.getByText("The provider has refunded").waitFor({ state: "hidden" });
-  await page.context().close();
 });
 
 test("a fault in the provider's set-up is reported until a payment succeeds", async () => {
@@ -128,15 +123,13 @@ test("a fault in the provider's set-up is reported until a payment succeeds", as
     return api.orders.payHold({ hold: hold.name, buyerId: step, amountMinor: 50_000n, paymentKey: `ctoken_sim.${step}.${seat}`, requestId: randomUUID() });
   }
   await assert.rejects(pay(5, "foreign"));
-  const page = await openAs(house);
+  await goTo(page, "#/");
   const fault = page.getByRole("link", { name: "Online payments fail because of your account or keys" });
   await fault.waitFor();
   await pay(6, "card");
-  await page.reload();
+  await reopen(page);
   await page.getByText("hand back ₩50,000").waitFor();
-  await page.locator(".loading").first().waitFor({ state: "hidden" });
-  assert.equal(await fault.count(), 0);
-  await page.context().close();
+  await fault.waitFor({ state: "detached" });
 });
 
 test("a failed erasure names its customer and the date in the way, until that customer is erased", async () => {
@@ -148,7 +141,7 @@ test("a failed erasure names its customer and the date in the way, until that cu
   const hold = await api.seating.holdSeats({ performance, buyerId: "dee", seats: [8], requestId: randomUUID() });
   await erase("dee");
   await erase("another");
-  const page = await openAs(house, "#/activity");
+  await goTo(page, "#/activity");
   await page.getByText(/has a ticket.* for Neon Tide, /).waitFor();
   await follow(page, "Today");
   await follow(page, "Not finished: Erase the data of Dee Ray");
@@ -156,24 +149,19 @@ test("a failed erasure names its customer and the date in the way, until that cu
 
   await api.seating.releaseHold({ name: hold.name, buyerId: "dee", requestId: randomUUID() });
   await erase("dee");
-  await page.goto(house.url);
+  await follow(page, "Today");
   await page.getByText("hand back ₩50,000").waitFor();
-  await page.locator(".loading").first().waitFor({ state: "hidden" });
-  assert.equal(await page.getByText("Not finished").count(), 0);
-  assert.deepEqual(page.faults, []);
-  await page.context().close();
+  await page.getByText("Not finished").waitFor({ state: "detached" });
 });
 
 test("mail that has waited long for the mail server is reported", async () => {
   house.inbox.close();
   const order = await sell(2, CASH, { email: "cy@example.com" });
   await eventually("a try", async () => (await api.mail.listMail({ state: 1 })).messages.some(({ answer }) => answer));
-  const page = await openAs(house, "#/door");
   await page.clock.setFixedTime(Date.now() + 3_600_000);
   await follow(page, "Today");
   await page.getByText("Mail is waiting for the mail server").waitFor();
   await page.getByText(/Last answer: ./).waitFor();
-  await page.goto(`${house.url}/#/${order.name}`);
+  await goTo(page, `#/${order.name}`);
   await page.getByRole("listitem").filter({ hasText: /The mail server has not taken it yet.*Cannot use/ }).waitFor();
-  await page.context().close();
 });

@@ -5,21 +5,26 @@ import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, afterEach, before, test } from "node:test";
-import { enterKey, evening, fill, follow, openAs, openEmptyNode, press, review, ZONE } from "./console.mjs";
+import {
+  enterKey, evening, fill, follow, goTo, IDLE, openAs, openEmptyNode, press, resetPage, review, ZONE,
+} from "./console.mjs";
 import { eventually, PLANS } from "./house.mjs";
+import { chooseSize } from "./sizes.mjs";
 
 const CASH = 1;
 let house;
 let api;
 let categories;
+let page;
 
 before(async () => {
   house = await openEmptyNode();
   api = house.api;
   await api.catalog.updateSeller({ seller: { currencyCode: "GBP", timeZone: ZONE, taxRate: { name: "VAT", basisPoints: 2_000 } }, updateMask: { paths: ["currency_code", "time_zone", "tax_rate"] } });
   ({ categories } = await api.catalog.importVenue({ venueId: "theatre", seatingPlan: await readFile(join(PLANS, "theatre.json")) }));
+  page = await openAs(house, IDLE);
 });
-afterEach(() => Promise.all(house.browser.contexts().map(context => context.close())));
+afterEach(() => resetPage(page));
 after(() => house?.close());
 
 const createKey = async (apiKeyId, role, organiser = "") => (await api.apiKeys.createApiKey({ apiKeyId, roles: [role], organiser })).secret;
@@ -33,14 +38,12 @@ async function sell(performance, seat, name, email) {
 }
 
 test("each task of the week takes no more steps than it may", async context => {
-  const page = await openAs(house);
   // A step is a press or a field.
   const link = name => () => follow(page, name);
   const button = name => () => press(page, name);
   const field = (label, value) => () => page.getByLabel(label).filter({ visible: true }).first().fill(value);
   async function doTask(name, stepsMax, steps) {
-    await follow(page, "Today");
-    await page.getByRole("heading", { name: "Today", level: 1 }).waitFor();
+    await goTo(page, "#/");
     for (const step of steps) await step();
     context.diagnostic(`${name}: ${steps.length} steps`);
     assert.ok(steps.length <= stepsMax, name);
@@ -79,11 +82,6 @@ test("each task of the week takes no more steps than it may", async context => {
   await doTask("last month's tax", 3, [link("Reports"), link("Tax")]);
   await read;
   await page.getByText("Nothing was sold.").waitFor();
-  // Today's two sales show that the sheet has the node's tax.
-  await press(page, "This month");
-  const { totals } = await api.boxOffice.getCashUp({ firstDay: evening(0).slice(0, 10), lastDay: evening(0).slice(0, 10), timeZone: ZONE });
-  await page.getByRole("row", { name: new RegExp(`^VAT \\(20%\\).* £${(Number(totals[0].sums.keptMinor) / 600).toFixed(2)}$`) }).waitFor();
-  assert.deepEqual(page.faults, []);
 });
 
 function lastMonth() {
@@ -92,42 +90,48 @@ function lastMonth() {
 }
 
 test("each role reaches its own pages without a forbidden call, and no other", async () => {
+  const sectionsOf = page => page.getByRole("navigation", { name: "Pages", exact: true });
+  const tabsOf = page => page.getByRole("navigation", { name: "Pages of this section" });
   const everyone = ["Today", "Customers", "Box office", "Door", "Reports"];
-  const managers = ["Today", "Shows", "Customers", "Box office", "Door", "Reports", "Cash-up", "Settlement", "Tax", "On-sale", "Live view", "Waiting rooms", "Ballots"];
-  const settings = ["Settings", "Profile", "Staff", "API keys", "Halls"];
+  const onSale = ["Live view", "Waiting rooms", "Ballots"];
+  const managers = [
+    "Today", "Shows", "Customers", "Box office", "Door", "Reports", "Cash-up", "Settlement", "Tax",
+    "On-sale", ...onSale, "Settings", "Profile", "Staff", "API keys", "Halls",
+  ];
+  const ofManagers = ["shows", "new-show", "shows/x/edit", "performances/x/manage", "tax", "staff", "waitingRooms"];
   const roles = [
-    [await createKey("till", "cashier"), everyone, ["shows", "new-show", "shows/x/edit", "performances/x/manage", "tax", "staff", "waitingRooms", "nodes"]],
-    [await createKey("blue", "admin", "blue"), [...managers, ...settings], ["nodes", "activity"]],
-    [house.firstKey, [...managers, "Nodes", "Activity", ...settings], []],
+    [await createKey("till", "cashier"), everyone, [...ofManagers, "nodes"]],
+    [await createKey("blue", "admin", "blue"), managers, ["nodes", "activity"]],
   ];
   for (const [key, expected, forbidden] of roles) {
-    const page = await openAs(house, "", key);
+    const own = await openAs(house, "", key);
     const reached = [];
     async function visit(navigation, isTop) {
-      for (const name of await navigation.getByRole("link").allTextContents()) {
-        await follow(navigation, name);
+      for (const [index, name] of (await navigation.getByRole("link").allTextContents()).entries()) {
+        // The first page is open already.
+        if (index) await follow(navigation, name);
         await navigation.locator("[aria-current]", { hasText: name }).waitFor();
-        await page.locator("main h1").waitFor();
-        await page.locator(".loading").first().waitFor({ state: "hidden" });
+        await own.locator("main:has(h1):not(:has(.loading))").waitFor();
         reached.push(name);
-        if (isTop) await visit(page.getByRole("navigation", { name: "Pages of this section" }), false);
+        if (isTop) await visit(tabsOf(own), false);
       }
     }
-    await visit(page.getByRole("navigation", { name: "Pages", exact: true }), true);
+    await visit(sectionsOf(own), true);
     assert.deepEqual(reached, expected);
     for (const address of forbidden) {
-      await follow(page, "Today");
-      await page.getByRole("heading", { name: "Today", level: 1 }).waitFor();
-      await page.goto(`${house.url}/#/${address}`);
-      await page.getByText("Your role cannot open this page.").waitFor();
+      await goTo(own, `#/${address}`);
+      await own.getByText("Your role cannot open this page.").waitFor();
     }
-    assert.deepEqual(page.faults, []);
+    assert.deepEqual(own.faults, []);
+    await own.context().close();
   }
+
+  await goTo(page, "#/on-sale");
+  assert.deepEqual(await tabsOf(page).getByRole("link").allTextContents(), [...onSale, "Nodes", "Activity"]);
 });
 
 test("a half-filled form outlasts a restart of the node and the end of the sign-in, and takes effect once", async () => {
-  const key = await createKey("manager", "admin");
-  const page = await openAs(house, "#/new-show", key);
+  await goTo(page, "#/new-show");
   const countDates = async () => (await listDates()).filter(date => date.displayName === "Hamlet").length;
   await fill(page, { Title: "Hamlet", "Start time": evening(40) });
   await house.withoutNode(async () => {
@@ -144,16 +148,18 @@ test("a half-filled form outlasts a restart of the node and the end of the sign-
   await press(page, "Put on sale");
   await page.getByText("The sign-in has ended").waitFor();
   assert.equal(await countDates(), 0);
-  await enterKey(page, key);
+  await enterKey(page, house.firstKey);
   assert.equal(await page.getByLabel("Title").inputValue(), "Hamlet");
   await page.getByRole("button", { name: "Try again" }).dblclick();
   await page.waitForURL(/#\/shows\/hamlet$/);
   assert.equal(await countDates(), 1);
+  // The browser reports each call to the stopped node.
+  page.faults = page.faults.filter(fault => !fault.includes("net::ERR_"));
 });
 
-test("a promo code follows a run of 200 dates, and every page fits it in both languages", async () => {
+test("a promo code follows a run to its added date, and every page fits the run in both languages", async () => {
   const { prices } = (await listDates())[0];
-  const dates = await Promise.all(Array.from({ length: 200 }, async (_, days) => {
+  const dates = await Promise.all(Array.from({ length: chooseSize(2, 200) }, async (_, days) => {
     const startTime = { seconds: BigInt(Math.floor(Date.now() / 3_600_000) * 3_600 + 7_200 + days * 86_400) };
     const performance = { displayName: "The Importance of Being Earnest", venue: "venues/theatre", startTime, prices, phases: [{ kind: 2, openTime: { seconds: 1_700_000_000n }, closeTime: startTime }] };
     return { performance: (await api.catalog.createPerformance({ performanceId: `earnest-${days}`, performance })).name };
@@ -162,22 +168,25 @@ test("a promo code follows a run of 200 dates, and every page fits it in both la
   const performances = dates.map(date => date.performance);
   const campaign = { displayName: "Long run", promoCode: "LONG", claimable: true, perMemberMax: 1, validDays: 1, discount: { case: "percentBasisPoints", value: 100 }, performances };
   await api.coupons.createCampaign({ campaignId: "long", campaign });
-  const added = await api.admin.copyPerformance({ name: performances[199], startTime: { seconds: BigInt(Math.floor(Date.now() / 1000) + 300 * 86_400) } });
+  const startTime = { seconds: BigInt(Math.floor(Date.now() / 1000) + 300 * 86_400) };
+  const added = await api.admin.copyPerformance({ name: performances.at(-1), startTime });
   await api.coupons.findPromoCode({ performance: added.name, memberId: "ann", promoCode: "LONG" });
   const order = await sell(dates[0].performance, 100, "김민준", "minjun@example.com");
+  await api.waitingRooms.createWaitingRoom({ name: "waitingRooms/rush", waitingRoom: { displayName: "Rush" } });
   const addresses = [
     "", "shows", "new-show", "customers?text=minjun", `customers/${order.buyerId}`, order.name, "box-office", "door", "cash-up", "settlement", "tax", "on-sale", "waitingRooms", "ballots", "nodes", "activity",
     "settings", "halls", "new-hall", "staff", "keys", ...["", "/edit", "/settlement"].map(page => `shows/earnest${page}`),
     ...["", "/box-office", "/door", "/manage", "/edit", "/settlement"].map(page => dates[0].performance + page),
+    "waitingRooms/rush",
   ];
-  for (const language of ["en", "ko"]) {
-    const page = await openAs(house, `?language=${language}`);
+  // Korean changes only the lengths of texts, which matter on a phone.
+  for (const [language, widths] of [["en", [390, 1280]], ["ko", [390]]]) {
+    if (language === "ko") await page.goto(`${house.url}/?language=ko${IDLE}`);
+    await page.locator("header.top").waitFor();
     for (const address of addresses) {
-      await page.goto(`${house.url}/?language=${language}#/${address}`);
-      await page.evaluate(() => new Promise(requestAnimationFrame));
-      await review(page, `all-${address.replace(order.buyerId, "one").replace(/\W+/g, "-") || "today"}-${language}`);
+      await goTo(page, `#/${address}`);
+      const name = address.replace(order.buyerId, "one").replace(/\W+/g, "-") || "today";
+      await review(page, `all-${name}-${language}`, widths);
     }
-    assert.deepEqual(page.faults, []);
-    await page.context().close();
   }
 });

@@ -74,6 +74,41 @@ export async function openAs(house, address = "", key = house.firstKey, options 
   return page;
 }
 
+/** An address whose page reads little. */
+export const IDLE = "#/customers";
+
+/** Opens an address such as `#/shows` in a loaded console, and waits until the previous page is gone. */
+export const goTo = (page, address) =>
+  page.evaluate(async hash => {
+    if (location.hash === hash) throw new Error(`${hash} is open already`);
+    const change = new Promise(resolve => addEventListener("hashchange", resolve, { once: true }));
+    location.hash = hash;
+    await change;
+    await new Promise(requestAnimationFrame);
+  }, address);
+
+/** Leaves the open page and returns to it, so that it reads its data and its drafts again. */
+export async function reopen(page) {
+  const { hash } = new URL(page.url());
+  await goTo(page, IDLE);
+  await goTo(page, hash);
+}
+
+/**
+ * Checks the faults of a page that tests share, and prepares it for the next test. The console caches halls and the
+ * profile for ten seconds, so a test that changes them through the API has to reload.
+ */
+export async function resetPage(page) {
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+  if (!page.url().endsWith(IDLE)) await goTo(page, IDLE);
+  await page.evaluate(() => {
+    for (const storage of [localStorage, sessionStorage])
+      for (const name of Object.keys(storage)) if (name.startsWith("earlybird-draft ")) storage.removeItem(name);
+  });
+  // The browser reports each reply that a test has lost.
+  assert.deepEqual(page.faults.splice(0).filter(fault => !fault.includes("ERR_FAILED")), []);
+}
+
 export const press = (scope, name) => scope.getByRole("button", { name, exact: typeof name === "string" }).click();
 export const follow = (scope, name) => scope.getByRole("link", { name, exact: typeof name === "string" }).first().click();
 export async function fill(scope, values) {
@@ -116,10 +151,10 @@ export async function holdStreamOpen(page, method) {
 }
 
 /** Checks a page on a phone and on a laptop: nothing is wider than the window, no heading or error has a resource name, and axe finds nothing. */
-export async function review(page, name) {
+export async function review(page, name, widths = [390, 1280]) {
   await page.locator("h1:visible").waitFor();
   await page.locator(".loading").first().waitFor({ state: "hidden" });
-  for (const width of [390, 1280]) {
+  for (const width of widths) {
     await page.setViewportSize({ width, height: 800 });
     const findWide = () => [document.documentElement, ...document.querySelectorAll(":has(> table)")].filter(part => part.scrollWidth > part.clientWidth + 1).map(part => part.outerHTML.slice(0, 200));
     await eventually(`fit of ${name} at ${width}`, async () => !(await page.evaluate(findWide)).length).catch(async () => assert.deepEqual(await page.evaluate(findWide), [], `${name} at ${width}`));

@@ -1,6 +1,7 @@
 // A theatre is run from the console alone, from an empty node to the end of the night.
 
 import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -67,6 +68,13 @@ async function buyOnline({ browser, shopUrl, inbox }, days, email) {
   return page;
 }
 
+/** Buys two Premium seats with the calls that the shop makes. */
+async function buyThroughApi({ api }, days, buyerId) {
+  await api.contacts.updateContact({ contact: { buyerId, name: buyerId, email: `${buyerId}@example.com` } });
+  const { name, amountMinor } = await api.seating.holdSeats({ performance: dateName(days), buyerId, seats: [0, 1] });
+  await api.orders.payHold({ hold: name, buyerId, amountMinor, paymentKey: `ctoken_sim.card.${randomUUID()}` });
+}
+
 async function chooseSeats(page, seats) {
   await page.getByLabel("Add seats by name").fill(seats);
   await press(page, "Add");
@@ -105,9 +113,9 @@ test("a theatre is set up, sells, postpones, cancels, admits and cashes up witho
 
   // The test's own ledger: [channel, days from today, tickets, pence]. Each ticket has a booking fee of £1.
   const ledger = [["Online", 0, 2, 6200], ["Online", 20, 2, 6200], ["Online", 21, 2, 6200]];
-  await (await buyOnline(house, 0, "ann@example.com")).context().close();
+  await buyThroughApi(house, 0, "ann");
   const bob = await buyOnline(house, 20, "bob@example.com");
-  await (await buyOnline(house, 21, "cat@example.com")).context().close();
+  await buyThroughApi(house, 21, "cat");
 
   await follow(cashier.locator("main"), /^Box office/);
   await chooseSeats(cashier, "Stalls E 1-2");
@@ -132,6 +140,7 @@ test("a theatre is set up, sells, postpones, cancels, admits and cashes up witho
   await press(manager, "Postpone and tell buyers");
   assert.match((await inbox.take("bob@example.com", /New date/)).text, /The lead is ill/);
   await eventually("reason on the buyer's order", async () => (await bob.reload()) && bob.getByText(/The lead is ill/).count());
+  await bob.context().close();
   await press(manager, "Copy to a new date");
   await fill(manager, { "Start time": evening(81) });
   await manager.getByLabel("Publish at once").check();
