@@ -310,8 +310,8 @@ test("a cancelled date names the cash to hand back", async () => {
 
 test("an operator cancels a performance, which is asked once more, and stops and resumes the refunds", async () => {
   const performance = await createDate("late-set", "Late set", 50);
-  // The refunds of 30 orders last as long as a test waits for anything.
-  await Promise.all(Array.from({ length: 29 }, (_, buyer) => sell(performance, `Fan${buyer}`, [buyer])));
+  // 20 orders leave 20 seconds to stop their refunds. The provider accepts 25 calls a second.
+  await Promise.all(Array.from({ length: 19 }, (_, buyer) => sell(performance, `Fan${buyer}`, [buyer])));
   await sell(performance, "Dan", [32, 33]);
   for (const [seat, name, email] of [[30, "Kit", ""], [31, "Lou", "lou@example.com"]])
     await api.boxOffice.createLongHold({ performance, buyerId: name, seats: [seat], expireTime: inDays(2), contact: { name, email, phone: "020 7946 0002" }, requestId: randomUUID() });
@@ -321,7 +321,7 @@ test("an operator cancels a performance, which is asked once more, and stops and
   await page.getByRole("button", { name: "Go back" }).and(page.locator(":focus")).waitFor();
   await page.keyboard.press("Enter");
   await press(page, "Cancel performance");
-  await page.getByText("31 sold seats will be refunded in full (about £961)").waitFor();
+  await page.getByText("21 sold seats will be refunded in full (about £651)").waitFor();
   const [calls] = await readCsv(await download(page, "Download the list (CSV)"));
   assert.deepEqual(calls, ["Kit", "020 7946 0002", "Telephone reservation"]);
   await page.getByText("Bookings without an e-mail address: 1.").waitFor();
@@ -337,14 +337,14 @@ test("an operator cancels a performance, which is asked once more, and stops and
   await page.getByText(/^Stopped/).waitFor();
   const listOrders = async () => (await api.orders.listOrders({ parent: performance, pageSize: 100 })).orders;
   const countRefunded = async () => (await listOrders()).filter(order => order.state === REFUNDED).length;
-  assert.ok((await countRefunded()) < 30);
+  assert.ok((await countRefunded()) < 20);
 
   await goTo(page, IDLE);
-  await house.withoutNode(() => (settings.EARLYBIRD_PAYMENTS__CANCELLATION_REFUNDS_PER_SECOND_MAX = "100"));
+  await house.withoutNode(() => (settings.EARLYBIRD_PAYMENTS__CANCELLATION_REFUNDS_PER_SECOND_MAX = "10"));
   await goTo(page, `#/${performance}/manage`);
   await press(page, "Retry");
   await page.getByText(/^Completed/).waitFor();
-  assert.equal(await countRefunded(), 30);
+  assert.equal(await countRefunded(), 20);
   // The browser reports each call to the stopped node.
   page.faults = page.faults.filter(fault => !fault.includes("net::ERR_"));
 });
