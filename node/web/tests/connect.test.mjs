@@ -36,6 +36,9 @@ let browser;
 /** Two origins with the same page. The node allows only the first. */
 let shop;
 let otherSite;
+/** A page of each origin, for both formats. */
+let page;
+let foreign;
 
 function sign(subject, role) {
   const encode = value => Buffer.from(JSON.stringify(value)).toString("base64url");
@@ -105,6 +108,7 @@ before(async () => {
   node = await openNode();
   browser = await openBrowser();
   opened.push(() => browser.close());
+  [page, foreign] = [await openPage(browser, shop), await openPage(browser, otherSite)];
   if (skip) return;
   cluster = await openCluster();
   opened.push(cluster.close);
@@ -189,7 +193,6 @@ for (const [format, useBinaryFormat] of [["json", false], ["binary", true]]) {
     test("a page of an allowed origin holds seats with its browser session, and cannot pay", async () => {
       const { token } = await as("bff").browsers.createBrowserSession({ performance, buyerId: "ivy", origin: shop });
       const call = (page, method, request, more) => page.evaluate(options => window.callNode(options), { baseUrl: node.browsers, useBinaryFormat, token, method, request, ...more });
-      const page = await openPage(browser, shop);
       assert.deepEqual(await call(page, "holdSeats", hold("ivy", [50])), { seats: [50] });
       await as("bff").seating.holdSeats(hold("jon", [51]));
       assert.deepEqual(await call(page, "holdSeats", hold("ivy", [51])), { code: "Aborted", reason: "SEAT_TAKEN" });
@@ -200,7 +203,7 @@ for (const [format, useBinaryFormat] of [["json", false], ["binary", true]]) {
       const [held] = await readHolds();
       assert.deepEqual(await call(page, "payHold", payment(held)), { code: "PermissionDenied", reason: "PERMISSION_DENIED" });
 
-      const foreign = await openPage(browser, otherSite);
+      foreign.faults = [];
       assert.deepEqual(await call(foreign, "holdSeats", hold("ivy", [53])), { code: "Unknown", reason: "Failed to fetch" });
       await eventually("CORS error", () => foreign.faults.some(fault => fault.includes("CORS")));
       assert.deepEqual((await readHolds()).map(({ seats }) => seats), [[50]]);

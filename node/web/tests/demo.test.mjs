@@ -8,10 +8,13 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { openBrowser, openPage } from "./browser.mjs";
 import { checkPage, eventually, PROGRAMS } from "./house.mjs";
+import { chooseSize } from "./sizes.mjs";
 
 const browser = await openBrowser();
 const folder = await mkdtemp(join(tmpdir(), "earlybird-demo-"));
-const demo = spawn(join(PROGRAMS, "rush"), ["demo", "--dir", folder, "--buyers", "2000", "--tries", "4", "--compress", "30"], { stdio: ["ignore", "ignore", "pipe"] });
+const buyers = chooseSize(300, 2_000);
+const flags = ["--dir", folder, "--buyers", String(buyers), "--tries", "4", "--compress", "30"];
+const demo = spawn(join(PROGRAMS, "rush"), ["demo", ...flags], { stdio: ["ignore", "ignore", "pipe"] });
 after(async () => {
   await browser.close();
   const ended = demo.exitCode ?? demo.signalCode ?? new Promise(resolve => demo.once("exit", resolve));
@@ -29,12 +32,12 @@ test("the page calls no other host", async () => {
 });
 
 test("ledgers that do not agree are told of", async () => {
-  const page = await openPage(browser, await findAddress());
+  const [page, url] = [await openPage(browser, "about:blank"), await findAddress()];
   const outcome = { requests: 9, latencyMedianMs: 1, latencyP99Ms: 2, soldMinor: 198_000, currency: "KRW", waited: 0, offered: 0, isProven: false };
   const play = async doLedgersAgree => {
     const lines = [{ kind: "sale", buyers: 9 }, { kind: "seats", atMs: 1, changes: [[0, 3]] }, { kind: "outcome", ...outcome, doLedgersAgree }];
     await page.route("**/sale", route => route.fulfill({ body: lines.map(line => `${JSON.stringify(line)}\n`).join("") }));
-    await page.reload();
+    await page.goto(url);
   };
   await play(true);
   await page.getByText("orders, payment provider and journal match").waitFor();
@@ -61,7 +64,7 @@ test("whoever opens the page late sees the sale from its first second", async ()
   const first = await openPaused(url);
   await eventually("sold seat", async () => {
     await first.clock.fastForward(500);
-    return (await sold(first)) > 100;
+    return (await sold(first)) > buyers / 20;
   });
   const second = await openPaused(url);
   await eventually("beginning", async () => {

@@ -20,16 +20,20 @@ const PLAN = {
   zones: [{ name: "Stalls", position: { x: 0, y: 220 }, rows: [row("A", 0, Array(10).fill("R")), row("B", 40, Array(10).fill("R")), row("C", 80, ["Wheelchair", "Companion"])] }],
 };
 
-/** Without `hasSeats`, the venue is only the floor and has no plan. `terms` are further fields of the performance. */
-export async function sellInventory({ catalog }, { capacity = 200, hasSeats = true, ...terms } = {}) {
+/**
+ * Without `hasSeats`, the venue is only the floor and has no plan. `id` names both the venue and the performance.
+ * `terms` are further fields of the performance.
+ */
+export async function sellInventory({ catalog }, { id, capacity = 200, hasSeats = true, ...terms } = {}) {
+  const [venueId, performanceId] = [id ?? "annex", id ?? "matinee"];
   const floor = { zone: "Floor", category: "Standing", capacity, corners: hasSeats ? [0, 0, 270, 0, 270, 160, 0, 160] : [] };
   const seatingPlan = new TextEncoder().encode(hasSeats ? JSON.stringify(PLAN) : "");
-  const venue = await catalog.importVenue({ venueId: "annex", seatingPlan, standingAreas: [floor], requestId: randomUUID() });
+  const venue = await catalog.importVenue({ venueId, seatingPlan, standingAreas: [floor], requestId: randomUUID() });
   const performance = {
     displayName: "Neon Tide", venue: venue.name, currencyCode: "KRW", prices: venue.categories.map(category => ({ category, amountMinor: PRICES[category] })),
     phases: [{ kind: 2, openTime: fromNow(-60), closeTime: fromNow(3_600), waitlistOpen: true }], ...terms,
   };
-  await catalog.createPerformance({ performanceId: "matinee", performance, requestId: randomUUID() });
+  await catalog.createPerformance({ performanceId, performance, requestId: randomUUID() });
 }
 
 /** Keeps a picture of the page if `SCREENSHOTS` names a folder. */

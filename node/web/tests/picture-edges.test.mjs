@@ -6,7 +6,8 @@ import { eventually } from "./house.mjs";
 import { element, hears, locate, open, openBlockOf, page, readPicture, rest, shows } from "./seat-map.mjs";
 
 test("the map is painted anew when the browser has lost its pixels, or has more of them", async () => {
-  await open();
+  // No other test uses this device, whose density changes.
+  await open({ browser: { deviceScaleFactor: 1 } });
   await rest();
   const before = await readPicture();
   // As after a reset of the graphics card, which this browser does not use.

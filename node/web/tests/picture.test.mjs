@@ -7,6 +7,7 @@ import { PNG } from "pngjs";
 import { ANIMATED } from "./browser.mjs";
 import { eventually } from "./house.mjs";
 import { element, house, locate, open, openBlockOf, page, readPicture, rest, seatInSight } from "./seat-map.mjs";
+import { chooseSize } from "./sizes.mjs";
 
 const block = seats => house.admin.blockSeats({ performance: house.performance, seats, requestId: randomUUID() });
 
@@ -36,7 +37,7 @@ test("a hall that has changed looks as one that is painted anew", async () => {
   assert.ok(changed.equals(await readPicture()));
 });
 
-for (const deviceScaleFactor of [1, 1.5]) {
+for (const deviceScaleFactor of chooseSize([1.5], [1, 1.5])) {
   test(`a seat is seen where it is pressed after a drag, at ${deviceScaleFactor} times the density`, async () => {
     await open({ plan: "arena", browser: { deviceScaleFactor } });
     await openBlockOf(400);
@@ -86,10 +87,12 @@ test("a zoom shows seats where they are, and as they are now", async () => {
   await rest();
   // Towards a seat, and then to and fro by a hair, so that the map never rests.
   await page.evaluate(() => {
-    const { map, state } = document.querySelector("earlybird-seat-map");
+    const shop = document.querySelector("earlybird-seat-map");
+    const { map, state } = shop;
     const [pivot, near] = [map.locate(400), 50 / state.sale.hall.pitch];
     Object.defineProperty(map, "isMoving", { value: true });
     const zoom = () => {
+      if (!shop.isConnected) return;
       map.zoomTo(map.view.scale < near ? Math.min(map.view.scale * 1.2, near) : near * 0.9999, ...pivot, false);
       requestAnimationFrame(zoom);
     };
@@ -185,19 +188,21 @@ test("the name of an area is not written over seats", async () => {
   assert.ok((await showFloor("FLOOR")).equals(await showFloor("")));
 });
 
-test("a text without a shape is drawn, also as the last of 10,000 areas", async () => {
+test("a text without a shape is drawn, also as the last of many areas", async () => {
+  const count = chooseSize(300, 10_000);
   const showText = async text => {
     const change = ({ zones: [zone, ...others] }) => {
       for (const other of others) other.areas = [];
       const at = index => ({ x: (index % 100) * 6, y: -400 + Math.floor(index / 100) * 2 });
       const pillar = index => ({ shape: "circle", position: at(index), circle: { radius: 2 } });
       const sign = (index, letters) => ({ shape: "text", position: at(index), text: { text: letters, position: { x: 0, y: 0 } } });
-      zone.areas = [...Array.from({ length: 9_999 }, (_, index) => (index % 2 ? pillar(index) : sign(index, `${index}`))), sign(13_050, text)];
+      const draw = (_, index) => (index % 2 ? pillar(index) : sign(index, `${index}`));
+      zone.areas = [...Array.from({ length: count - 1 }, draw), sign(13_050, text)];
     };
     await open({ change });
     await element().getByText("seats left").first().waitFor();
     await rest();
-    assert.equal(await page.evaluate(() => document.querySelector("earlybird-seat-map").state.sale.hall.areas.length), 10_000);
+    assert.equal(await element().evaluate(map => map.state.sale.hall.areas.length), count);
     assert.deepEqual(page.faults, []);
     return readPicture();
   };

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { element, findMap, house, open, openWithoutPage, page, press, shows, visit } from "./seat-map.mjs";
+import { createToken, element, findMap, house, open, page, press, sellDate, shows, visit } from "./seat-map.mjs";
 
 const readPage = name => readFile(new URL(`../../../docs/api/${name}.md`, import.meta.url), "utf8");
 const README = await readPage("seat-map");
@@ -12,13 +12,13 @@ const PLANS = await readPage("seating-plans");
 const example = language => (README + PLANS).match(new RegExp(`\`\`\`${language}\\n(.+?)\`\`\``, "s"))[1];
 
 test("the plain page holds seats and pays for them", async () => {
-  await openWithoutPage({ payments: true });
+  await sellDate();
   await visit("about:blank");
   const shop = new URL(house.page());
   const html = example("html")
     .replace("https://seats.example", shop.searchParams.get("server"))
     .replace("performances/carmen", house.performance);
-  await page.route("**/seat-session/**", async route => route.fulfill({ body: await (await fetch(`${shop.origin}/session?buyer=ann`)).text() }));
+  await page.route("**/seat-session/**", async route => route.fulfill({ body: await createToken() }));
   await page.exposeFunction("pay", async (hold, amountMinor) => {
     await house.orders.payHold({ hold, buyerId: "ann", amountMinor: BigInt(amountMinor), paymentKey: randomUUID(), requestId: randomUUID() });
   });

@@ -91,6 +91,21 @@ test("a code with a key that the table lacks is refused with that cause", () => 
   assert.deepEqual(enter(makeTable({ keys: KEYS.slice(0, 1) }), [], code), { verdict: Verdict.NOT_A_TICKET, hasNewerKey: true });
 });
 
+test("a rotated key comes with a partial table, and the codes of both keys are valid", () => {
+  const unsold = { issueMs: 0, timeMs: 0 };
+  const old = makeTable({ ...unsold, keys: KEYS.slice(0, 1) });
+  const table = updateTable(old, makeAnswer({ ...unsold, isComplete: false }), 0);
+  for (const number of [1, 2]) {
+    assert.equal(enter(table, [], VECTOR.valid.find(({ key }) => key === number).code).verdict, Verdict.VALID);
+  }
+});
+
+test("a scanner's prefix or suffix is ignored, also one of the code's own letters", () => {
+  for (const [prefix, suffix] of [["]Q1", ""], ["#", ""], ["P01", "$"], ["Q", "A"]]) {
+    assert.equal(chooseReading([prefix + CODE + suffix], makeTable().keys), CODE, prefix);
+  }
+});
+
 test("a partial table changes the seats that it lists, and a complete one replaces all", () => {
   const otherSeat = { seats: [0], rows: [] };
   const changed = updateTable(makeTable(), makeAnswer({ ...otherSeat, isComplete: false }), 0);

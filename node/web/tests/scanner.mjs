@@ -10,6 +10,9 @@ import { sell, start } from "./sales.mjs";
 import { openPage } from "./browser.mjs";
 import { eventually, findFreePort, PLANS, PROGRAMS } from "./house.mjs";
 
+/** As in src/scanner/main.ts. */
+const POLL_MS = 2000;
+
 export const PHONE = { viewport: { width: 390, height: 760 }, hasTouch: true };
 /** Seats of the club, and the third place of the standing area that the tests add to it. */
 export const [STALLS_A1, BALCONY_E1, FLOOR_3] = [0, 40, 62];
@@ -89,16 +92,54 @@ export async function openNetwork(port) {
   });
 }
 
-export const waitForConnection = (page, state) => page.locator(`.connection.${state}`).waitFor();
+/** Runs in the page. `endPauses` ends the pauses between two polls, and leaves the page's other timers alone. */
+function watchPauses(pollMs) {
+  const pauses = new Set();
+  const { setTimeout } = window;
+  window.setTimeout = (callback, ms, ...values) => {
+    if (ms !== pollMs) return setTimeout(callback, ms, ...values);
+    const end = () => pauses.delete(end) && callback(...values);
+    pauses.add(end);
+    return setTimeout(end, ms);
+  };
+  window.endPauses = () => {
+    for (const end of [...pauses]) end();
+  };
+}
 
-export async function waitForUpload(page) {
-  await page.locator(".waiting").waitFor({ state: "detached" });
-  await waitForConnection(page, "online");
+/** Lets the page poll without a pause, until `isDone` returns true in it. */
+const pollUntil = (page, what, isDone) => eventually(what, () => page.evaluate(`(${isDone}) || void endPauses()`));
+
+export const waitForConnection = (page, state) =>
+  pollUntil(page, `${state} scanner`, `document.querySelector(".connection.${state}") !== null`);
+
+export const waitForUpload = page =>
+  pollUntil(page, "upload", `!document.querySelector(".waiting") && !!document.querySelector(".connection.online")`);
+
+export const waitForText = (page, text) =>
+  pollUntil(page, `"${text}"`, `document.body.innerText.includes(${JSON.stringify(text)})`);
+
+/** Waits until the page has applied a table that it asked for after this call. */
+export async function waitForTable(page) {
+  let polls = 0;
+  const count = request => (polls += request.url().endsWith("/GetScannerTable"));
+  page.on("request", count);
+  // The first poll may have begun before, and the third begins after the second was applied.
+  await eventually("three polls", async () => polls >= 3 || page.evaluate("endPauses()"));
+  page.off("request", count);
+}
+
+/** Opens a link of the scanner page, whose polls the tests can bring forward. */
+export async function openScannerPage(browser, link, options = {}) {
+  const page = await openPage(browser, "about:blank", { ...PHONE, ...options });
+  await page.context().addInitScript(watchPauses, POLL_MS);
+  await page.goto(link);
+  return page;
 }
 
 /** Opens a pairing link, and waits for the first table. */
-export async function openScanner(browser, link, options = {}) {
-  const page = await openPage(browser, link, { ...PHONE, ...options });
+export async function openScanner(browser, link, options) {
+  const page = await openScannerPage(browser, link, options);
   await waitForConnection(page, "online");
   return page;
 }
@@ -112,7 +153,7 @@ export async function readVerdict(page, act) {
 }
 
 /** Sends the keys of a keyboard-type scanner at once, as such a scanner does. `toKey` gives the fields of the event for a character. */
-export async function sendKeys(page, text, toKey = () => ({}), suffix = ["Enter"]) {
+async function sendKeys(page, text, toKey = () => ({}), suffix = ["Enter"]) {
   const session = await page.context().newCDPSession(page);
   const keys = [
     ...Array.from(text, key => ({ key, text: key, code: /\d/.test(key) ? `Digit${key}` : /[a-z]/i.test(key) ? `Key${key.toUpperCase()}` : "", ...toKey(key) })),
@@ -124,4 +165,11 @@ export async function sendKeys(page, text, toKey = () => ({}), suffix = ["Enter"
   await session.detach();
 }
 
-export const scan = (page, text, toKey, suffix) => readVerdict(page, () => sendKeys(page, text, toKey, suffix));
+export const scanByKeys = (page, text, toKey, suffix) => readVerdict(page, () => sendKeys(page, text, toKey, suffix));
+
+/** Submits a code through the field, which costs far less than its 132 keys. */
+export const submitCode = (page, text) => page.evaluate(value => {
+  Object.assign(document.querySelector("input"), { value }).form.requestSubmit();
+}, text);
+
+export const scan = (page, text) => readVerdict(page, () => submitCode(page, text));

@@ -3,10 +3,13 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, beforeEach, test } from "node:test";
 import { RecordedScan_Conflict as Conflict, Scan_Verdict as Verdict } from "@earlybird/sdk";
-import { openBrowser, openPage } from "./browser.mjs";
-import { checkPage, eventually } from "./house.mjs";
+import { openBrowser } from "./browser.mjs";
+import { checkPage } from "./house.mjs";
 import { photograph } from "./inventory.mjs";
-import { BALCONY_E1, FLOOR_3, openNetwork, openScanner, openVenue, PHONE, readVerdict, scan, sendKeys, STALLS_A1, waitForConnection, waitForUpload } from "./scanner.mjs";
+import {
+  BALCONY_E1, FLOOR_3, openNetwork, openScanner, openScannerPage, openVenue, readVerdict, scan, scanByKeys, STALLS_A1,
+  submitCode, waitForConnection, waitForTable, waitForText, waitForUpload,
+} from "./scanner.mjs";
 
 /** A name for this machine that is not a secure context. */
 const PLAIN_HOST = "door.test";
@@ -37,20 +40,24 @@ const pair = async (scanner, options) => openScanner(browser, network.link(await
 const press = (page, name) => page.getByRole("button", { name, exact: typeof name === "string" }).click();
 const undo = page => readVerdict(page, () => press(page, /^Undo /));
 const listVerdicts = async () => (await show.scans()).map(each => each.verdict);
+const enterElsewhere = value => venue.api.checkIns
+  .checkIn({ performance: show.performance, scans: [{ id: crypto.randomUUID(), ticket: { case: "code", value } }] });
 
-async function goOffline(...pages) {
+async function goOffline(page) {
   network.state = "down";
-  for (const page of pages) await waitForConnection(page, "offline");
+  await waitForConnection(page, "offline");
 }
 
-async function goOnline(...pages) {
+async function goOnline(page) {
   network.state = "up";
-  for (const page of pages) await waitForUpload(page);
+  await waitForUpload(page);
 }
 
 /** Opens another pairing link in the same tab, which loads the page again. */
+const follow = (page, link) => Promise.all([page.waitForEvent("load"), page.evaluate(to => location.assign(to), link)]);
+
 async function pairAgain(page, scanner) {
-  await Promise.all([page.waitForEvent("load"), page.evaluate(link => location.assign(link), network.link(scanner))]);
+  await follow(page, network.link(scanner));
   await page.locator(".connection").waitFor();
 }
 
@@ -59,7 +66,10 @@ for (const where of ["online", "offline"]) {
     const [valid, leaked, balcony, standing] = await show.issue(STALLS_A1, STALLS_A1 + 1, BALCONY_E1, FLOOR_3);
     await venue.api.tickets.reissueTicket({ performance: show.performance, seat: STALLS_A1 + 1 });
     const [foreign] = await (await venue.addPerformance()).issue(STALLS_A1);
-    const page = await pair({ zones: ["Stalls", "Floor"], onlineOnly: where === "online" });
+    const scanner = await show.addScanner({ zones: ["Stalls", "Floor"], onlineOnly: where === "online" });
+    // Without HTTPS the page has no camera and no WebCrypto, and must still verify codes.
+    const page = await openScanner(browser, network.link(scanner, where === "offline" ? PLAIN_HOST : undefined));
+    if (where === "offline") await page.getByText("The camera needs HTTPS.").waitFor();
     await page.getByText("Only Stalls, Floor").waitFor();
     assert.doesNotMatch(page.url(), /#|token/);
     if (where === "offline") await goOffline(page);
@@ -77,7 +87,7 @@ for (const where of ["online", "offline"]) {
     for (const [code, , shape, text] of cases) {
       assert.match(await scan(page, code), text);
       assert.equal(await page.locator(".shape").getAttribute("data-key"), shape);
-      if (!shapes.has(shape)) await checkPage(page, shape);
+      if (where === "online" && !shapes.has(shape)) await checkPage(page, shape);
       shapes.add(shape);
     }
     // Too long for a request, and cut in the middle of a surrogate pair.
@@ -88,13 +98,15 @@ for (const where of ["online", "offline"]) {
     assert.equal((await show.status()).conflicts, 0);
     if (where === "online") assert.deepEqual(page.faults, []);
   });
+}
 
-  test(`a ticket exits and enters again, and a scan is undone, ${where}`, async () => {
-    const [code] = await show.issue(STALLS_A1);
-    const page = await pair();
-    if (where === "offline") await goOffline(page);
+test("a ticket exits and enters again, and a scan is undone, online and offline", async () => {
+  const codes = await show.issue(0, 1);
+  const page = await pair();
+  for (const [index, code] of codes.entries()) {
+    if (index === 1) await goOffline(page);
     assert.match(await scan(page, code), /^Admit/);
-    assert.match(await undo(page), /^Undone Zone Stalls Row A Seat 1/);
+    assert.match(await undo(page), new RegExp(`^Undone Zone Stalls Row A Seat ${index + 1}`));
     assert.ok(await page.getByRole("button", { name: "Undo last scan" }).isDisabled());
     assert.match(await scan(page, code), /^Admit/);
     await press(page, "Exit");
@@ -102,15 +114,16 @@ for (const where of ["online", "offline"]) {
     assert.match(await scan(page, code), /^Not inside/);
     await press(page, "Entry");
     assert.match(await scan(page, code), /^Admit/);
-    await goOnline(page);
-    const { VALID, NOT_INSIDE } = Verdict;
-    assert.deepEqual((await show.scans()).map(each => [each.verdict, each.undone]), [[VALID, true], [VALID, false], [VALID, false], [NOT_INSIDE, false], [VALID, false]]);
-    const { inside, conflicts } = await show.status();
-    assert.deepEqual({ inside, conflicts }, { inside: 1, conflicts: 0 });
-  });
-}
+  }
+  await goOnline(page);
+  const { VALID, NOT_INSIDE } = Verdict;
+  const ofOneTicket = [[VALID, true], [VALID, false], [VALID, false], [NOT_INSIDE, false], [VALID, false]];
+  assert.deepEqual((await show.scans()).map(each => [each.verdict, each.undone]), [...ofOneTicket, ...ofOneTicket]);
+  const { inside, conflicts } = await show.status();
+  assert.deepEqual({ inside, conflicts }, { inside: 2, conflicts: 0 });
+});
 
-test("a keyboard-type scanner works with any layout, input method, focus and suffix", async () => {
+test("a keyboard-type scanner works with any layout, input method, focus, prefix and suffix", async () => {
   const codes = await show.issue(0, 1, 2, 3, 4, 5, 6);
   const page = await pair();
   const azerty = key => {
@@ -119,30 +132,39 @@ test("a keyboard-type scanner works with any layout, input method, focus and suf
   };
   const scannerForQwertz = key => ({ Y: { code: "KeyZ" }, Z: { code: "KeyY" } })[key];
   const korean = key => (/\d/.test(key) ? {} : { key: "Process", text: undefined, windowsVirtualKeyCode: 229 });
-  assert.match(await scan(page, codes[0], azerty), /^Admit .* Seat 1 /);
-  assert.match(await scan(page, codes[1], scannerForQwertz, ["Tab"]), /^Admit .* Seat 2 /);
-  assert.match(await scan(page, codes[2], undefined, []), /^Admit .* Seat 3 /);
+  assert.match(await scanByKeys(page, codes[0], azerty), /^Admit .* Seat 1 /);
+  assert.match(await scanByKeys(page, `]Q1${codes[1]}$`, scannerForQwertz, ["Tab"]), /^Admit .* Seat 2 /);
+  assert.match(await scanByKeys(page, codes[2], undefined, []), /^Admit .* Seat 3 /);
   await page.getByLabel("Ticket code").focus();
-  assert.match(await scan(page, codes[3], korean), /^Admit .* Seat 4 /);
-  assert.match(await scan(page, codes[4], azerty), /^Admit .* Seat 5 /);
+  assert.match(await scanByKeys(page, codes[3], korean), /^Admit .* Seat 4 /);
+  assert.match(await scanByKeys(page, codes[4], azerty), /^Admit .* Seat 5 /);
   assert.equal(await page.getByLabel("Ticket code").inputValue(), "");
   // The scanner's Enter must not press the button.
   await page.getByRole("button", { name: /^Undo / }).focus();
-  assert.match(await scan(page, codes[5], undefined, ["Enter", "Enter"]), /^Admit .* Seat 6 /);
+  assert.match(await scanByKeys(page, codes[5], undefined, ["Enter", "Enter"]), /^Admit .* Seat 6 /);
   await page.getByLabel("Ticket code").fill(` ${codes[6]} `);
   assert.match(await readVerdict(page, () => press(page, "Check")), /^Admit .* Seat 7 /);
   await waitForUpload(page);
   assert.deepEqual((await show.scans()).map(each => [each.verdict, each.undone]), codes.map(() => [Verdict.VALID, false]));
 });
 
-test("a scan whose answer is lost is decided offline, and stays one scan", async () => {
-  const [code] = await show.issue(STALLS_A1);
+test("a scan whose answer is lost stays one scan, and an offline scan of a ticket inside is a conflict", async () => {
+  const [code, shared] = await show.issue(0, 1);
   const page = await pair();
   network.state = "mute";
   assert.match(await scan(page, code), /^Admit .* Checked offline/);
   await page.getByText("1 waiting to upload").waitFor();
   await goOnline(page);
-  assert.deepEqual((await show.scans()).map(each => [each.verdict, each.offlineVerdict, each.conflict]), [[Verdict.VALID, Verdict.VALID, 0]]);
+  const recorded = (await show.scans()).map(each => [each.verdict, each.offlineVerdict, each.conflict]);
+  assert.deepEqual(recorded, [[Verdict.VALID, Verdict.VALID, 0]]);
+
+  await goOffline(page);
+  await enterElsewhere(shared);
+  assert.match(await scan(page, shared), /^Admit/);
+  await goOnline(page);
+  assert.deepEqual((await show.scans()).map(each => each.conflict), [0, 0, Conflict.DOUBLE_ENTRY]);
+  assert.equal((await show.status()).inside, 2);
+  await waitForText(page, "1 conflict");
 });
 
 test("a scanner that is online only admits nobody without an answer, and its second try is the same scan", async () => {
@@ -158,62 +180,47 @@ test("a scanner that is online only admits nobody without an answer, and its sec
   assert.deepEqual(await listVerdicts(), [Verdict.VALID]);
 });
 
-test("a reload while offline keeps the page, the table and the scans", async () => {
-  const [first, second] = await show.issue(0, 1);
+test("a reload while offline keeps the page, the scans and the table with an entry at another door", async () => {
+  const [first, second, elsewhere] = await show.issue(0, 1, 2);
   const page = await pair();
   await page.evaluate(() => navigator.serviceWorker.ready);
+  await enterElsewhere(elsewhere);
+  await waitForTable(page);
   await goOffline(page);
   assert.match(await scan(page, first), /^Admit/);
   await page.reload();
   await page.getByText("1 waiting to upload").waitFor();
   assert.match(await scan(page, first), /^Already inside/);
   assert.match(await scan(page, second), /^Admit .* Seat 2 /);
+  assert.match(await scan(page, elsewhere), /^Already inside .* This ticket has already entered/);
   await goOnline(page);
-  assert.deepEqual(await listVerdicts(), [Verdict.VALID, Verdict.ALREADY_INSIDE, Verdict.VALID]);
+  const { VALID, ALREADY_INSIDE } = Verdict;
+  assert.deepEqual(await listVerdicts(), [VALID, VALID, ALREADY_INSIDE, VALID, ALREADY_INSIDE]);
 });
 
-for (const year of [2001, 2099]) {
-  test(`a scanner whose clock shows ${year} gives the same verdicts`, async () => {
-    const [old, leaked] = await show.issue(0, 1);
-    await venue.api.tickets.reissueTicket({ performance: show.performance, seat: 1 });
-    const page = await openPage(browser, "about:blank", PHONE);
-    await page.addInitScript(shiftMs => {
-      const now = Date.now;
+test("a scanner whose clock shows 2001 or 2099 gives the same verdicts", async () => {
+  const page = await pair();
+  for (const [year, seat] of [[2001, 0], [2099, 3]]) {
+    const [old, leaked] = await show.issue(seat, seat + 1);
+    await venue.api.tickets.reissueTicket({ performance: show.performance, seat: seat + 1 });
+    await page.evaluate(wrongMs => {
+      const { now } = Date;
+      const shiftMs = wrongMs - now();
       Date.now = () => now() + shiftMs;
-    }, Date.UTC(year, 5) - Date.now());
-    await page.goto(network.link(await show.addScanner()));
+    }, Date.UTC(year, 5));
+    await waitForTable(page);
     await page.getByText("Tickets updated just now").waitFor();
     await goOffline(page);
-    const [soldMeanwhile] = await show.issue(2);
+    const [soldMeanwhile] = await show.issue(seat + 2);
     assert.match(await scan(page, old), /^Admit/);
     assert.match(await scan(page, leaked), /^Void/);
-    assert.match(await scan(page, soldMeanwhile), /^Admit .* Seat 3 /);
+    assert.match(await scan(page, soldMeanwhile), /^Admit/);
     assert.match(await scan(page, soldMeanwhile), /^Already inside/);
     await goOnline(page);
-    const scans = (await show.scans()).map(each => [new Date(Number(each.scanTime.seconds) * 1000).getUTCFullYear(), each.conflict]);
-    assert.deepEqual(scans, Array(4).fill([year, 0]));
-  });
-}
-
-test("two offline scanners admit the same ticket, and the second upload is a conflict", async () => {
-  const [code] = await show.issue(STALLS_A1);
-  const pages = [await pair(), await pair()];
-  await goOffline(...pages);
-  for (const page of pages) assert.match(await scan(page, code), /^Admit/);
-  await goOnline(...pages);
-  assert.deepEqual((await show.scans()).map(each => each.conflict), [0, Conflict.DOUBLE_ENTRY]);
-  assert.equal((await show.status()).inside, 1);
-  await pages[(await show.scans())[1].scanner - 1].getByText("1 conflict").waitFor();
-});
-
-test("an entry at another door reaches the table", async () => {
-  const [code] = await show.issue(STALLS_A1);
-  const page = await pair();
-  await venue.api.checkIns.checkIn({ performance: show.performance, scans: [{ id: crypto.randomUUID(), ticket: { case: "code", value: code } }] });
-  // The first poll may have begun before the entry, and the third begins after the second was applied.
-  for (const _ of [1, 2, 3]) await page.waitForRequest(/GetScannerTable/);
-  await goOffline(page);
-  assert.match(await scan(page, code), /^Already inside .* This ticket has already entered/);
+    const readYear = ({ scanTime }) => new Date(Number(scanTime.seconds) * 1000).getUTCFullYear();
+    const scans = (await show.scans()).slice(-4);
+    assert.deepEqual(scans.map(each => [readYear(each), each.conflict]), Array(4).fill([year, 0]));
+  }
 });
 
 test("a revoked scanner uploads its scans and stops, also after a reload offline, until it is paired again", async () => {
@@ -224,12 +231,12 @@ test("a revoked scanner uploads its scans and stops, also after a reload offline
   assert.match(await scan(page, first), /^Admit/);
   await venue.api.checkIns.revokeScanner({ performance: show.performance, scanner: 1 });
   await goOnline(page);
-  await page.getByText("This scanner was revoked or has expired.").waitFor();
+  await waitForText(page, "This scanner was revoked or has expired.");
   await checkPage(page);
   network.state = "down";
   await page.reload();
   await page.getByText("This scanner was revoked or has expired.").waitFor();
-  await sendKeys(page, second);
+  await submitCode(page, second);
   network.state = "up";
   await pairAgain(page, await show.addScanner({ displayName: "South door" }));
   await page.getByText("South door").waitFor();
@@ -238,14 +245,19 @@ test("a revoked scanner uploads its scans and stops, also after a reload offline
   assert.deepEqual((await show.scans()).map(each => [each.scanner, each.conflict]), [[1, Conflict.REVOKED_SCANNER], [2, 0]]);
 });
 
-test("an expired scanner, a wrong token and a missing pairing each have a message", async () => {
-  const expired = await openPage(browser, network.link(await show.addScanner({}, { seconds: 1n })), PHONE);
-  await expired.getByText("This scanner was revoked or has expired.").waitFor();
+test("a missing pairing, a wrong token, an expired scanner and a second tab each have a message", async () => {
+  const expiring = network.link(await show.addScanner({}, { seconds: 1n }));
   const link = network.link(await show.addScanner());
-  const wrong = await openPage(browser, link.slice(0, -10), PHONE);
-  await wrong.getByText("The server does not accept this pairing.").waitFor();
-  const unpaired = await openPage(browser, link.split("#")[0], PHONE);
-  await unpaired.getByRole("heading", { name: "Not paired" }).waitFor();
+  const page = await openScannerPage(browser, link.split("#")[0]);
+  await page.getByRole("heading", { name: "Not paired" }).waitFor();
+  await follow(page, link.slice(0, -10));
+  await page.getByText("The server does not accept this pairing.").waitFor();
+  await follow(page, expiring);
+  await waitForText(page, "This scanner was revoked or has expired.");
+  const second = await page.context().newPage();
+  await second.goto(link);
+  await waitForConnection(second, "online");
+  await page.getByRole("heading", { name: "Open in another tab" }).waitFor();
 });
 
 test("waiting scans survive pairing again, for the same performance and for another", async () => {
@@ -266,11 +278,21 @@ test("waiting scans survive pairing again, for the same performance and for anot
   assert.deepEqual((await show.scans()).map(each => [each.scanner, each.verdict, each.conflict]), Array(2).fill([2, Verdict.VALID, 0]));
 });
 
-test("after a restored backup the scanner uploads its scans and undos again", async () => {
+test("after a restored backup the scanner uploads its scans and undos again, also if the backup lacks it", async () => {
   const codes = await show.issue(0, 1, 2);
+  await venue.backUp();
   const page = await pair();
   assert.match(await scan(page, codes[0]), /^Admit/);
   await waitForUpload(page);
+  await venue.restore();
+  await waitForText(page, "Scanner stopped");
+  await pairAgain(page, await show.addScanner());
+  await waitForTable(page);
+  await waitForUpload(page);
+  assert.deepEqual(await listVerdicts(), [Verdict.VALID]);
+  assert.equal((await show.status()).inside, 1);
+  assert.equal(await page.getByText("The server was restored from a backup").count(), 0);
+
   await venue.backUp();
   for (const code of codes.slice(1)) assert.match(await scan(page, code), /^Admit/);
   await undo(page);
@@ -278,52 +300,18 @@ test("after a restored backup the scanner uploads its scans and undos again", as
   const summarise = async () => (await show.scans()).map(({ id, verdict, undone, conflict }) => ({ id, verdict, undone, conflict }));
   const before = await summarise();
   await venue.restore();
-  await page.getByText("The server was restored from a backup").waitFor();
+  await waitForText(page, "The server was restored from a backup");
   await waitForUpload(page);
   assert.deepEqual(await summarise(), before);
   assert.match(await scan(page, codes[1]), /^Already inside/);
 });
 
-test("a scanner that a restored backup lacks uploads its scans after it is paired again", async () => {
-  const [code] = await show.issue(STALLS_A1);
-  await venue.backUp();
-  const page = await pair();
-  assert.match(await scan(page, code), /^Admit/);
-  await waitForUpload(page);
-  await venue.restore();
-  await page.getByRole("heading", { name: "Scanner stopped" }).waitFor();
-  await pairAgain(page, await show.addScanner());
-  await eventually("entry", async () => (await show.status()).inside === 1);
-  assert.deepEqual(await listVerdicts(), [Verdict.VALID]);
-});
-
-test("a ticket with a rotated key is admitted offline, if the scanner has learned the key", async () => {
-  const [old] = await show.issue(0);
-  const unaware = await pair();
-  await unaware.context().setOffline(true);
-  const { startTime } = await venue.api.tickets.rotateTicketKey({ startAfter: { seconds: 10n } });
+test("offline, a code with an unknown key and a scan that cannot be stored admit nobody, and say why", async () => {
   const page = await pair();
   await goOffline(page);
-  await eventually("start of the key", () => Date.now() / 1000 > Number(startTime.seconds) + 1);
-  const [fresh] = await show.issue(1);
-  for (const code of [old, fresh]) assert.match(await scan(page, code), /^Admit/);
-  assert.match(await scan(unaware, fresh), /^Not a ticket This code may have a newer signing key/);
-});
-
-test("without HTTPS the page explains the missing camera, and still verifies codes offline", async () => {
   const [code] = await show.issue(STALLS_A1);
-  const page = await openScanner(browser, network.link(await show.addScanner(), PLAIN_HOST));
-  await page.getByText("The camera needs HTTPS.").waitFor();
-  await goOffline(page);
-  assert.match(await scan(page, code), /^Admit .* Checked offline/);
-  await goOnline(page);
-  assert.deepEqual(await listVerdicts(), [Verdict.VALID]);
-});
-
-test("a scan that cannot be stored admits nobody offline", async () => {
-  const [code] = await show.issue(STALLS_A1);
-  const page = await pair();
-  await goOffline(page);
+  // The first character holds the high bits of the key's number.
+  assert.match(await scan(page, `B${code.slice(1)}`), /^Not a ticket This code may have a newer signing key/);
   await page.evaluate(() => {
     IDBObjectStore.prototype.put = () => {
       throw new DOMException("The disk is full.", "QuotaExceededError");
@@ -332,15 +320,7 @@ test("a scan that cannot be stored admits nobody offline", async () => {
   assert.match(await scan(page, code), /^Not checked This device could not store the scan/);
 });
 
-test("a second tab takes over from the first", async () => {
-  const first = await pair();
-  const second = await first.context().newPage();
-  await second.goto(first.url());
-  await waitForConnection(second, "online");
-  await first.getByRole("heading", { name: "Open in another tab" }).waitFor();
-});
-
-test("the page speaks Korean, and fits a small phone in the dark", async () => {
+test("the page speaks Korean, fits a small phone in the dark, and warns of a pairing that ends early", async () => {
   const [code] = await show.issue(FLOOR_3);
   const page = await pair({ displayName: "<i>북문</i>".repeat(15) }, { locale: "ko-KR", colorScheme: "dark", viewport: { width: 320, height: 640 } });
   await page.getByText(/카메라를 찾을 수 없습니다|카메라 접근이 차단되었습니다/).waitFor();
@@ -349,20 +329,9 @@ test("the page speaks Korean, and fits a small phone in the dark", async () => {
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 320);
   await press(page, "English");
   await page.getByRole("heading", { name: "Admit" }).waitFor();
-});
-
-test("a prefix or suffix of a keyboard-type scanner is ignored, online and offline", async () => {
-  const affixes = [["]Q1", ""], ["#", ""], ["P01", "$"], ["Q", "A"]];
-  const codes = await show.issue(0, 1, 2, 3, 4, 5, 6, 7);
-  const page = await pair();
-  for (const [index, code] of codes.entries()) {
-    if (index === affixes.length) await goOffline(page);
-    const [prefix, suffix] = affixes[index % affixes.length];
-    assert.match(await scan(page, prefix + code + suffix), /^Admit/, prefix);
-  }
-  await goOnline(page);
-  const { inside, conflicts } = await show.status();
-  assert.deepEqual({ inside, conflicts }, { inside: 8, conflicts: 0 });
+  assert.match(await page.locator(".date").innerText(), /\d\d:\d\d/);
+  for (const warning of [/This pairing expires on/, /Safari deletes/]) await page.getByText(warning).waitFor();
+  await photograph(page, "scanner-early");
 });
 
 test("one link pairs a matinee and an evening, and the steward changes the date offline", async () => {
@@ -395,11 +364,4 @@ test("one link pairs a matinee and an evening, and the steward changes the date 
   await photograph(page, "scanner-dates-landscape");
   await goOnline(page);
   for (const date of [matinee, evening]) assert.deepEqual(await date.status().then(({ inside, conflicts }) => [inside, conflicts]), [1, 0]);
-});
-
-test("the page shows the date, and warns of a pairing that will not last until then", async () => {
-  const page = await pair();
-  assert.match(await page.locator(".date").innerText(), /\d\d:\d\d/);
-  for (const warning of [/This pairing expires on/, /Safari deletes/]) await page.getByText(warning).waitFor();
-  await photograph(page, "scanner-early");
 });

@@ -6,20 +6,20 @@ import { test } from "node:test";
 import { AccessCodes } from "../api/earlybird/v1/access_codes_pb.js";
 import { Allotments } from "../api/earlybird/v1/allotments_pb.js";
 import { checkPage, eventually } from "./house.mjs";
-import { COMPANION, FLOOR, fromNow, PERFORMANCE, photograph, range, sellInventory, WHEELCHAIR } from "./inventory.mjs";
-import { chosen, element, findMap, hears, house, isAt, locate, openWithoutPage, page, panel, PHONE, press, rest, seesFree, shows, tabTo, visit } from "./seat-map.mjs";
+import { COMPANION, FLOOR, fromNow, photograph, range, sellInventory, WHEELCHAIR } from "./inventory.mjs";
+import {
+  chosen, element, enterSharedHouse, hears, holdFor as hold, house, isAt, locate, page, panel, PHONE, press, rest,
+  seesFree, showMap, shows, tabTo,
+} from "./seat-map.mjs";
 
 async function openInventory(terms, attributes, browser) {
-  await openWithoutPage();
-  await sellInventory(house, terms);
-  await house.client(AccessCodes).createAccessCodes({ parent: "accessCodeSets/fans", grade: "fan", codes: ["TIDE-FAN"], requestId: randomUUID() });
-  await revisit(attributes, browser);
+  const id = await enterSharedHouse();
+  await sellInventory(house, { id, ...terms });
+  await showMap(attributes, browser);
 }
 
-async function revisit(attributes, browser) {
-  await visit(house.page({ performance: PERFORMANCE, ...attributes }), browser);
-  await findMap();
-}
+const createCode = code => house.client(AccessCodes)
+  .createAccessCodes({ parent: "accessCodeSets/fans", grade: "fan", codes: [code], requestId: randomUUID() });
 
 /** The map ignores a press on a seat until the node has answered. */
 async function release() {
@@ -28,8 +28,8 @@ async function release() {
 }
 
 const click = async seat => page.mouse.click(...(await locate(seat)));
-const hold = (buyerId, seats) => house.seating.holdSeats({ performance: PERFORMANCE, buyerId, seats, requestId: randomUUID() });
-const held = async () => (await house.seating.listHolds({ parent: PERFORMANCE, buyerId: "ann" })).holds.flatMap(({ seats }) => seats);
+const held = async () =>
+  (await house.seating.listHolds({ parent: house.performance, buyerId: "ann" })).holds.flatMap(({ seats }) => seats);
 const entryNumbers = () => panel().locator(".entry div:last-child dd").allTextContents();
 const lastPick = () => page.evaluate(() => window.told.findLast(([name]) => name === "pick")?.[1].seats);
 const FAN_CLUB = { id: "fan-club", displayName: "Fan club", seats: [0, 1, ...range(FLOOR, 10)], grades: ["fan"] };
@@ -41,7 +41,6 @@ test("a buyer presses a standing area, chooses a quantity and gets entry numbers
   await panel().getByRole("button", { name: /Floor.*199 left.*₩40,000/ }).waitFor();
   await press("More places");
   await shows("₩120,000");
-  await checkPage(page);
   await photograph(page, "standing");
   await press("Reserve 3 standing places");
   await shows("Pay ₩120,000");
@@ -66,7 +65,7 @@ test("a standing area is reached by keyboard and from the list", async () => {
   await isAt("pay");
   assert.deepEqual(await held(), [FLOOR, FLOOR + 1]);
 
-  await revisit({ buyer: "bob" });
+  await showMap({ buyer: "bob" });
   await press("List");
   await element().getByRole("combobox").selectOption("1");
   await press("Choose a quantity of standing places");
@@ -120,7 +119,7 @@ test("a companion seat is chosen with its wheelchair place, and refused without 
   await shows("Find the best 2 seats");
 
   await hold("bob", [WHEELCHAIR]);
-  await revisit({ buyer: "cy" });
+  await showMap({ buyer: "cy" });
   await eventually("a taken place", () => page.evaluate(seat => document.querySelector("earlybird-seat-map").state.sale.states[seat] !== 0, WHEELCHAIR));
   await click(COMPANION);
   await press("Reserve 1 seat");
@@ -153,6 +152,7 @@ test("a released companion seat is chosen alone", async () => {
 test("an access code opens an allotment, whose seats return to it until it is released", async () => {
   await openInventory({ allotments: [FAN_CLUB] });
   await shows("210 of 222 places left");
+  await createCode("TIDE-FAN");
   await element().evaluate(map => map.setAttribute("access-code", "tide fan"));
   await shows("set aside for: Fan club");
   await shows("222 of 222 places left");
@@ -173,7 +173,8 @@ test("an access code opens an allotment, whose seats return to it until it is re
   await shows("Pay ₩80,000");
   assert.deepEqual(await entryNumbers(), ["1", "2"]);
   await release();
-  await house.client(Allotments).releaseAllotment({ performance: PERFORMANCE, allotment: "fan-club", requestId: randomUUID() });
+  const allotment = { performance: house.performance, allotment: "fan-club" };
+  await house.client(Allotments).releaseAllotment({ ...allotment, requestId: randomUUID() });
   await panel().locator(".allotments").waitFor({ state: "detached" });
   await seesFree(1);
   await click(1);
@@ -185,13 +186,15 @@ test("an access code opens an allotment, whose seats return to it until it is re
 test("a wrong code, a used code and an allotment that opens later are explained", async () => {
   await openInventory({ allotments: [{ ...FAN_CLUB, openTime: fromNow(1_800) }] }, { "access-code": "WRONG" });
   await shows("This access code is not valid for this performance.");
-  await revisit({ "access-code": "TIDE-FAN" });
+  await createCode("LATE-FAN");
+  await showMap({ "access-code": "LATE-FAN" });
   await shows(/Fan club\. You can book from/);
   await click(0);
   await press("Reserve 1 seat");
   await shows(/not available to you right now\. You can book from/);
-  await house.client(AccessCodes).redeemAccessCode({ performance: PERFORMANCE, buyerId: "ann", code: "TIDE-FAN" });
-  await revisit({ buyer: "bob", "access-code": "TIDE-FAN", lang: "ko" });
+  const { performance } = house;
+  await house.client(AccessCodes).redeemAccessCode({ performance, buyerId: "ann", code: "LATE-FAN" });
+  await showMap({ buyer: "bob", "access-code": "LATE-FAN", lang: "ko" });
   await press("2석 자동 배정");
   await shows("이미 사용된 인증 코드입니다.");
 });

@@ -12,7 +12,7 @@ import { promisify } from "node:util";
 import { listDeclaredNames } from "../../../sdk/typescript/tests/declared-names.mjs";
 import { checkReleasedNames } from "../../../sdk/typescript/tests/released.mjs";
 import { listElementNames } from "./element-names.mjs";
-import { findMap, house, openWithoutPage, page, press, shows, visit } from "./seat-map.mjs";
+import { findMap, house, openOwnHouse, page, press, shows, visit } from "./seat-map.mjs";
 
 const MANUAL = await readFile(new URL("../../../docs/api/seat-map.md", import.meta.url), "utf8");
 /** The language of each example, which is also the extension of its file. */
@@ -105,7 +105,7 @@ test("a server without a DOM can import each entry point", async () => {
 
 for (const use of Object.keys(LANGUAGES)) {
   test(`the built ${use} example holds seats and pays for them`, async () => {
-    await openWithoutPage({ payments: true });
+    await openOwnHouse({ payments: true });
     await visit("about:blank");
     const shop = new URL(house.page());
     await page.route("**/assets/*", async route => {

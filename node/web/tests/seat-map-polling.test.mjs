@@ -4,19 +4,24 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
 import { eventually } from "./house.mjs";
-import { element, findMap, holdFor, house, open, page, press, seesFree, shows } from "./seat-map.mjs";
+import {
+  element, findMap, holdFor, house, openAlone, openOwnHouse, page, press, seesFree, shows, visit,
+} from "./seat-map.mjs";
 
 const settings = { EARLYBIRD_BROWSERS__SEAT_MAP_STREAMS_MAX: "0" };
 const readState = seat => element().evaluate((map, each) => map.state.sale.states[each], seat);
 const seesHeld = seat => eventually("held seat", async () => (await readState(seat)) === 1);
-const readSeats = async () => (await fetch(`${await element().getAttribute("server")}/v1/${house.performance}/seats`)).json();
+const findNode = () => new URL(house.page()).searchParams.get("server");
+const readSeats = async () => (await fetch(`${findNode()}/v1/${house.performance}/seats`)).json();
 const answerWith = json => page.route("**/seats", route => route.fulfill({ json, headers: { "access-control-allow-origin": "*" } }));
 
 test("holds, prices, a pause and a cancellation reach a map without any call", async () => {
-  await open({ settings }, { hasToken: true, claims: "none" });
+  await openOwnHouse({ settings });
+  await visit("about:blank");
   const calls = [];
   page.on("request", request => request.method() === "POST" && calls.push(request.url()));
-  await page.reload().then(findMap);
+  await page.goto(house.page({ hasToken: true, claims: "none" }));
+  await findMap();
   await holdFor("bob", [3]);
   await seesHeld(3);
   const performance = await house.catalog.getPerformance({ name: house.performance });
@@ -31,7 +36,7 @@ test("holds, prices, a pause and a cancellation reach a map without any call", a
 });
 
 test("an older version from a cache is ignored, and a refusal corrects the map", async () => {
-  await open({ settings }, { hasToken: true });
+  await openAlone({ settings }, { hasToken: true });
   const older = await readSeats();
   await holdFor("bob", [3]);
   await seesHeld(3);
@@ -48,9 +53,10 @@ test("an older version from a cache is ignored, and a refusal corrects the map",
 });
 
 test("a map that is refused a stream polls, also through a restart, and its buyer still gets an offer", async () => {
-  await open({ settings }, { hasToken: true });
+  await openOwnHouse({ settings });
+  await visit("about:blank");
   await answerWith({ ...(await readSeats()), pollMs: undefined });
-  await Promise.all([page.waitForResponse("**/WatchSeatMap"), page.reload()]);
+  await Promise.all([page.waitForResponse("**/WatchSeatMap"), page.goto(house.page({ hasToken: true }))]);
   await page.unroute("**/seats");
   await house.restart();
   const { name } = await holdFor("bob", [3]);

@@ -4,9 +4,23 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
 import { eventually } from "./house.mjs";
-import { element, holdFor, house, open, openBlockOf, openWithoutPage, page, panel, press, setHidden, shows, visit } from "./seat-map.mjs";
+import {
+  element, holdFor, house, open, openAlone, page, panel, press, sellDate, setHidden, shows, visit,
+} from "./seat-map.mjs";
 
 const ask = () => page.evaluate(() => document.querySelector("earlybird-seat-map").refresh());
+const setAttribute = (name, value) => element().evaluate((map, change) => map.setAttribute(...change), [name, value]);
+const listErrors = () =>
+  page.evaluate(() => window.told.flatMap(([name, { reason }]) => (name === "error" ? [reason] : [])));
+const seesHeld = seat =>
+  eventually("held seat", () => element().evaluate((map, each) => map.state.sale.states[each] === 1, seat));
+
+/** Runs `act`, and waits until the page has given the element another token. */
+async function renewToken(act) {
+  const before = await element().getAttribute("token");
+  await act();
+  await eventually("token", async () => (await element().getAttribute("token")) !== before);
+}
 
 test("a hold that lapses is told of, and the seat is free again", async () => {
   await open({ limits: { holdTtl: { seconds: 2n, nanos: 0 } } });
@@ -17,7 +31,7 @@ test("a hold that lapses is told of, and the seat is free again", async () => {
 });
 
 test("who has paid is told that the seats are theirs, and nothing else", async () => {
-  await open({ payments: true });
+  await open();
   await press("Find the best 2 seats");
   await shows("to pay");
   const { holds: [hold] } = await house.seating.listHolds({ parent: house.performance, buyerId: "ann" });
@@ -70,41 +84,47 @@ test("a hall of one's own has a colour for each price, and its round stage", asy
   assert.equal(await page.evaluate(() => document.querySelector("earlybird-seat-map").state.sale.hall.areas[0].corners.length), 48);
 });
 
-test("the map goes on after the node was restarted", async () => {
-  await open();
+test("the map and its hold go on through restarts of the node, however often they end its token", async () => {
+  await openAlone();
   await press("Find the best 2 seats");
   await shows("to pay");
-  await house.restart();
+  await page.clock.install();
+  for (let restarts = 0; restarts < 3; restarts++) {
+    // A token that has lasted for two seconds has served.
+    await page.clock.fastForward(3_000);
+    await renewToken(house.restart);
+  }
   await eventually("hold", () => holdFor("bob", [40]).catch(() => null));
-  await eventually("news of seat 40", () => page.evaluate(() => document.querySelector("earlybird-seat-map").state.sale.states[40] === 1));
+  await seesHeld(40);
   await press("Release seats");
   await shows("Find the best 2 seats");
+  assert.deepEqual(await listErrors(), []);
 });
 
-test("tabs that nobody sees take no connection from the one that is seen", async () => {
+test("a hidden tab gives up its connection, and shows the seats as they are when it is seen again", async () => {
   await open();
-  for (const buyer of ["bob", "cat", "dan"]) {
-    const tab = await page.context().newPage();
-    await tab.goto(house.page({ buyer }));
-    await tab.locator("earlybird-seat-map .surface").waitFor();
-    await setHidden(tab, true);
-  }
-  await press("Find the best 2 seats");
-  await shows("to pay");
-});
-
-test("a tab that is seen again shows the seats as they are", async () => {
-  await open();
-  await setHidden(page, true);
+  const isStream = request => request.url().endsWith("/WatchSeatMap");
+  await Promise.all([page.waitForEvent("requestfailed", isStream), setHidden(page, true)]);
   await holdFor("bob", [7]);
   await setHidden(page, false);
-  await eventually("news of seat 7", () => page.evaluate(() => document.querySelector("earlybird-seat-map").state.sale.states[7] === 1));
+  await seesHeld(7);
 });
 
-test("the clock is right after the machine has slept", async () => {
-  await open({ limits: { holdTtl: { seconds: 100n, nanos: 0 } } });
+test("the next token comes before the present one is over, and the clock is right after a sleep", async () => {
+  await openAlone({ limits: { holdTtl: { seconds: 100n, nanos: 0 } } }, { "token-lasts": "1000" });
+  await page.clock.install();
+  await page.clock.fastForward(700_000);
+  const asksEarly = await element().evaluate(map => (map.tick(), Boolean(map.tokenRequests.timer)));
+  assert.equal(asksEarly, false);
+  // Metrics come in any order.
+  const countRefusals = async () => (await house.readMetrics()).match(/^earlybird_requests_refused_total.*$/gm)?.sort();
+  const before = await countRefusals();
+  for (const ms of [150_000, 850_000]) await renewToken(() => page.clock.fastForward(ms));
   await press("Find the best 2 seats");
   await shows("to pay");
+  assert.deepEqual(await countRefusals(), before);
+
+  // This clock stands still while a machine sleeps.
   await page.evaluate(() => {
     const now = performance.now.bind(performance);
     performance.now = () => now() - 60_000;
@@ -112,52 +132,41 @@ test("the clock is right after the machine has slept", async () => {
   await shows(/^1:[0-3]\d$/);
 });
 
-test("the next token is there before the present one is over", async () => {
-  await open({ settings: { EARLYBIRD_BROWSERS__SESSION_TTL: "10s" } }, { "token-lasts": "10" });
-  // Metrics come in any order.
-  const countRefusals = async () => (await house.readMetrics()).match(/^earlybird_requests_refused_total.*$/gm)?.sort();
-  const before = await countRefusals();
-  let renewals = 0;
-  page.on("request", request => (renewals += request.url().includes("/session")));
-  await eventually("third token", () => renewals === 2);
-  await press("Find the best 2 seats");
-  await shows("to pay");
-  assert.deepEqual(await countRefusals(), before);
-});
-
 test("a page may change its performance and its buyer", async () => {
-  await open({ plan: "arena" });
-  await openBlockOf(6_000);
+  const splitRows = zone => zone.rows.map((row, index) => ({ ...zone, name: `${zone.name} ${index}`, rows: [row] }));
+  await openAlone({ plan: "theatre", change: plan => (plan.zones = plan.zones.flatMap(splitRows)) });
+  // The next hall has no block with this number.
+  await element().evaluate(map => map.showBlock(map.state.sale.hall.blocks.length - 1));
   const parent = await house.sellMatinee();
   for (const [name, value, buyerId] of [["performance", parent, "ann"], ["buyer", "ben", "ben"]]) {
-    const before = await element().getAttribute("token");
-    await element().evaluate((map, change) => map.setAttribute(...change), [name, value]);
-    await eventually("token", async () => (await element().getAttribute("token")) !== before);
+    await renewToken(() => setAttribute(name, value));
     await press("Find the best 2 seats");
     await shows("to pay");
     assert.equal((await house.seating.listHolds({ parent, buyerId })).holds.length, 1);
   }
-  assert.deepEqual([page.faults, await page.evaluate(() => window.told.filter(([name]) => name === "error"))], [[], []]);
+  assert.deepEqual([page.faults, await listErrors()], [[], []]);
 });
 
-test("a token that is on its way when the buyer changes again is replaced", async () => {
-  await open();
-  const asked = page.waitForRequest(/buyer=ben/);
-  const refused = () => page.waitForResponse(/ListWaitlistEntries/);
+test("a token is replaced if it is for somebody else, fails to come, or is overtaken by the next buyer", async () => {
+  await openAlone();
+  const foreign = await (await fetch(new URL("/session?buyer=eve", house.page()))).text();
+  await Promise.all([page.waitForResponse(/buyer=ann/), setAttribute("token", foreign)]);
+  await holdBestAs("ann");
+
+  await page.clock.install();
+  await page.route(/buyer=dan/, route => route.abort(), { times: 1 });
+  const isForDan = request => request.url().includes("buyer=dan");
+  await Promise.all([page.waitForEvent("requestfailed", isForDan), setAttribute("buyer", "dan")]);
+  await Promise.all([page.waitForResponse(/buyer=dan/), page.clock.fastForward(5_000)]);
+  await holdBestAs("dan");
+
   let answer;
   await page.route(/buyer=ben/, route => (answer = () => route.continue()));
-  await element().evaluate(map => map.setAttribute("buyer", "ben"));
-  await asked;
-  await Promise.all([refused(), element().evaluate(map => map.setAttribute("buyer", "cat"))]);
-  await Promise.all([page.waitForResponse(/buyer=cat/), eventually("route", () => answer).then(() => answer())]);
+  await setAttribute("buyer", "ben");
+  await eventually("request for a token", () => answer);
+  await Promise.all([page.waitForResponse(/ListWaitlistEntries/), setAttribute("buyer", "cat")]);
+  await Promise.all([page.waitForResponse(/buyer=cat/), answer()]);
   await holdBestAs("cat");
-});
-
-test("a page that has failed to give the token of the next buyer is asked again", async () => {
-  await open();
-  await page.route(/buyer=ben/, route => route.abort(), { times: 1 });
-  await Promise.all([page.waitForResponse(/buyer=ben/), element().evaluate(map => map.setAttribute("buyer", "ben"))]);
-  await holdBestAs("ben");
 });
 
 /** Holds seats once the element has started with the token that has just come. */
@@ -166,39 +175,26 @@ async function holdBestAs(buyerId) {
   await press("Find the best 2 seats");
   await shows("to pay");
   assert.equal((await house.seating.listHolds({ parent: house.performance, buyerId })).holds.length, 1);
-  assert.deepEqual(await page.evaluate(() => window.told.filter(([name]) => name === "error")), []);
+  assert.deepEqual(await listErrors(), []);
 }
 
-test("a token for somebody else that comes as a renewal is replaced", async () => {
-  await open();
-  const foreign = await (await fetch(new URL("/session?buyer=ben", house.page()))).text();
-  await Promise.all([page.waitForResponse(/buyer=ann/), element().evaluate((map, token) => map.setAttribute("token", token), foreign)]);
-  await holdBestAs("ann");
-});
-
-test("a page whose tokens are all refused is told so, and is not asked without a pause", async () => {
-  await open();
+test("a page whose tokens are all refused or foreign is told so, and is not asked without a pause", async () => {
+  await openAlone();
+  await page.clock.pauseAt(Date.now() + 60_000);
   let asked = 0;
   await page.route(/\/session/, route => route.fulfill({ body: `wrong-${++asked}` }));
-  await element().evaluate(map => map.setAttribute("token", "wrong"));
-  await eventually("error", () => page.evaluate(() => window.told.some(([name]) => name === "error")));
+  await setAttribute("token", "wrong");
+  await eventually("error", async () => (await listErrors()).length);
   assert.ok(asked <= 2, `${asked} times`);
   await page.unroute(/\/session/);
-  await page.waitForResponse(/\/session/);
+  await Promise.all([page.waitForResponse(/\/session/), page.clock.fastForward(5_000)]);
+  await page.clock.resume();
   await press("Find the best 2 seats");
   await shows("to pay");
-});
 
-test("tokens that have served are no reason for an error, however often they end", async () => {
-  await open();
-  await page.clock.install();
-  for (let restarts = 0; restarts < 3; restarts++) {
-    await page.clock.fastForward(3_000);
-    const before = await element().getAttribute("token");
-    await house.restart();
-    await eventually("token", async () => (await element().getAttribute("token")) !== before);
-  }
-  await holdBestAs("ann");
+  await page.route(/\/session/, route => route.continue({ url: route.request().url().replace("ben", "cat") }));
+  await setAttribute("buyer", "ben");
+  await eventually("error", async () => (await listErrors()).includes("PERMISSION_DENIED"));
 });
 
 test("nothing is left of a performance that is taken away", async () => {
@@ -207,25 +203,26 @@ test("nothing is left of a performance that is taken away", async () => {
   assert.equal(await element().getByRole("button").count(), 0);
 });
 
-test("a page whose tokens are all for somebody else is told so", async () => {
-  await open();
-  await page.route(/\/session/, route => route.continue({ url: route.request().url().replace("ben", "cat") }));
-  await element().evaluate(map => map.setAttribute("buyer", "ben"));
-  await eventually("error", () => page.evaluate(() => window.told.some(([, { reason }]) => reason === "PERMISSION_DENIED")));
-});
-
-test("a hall that does not come is told of", async () => {
-  await open();
+test("a page names CORS as a cause if its origin is not allowed, and tells of a hall that does not come", async () => {
+  await sellDate();
+  // The node allows this server only as 127.0.0.1.
+  await visit(house.page({ performance: "" }).replace("127.0.0.1", "localhost"));
   await page.clock.install();
+  await setAttribute("performance", house.performance);
+  await element().locator(".surface").waitFor();
+  await page.clock.fastForward(5_000);
+  const warns = message => /browsers.origins lists http:..localhost.*CORS/.test(message.text());
+  await eventually("warning", async () => (await page.consoleMessages()).some(warns));
+
   await page.route("**/terms", () => {});
-  await element().evaluate(map => map.setAttribute("buyer", "ben"));
-  await page.clock.runFor(6_000);
+  await setAttribute("buyer", "ben");
+  await page.clock.fastForward(5_000);
   await element().getByText("taking longer than usual").waitFor();
 });
 
-test("a page on an origin that is not allowed names CORS as a cause", async () => {
-  await openWithoutPage();
-  // The node allows this server only as 127.0.0.1.
-  await visit(house.page().replace("127.0.0.1", "localhost"));
-  await page.waitForEvent("console", message => /browsers.origins lists http:..localhost.*CORS/.test(message.text()));
+test("a performance that does not exist is told of", async () => {
+  await open();
+  await setAttribute("performance", "performances/none");
+  await element().getByText("Performance not found.").waitFor();
+  assert.deepEqual(await listErrors(), ["PERFORMANCE_NOT_FOUND"]);
 });

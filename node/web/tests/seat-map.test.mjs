@@ -5,16 +5,29 @@ import { randomUUID } from "node:crypto";
 import { test } from "node:test";
 import { ANIMATED } from "./browser.mjs";
 import { checkPage, eventually } from "./house.mjs";
-import { chosen, close, element, hears, holdFor, house, isAt, locate, open, openBlockOf, openWithoutPage, page, panel, PHONE, press, seatInSight, seesFree, shows, tabTo, visit } from "./seat-map.mjs";
+import {
+  chosen, element, hears, holdFor, house, isAt, locate, open, openBlockOf, page, panel, PHONE, press, seatInSight,
+  seesFree, shows, tabTo,
+} from "./seat-map.mjs";
+import { chooseSize } from "./sizes.mjs";
+
+/** A phone with few pixels to paint. */
+const SMALL_PHONE = { ...PHONE, viewport: { width: 360, height: 740 }, deviceScaleFactor: 1 };
+
+/** An element that is moved forgets everything, and loads its sale again. */
+const restartElement = () => element().evaluate(map => map.parentNode.append(map));
 
 test("two seats are chosen, held and given back by mouse", async () => {
-  await open({ plan: "arena", browser: ANIMATED });
+  await open({ plan: "arena" });
+  await checkPage(page, "prices");
   const [x, y] = await locate(0);
   await page.mouse.click(x, y);
   await shows("All blocks");
   for (const seat of [0, 1]) await page.mouse.click(...(await locate(seat)));
+  await checkPage(page, "chosen");
   await press("Reserve 2 seats");
   await shows("to pay");
+  await checkPage(page, "held");
   const { holds } = await house.seating.listHolds({ parent: house.performance, buyerId: "ann" });
   assert.deepEqual(holds.map(hold => hold.seats), [[0, 1]]);
   await press(/^Pay ₩396,000$/);
@@ -24,16 +37,16 @@ test("two seats are chosen, held and given back by mouse", async () => {
   assert.ok(changes.some(({ seats, hold }) => seats.join() === "0,1" && hold === null));
   assert.equal(changes.at(-1).hold, holds[0].name);
   await press("Release seats");
-  await press(/^Find the best 2/);
-  await shows("to pay");
+  await shows("Find the best 2 seats");
   assert.deepEqual(page.faults, []);
 });
 
 test("the first picture has the seats that are taken, before any is followed", async () => {
   await open();
-  await holdFor("ben", [0, 1]);
   await page.route("**/WatchSeatMap", route => route.abort());
-  await page.reload();
+  await element().evaluate(map => map.removeAttribute("performance"));
+  await holdFor("ben", [0, 1]);
+  await element().evaluate((map, name) => map.setAttribute("performance", name), house.performance);
   await element().locator(".bar").getByText("58 of 60 seats left").waitFor();
 });
 
@@ -74,12 +87,12 @@ test("places for wheelchairs are told apart, on the map and in the list", async 
 });
 
 test("a seat is held by touch", async () => {
-  await open({ plan: "arena", browser: { ...PHONE, ...ANIMATED } });
+  await open({ plan: "arena", browser: SMALL_PHONE });
   await page.touchscreen.tap(...(await locate(0)));
   await shows("All blocks");
   await locate(0);
   await page.touchscreen.tap(...(await locate(await seatInSight())));
-  await press("Reserve 1 seat");
+  await element().getByRole("button", { name: "Reserve 1 seat" }).tap();
   await shows("to pay");
 });
 
@@ -113,7 +126,7 @@ test("a seat is held by keyboard alone, and each step is spoken", async () => {
 });
 
 test("the map is dragged, and zoomed by wheel and by two fingers, without choosing a seat", async () => {
-  await open({ plan: "arena", browser: { hasTouch: true } });
+  await open({ plan: "arena", browser: { ...SMALL_PHONE, viewport: { width: 1000, height: 700 } } });
   await openBlockOf(0);
   await locate(0);
   const [x, y] = [450, 400];
@@ -137,8 +150,8 @@ test("the map is dragged, and zoomed by wheel and by two fingers, without choosi
   assert.deepEqual(await chosen(), []);
 });
 
-test("who loses a seat hears of it, takes another of the row, or is offered it when it comes back", async () => {
-  await open();
+test("who loses a seat hears of it, takes another of the row, or waits for it and buys it", async () => {
+  await open({ browser: { colorScheme: "dark" } });
   await openBlockOf(3);
   await page.mouse.click(...(await locate(3)));
   await shows("Reserve 1 seat");
@@ -146,6 +159,7 @@ test("who loses a seat hears of it, takes another of the row, or is offered it w
   await shows("Just taken by another customer");
   await hears(/Just taken by another customer: .+ seat/);
   assert.equal(await element().locator(".ticket.gone").count(), 1);
+  await checkPage(page, "lost");
   await press(/^Select .+ instead$/);
   await shows("Reserve 1 seat");
   const [other] = await chosen();
@@ -155,21 +169,10 @@ test("who loses a seat hears of it, takes another of the row, or is offered it w
   await page.mouse.click(...(await locate(3)));
   await press("Join the waitlist");
   await shows("Waitlist position #1");
+  await checkPage(page, "waiting");
   await house.seating.releaseHold({ name: hold.name, buyerId: "bob", requestId: randomUUID() });
   await shows("An offer from the waitlist");
-  await press("Decline offer");
-  await panel().getByText("An offer from the waitlist").waitFor({ state: "detached" });
-});
-
-test("an offer is taken and paid for", async () => {
-  await open({ payments: true, browser: ANIMATED });
-  const hold = await holdFor("bob", [3]);
-  await openBlockOf(3);
-  await eventually("taken seat", () => element().evaluate(map => map.state.sale.states[3]));
-  await page.mouse.click(...(await locate(3)));
-  await press("Join the waitlist");
-  await shows("Waitlist position #1");
-  await house.seating.releaseHold({ name: hold.name, buyerId: "bob", requestId: randomUUID() });
+  await checkPage(page, "offered");
   await press(/^Buy for ₩/);
   const [, offer] = await page.evaluate(() => window.told.find(([name]) => name === "pay"));
   assert.deepEqual(offer.seats, [3]);
@@ -179,7 +182,7 @@ test("an offer is taken and paid for", async () => {
   assert.equal(await panel().getByText("An offer from the waitlist").count(), 0);
 });
 
-test("in a draw nobody is told of a place in line", async () => {
+test("in a draw nobody is told of a place in line, and the offer may be declined", async () => {
   await open({ returnPolicy: { draw: true } });
   await openBlockOf(3);
   await page.mouse.click(...(await locate(3)));
@@ -190,6 +193,8 @@ test("in a draw nobody is told of a place in line", async () => {
   assert.equal(await panel().getByText("Waitlist position #1").count(), 0);
   await house.seating.releaseHold({ name: hold.name, buyerId: "bob", requestId: randomUUID() });
   await shows("An offer from the waitlist");
+  await press("Decline offer");
+  await panel().getByText("An offer from the waitlist").waitFor({ state: "detached" });
 });
 
 test("a taken seat is waited for from the list as well, and given up", async () => {
@@ -219,14 +224,14 @@ test("the list keeps the chosen block when the hidden map comes to rest", async 
 });
 
 test("the hall comes as a plain resource, and is the one that the list of seats gives", async () => {
-  await open({ plan: "arena", change: ({ zones }) => (zones[1].position.x -= 5_000.25) });
+  await open({ plan: chooseSize("club", "arena"), change: ({ zones }) => (zones[1].position.x -= 5_000.25) });
   const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(entry => new URL(entry.name).pathname));
-  assert.ok(loaded.includes("/v1/venues/arena/places") && !loaded.some(path => path.endsWith("/ListSeats")), loaded.join());
+  assert.deepEqual(loaded.flatMap(path => path.match(/places$|ListSeats$/) ?? []), ["places"]);
   const readHall = () => eventually("hall", () => element().evaluate(({ state }) =>
     state && JSON.stringify(["x", "y", "category", "row", "number", "blocks"].map(list => [...state.sale.hall[list]]))));
   const packed = await readHall();
   await page.route("**/places", route => route.abort());
-  await page.reload();
+  await Promise.all([page.waitForRequest("**/ListSeats"), restartElement()]);
   assert.ok(packed === (await readHall()));
 });
 
@@ -256,8 +261,8 @@ test("more time is given as often as the performance allows", async () => {
   await press("Extend time");
   await eventually("full time on the clock", () => page.evaluate(() => window.hadFullTime));
   await panel().getByRole("button", { name: "Extend time" }).waitFor({ state: "detached" });
-  // A page that was loaded anew does not know how often there was more.
-  await page.reload();
+  // An element that starts again does not know how often there was more.
+  await restartElement();
   await press("Extend time");
   await shows("This reservation cannot be extended again.");
 });
@@ -267,50 +272,6 @@ test("no more seats are searched for than one may hold", async () => {
   await press("More seats");
   await press("Find the best 3 seats");
   await shows("to pay");
-});
-
-test("a performance that does not exist is told of", async () => {
-  await openWithoutPage();
-  await visit(house.page({ performance: "performances/none" }));
-  await element().getByText("Performance not found.").waitFor();
-  const told = await page.evaluate(() => window.told.map(([name, detail]) => [name, detail.reason]));
-  assert.deepEqual(told, [["error", "PERFORMANCE_NOT_FOUND"]]);
-});
-
-test("axe finds nothing, in either theme and language", async () => {
-  for (const [colorScheme, lang] of [["light", "en"], ["dark", "ko"]]) {
-    await open({ plan: "arena", browser: { colorScheme } }, { lang });
-    const check = state => checkPage(page, `${state} ${colorScheme}`);
-    await check("prices");
-    await openBlockOf(0);
-    await page.mouse.click(...(await locate(0)));
-    await check("chosen");
-    await element().locator("[data-do=hold]").click();
-    await element().locator("[data-clock]").waitFor();
-    await check("held");
-    await element().locator("[data-do=list]").click();
-    await check("list");
-    await close();
-  }
-});
-
-test("axe finds nothing where somebody has lost a seat, waits for one or is offered one", async () => {
-  for (const [browser, lang] of [[{ colorScheme: "dark" }, "en"], [{ ...PHONE, colorScheme: "light" }, "ko"]]) {
-    await open({ browser }, { lang });
-    const check = state => checkPage(page, `${state} ${lang}`);
-    await page.evaluate(() => document.querySelector("earlybird-seat-map").press(3));
-    await element().locator("[data-do=hold]").waitFor();
-    const hold = await holdFor("bob", [3]);
-    await element().locator(".ticket.gone").waitFor();
-    await check("lost");
-    await element().locator("[data-do=wait]").click();
-    await element().locator(".waiting").waitFor();
-    await check("waiting");
-    await house.seating.releaseHold({ name: hold.name, buyerId: "bob", requestId: randomUUID() });
-    await element().locator(".offer").waitFor();
-    await check("offered");
-    await close();
-  }
 });
 
 /** Records the texts that canvases draw from now on. Returns a function that waits for a matching text. */
@@ -338,7 +299,7 @@ test("a block labels its number of seats left, in the language of the page", asy
 });
 
 test("a phone shows the legend, which explains the waitlist position on a seat", async () => {
-  await open({ browser: { ...PHONE, viewport: { width: 360, height: 740 } } });
+  await open({ browser: SMALL_PHONE });
   await holdFor("bob", [3]);
   await eventually("taken seat", () => element().evaluate(map => map.state.sale.states[3]));
   const draws = await recordCanvasTexts();
@@ -353,7 +314,7 @@ test("a phone shows the legend, which explains the waitlist position on a seat",
 });
 
 test("after SEAT_TAKEN, one click holds as many best seats of the same category", async () => {
-  await open({ browser: PHONE });
+  await open({ browser: SMALL_PHONE });
   const { hall, seats } = await element().evaluate(map => {
     const { category, count, categories } = map.state.sale.hall;
     const last = [1, 2, 3].map(back => count - back);

@@ -6,9 +6,11 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { sell, sellThroughRoom } from "./sales.mjs";
 import { checkPage, eventually, openShopHouse, PLANS } from "./house.mjs";
-import { findMap, PHONE, page, press, setHidden, shows, visit } from "./seat-map.mjs";
+import { findMap, page, press, setHidden, shows, visit } from "./seat-map.mjs";
 
 const TICK_MS = 200;
+/** A phone with few pixels to paint. */
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
 let shop;
 
@@ -26,6 +28,8 @@ const says = text => room().locator(".room").getByText(text).waitFor();
 const click = name => room().getByRole("button", { name }).click();
 const readFigure = (name, where = page) => room(where).locator(`[data-key="${name}"] dd`).textContent();
 const refresh = () => setHidden(page, false);
+/** Makes the page read the status until `isDone`, instead of waiting for its next poll. */
+const refreshUntil = (what, isDone) => eventually(what, async () => (await isDone()) || refresh());
 
 /** Opens a room with its dates. `ahead` buyers enter first, and never take a turn. */
 async function openRoom(id, { dates = 1, ahead = 0, phase, ...settings } = {}) {
@@ -50,13 +54,18 @@ async function openRoom(id, { dates = 1, ahead = 0, phase, ...settings } = {}) {
   };
 }
 
-/** Checks accessibility and the width in both languages. With `SCREENSHOTS`, it saves pictures in that folder. */
+/** Checks the width in both languages. With `SCREENSHOTS`, it saves pictures in that folder. */
 async function inspect(name) {
   for (const language of ["ko", "en"]) {
     await page.evaluate(each => document.querySelector("earlybird-waiting-room, earlybird-seat-map").setAttribute("lang", each), language);
     if (process.env.SCREENSHOTS) await page.screenshot({ path: join(process.env.SCREENSHOTS, `room-${name}-${language}.png`), fullPage: true, scale: "css" });
     assert.ok(await page.evaluate(width => document.documentElement.scrollWidth <= width, page.viewportSize().width), `${name} fits the screen`);
   }
+}
+
+/** Also checks accessibility, for a scene with elements that no other has. */
+async function inspectFully(name) {
+  await inspect(name);
   await checkPage(page, name);
 }
 
@@ -76,30 +85,37 @@ async function reachesSeats(performance) {
   await findMap();
 }
 
-test("a buyer waits, is admitted, sees the time left and pays", async () => {
-  const { url, performances, update } = await openRoom("plain", { paused: true, ahead: 20 });
-  await visit(url, PHONE);
+test("a buyer keeps the number through a reload and a lost connection, and is admitted for a time", async () => {
+  const { url, name, performances, update } = await openRoom("plain", { paused: true, ahead: 2 });
+  await visit(url, { ...PHONE, colorScheme: "dark" });
   await reads("The queue is paused");
-  assert.equal(await readFigure("Your number"), "21");
+  assert.equal(await readFigure("Your number"), "3");
   await says("₩198,000");
-  assert.match(await room().getByRole("status").textContent(), /The queue is paused\. Your number: 21\./);
+  assert.match(await room().getByRole("status").textContent(), /The queue is paused\. Your number: 3\./);
   await inspect("paused");
+  await shop.api.waitingRooms.enterWaitingRoom({ name, buyerIds: ["later"] });
+  // The node keeps the number, so a second device would have it too.
+  await page.evaluate(() => [localStorage, sessionStorage].map(storage => storage.clear()));
+  await page.reload();
+  assert.equal(await readFigure("Your number"), "3");
+  assert.deepEqual(page.faults, []);
+
+  await page.context().setOffline(true);
+  await says("Connection lost. Reconnecting… You keep your place.");
+  await inspectFully("offline");
   await update({ paused: false });
+  await page.context().setOffline(false);
   await reachesSeats(performances[0]);
   await page.getByText(/^(9:\d\d|10:00) left to choose seats$/).waitFor();
-  await inspect("seats");
+  await inspectFully("seats");
   await press("Find the best 2 seats");
   await page.getByText("left to choose seats").waitFor({ state: "hidden" });
-  await press(/^Pay ₩/);
-  await page.waitForURL(/\/pay\//);
-  await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
-  assert.deepEqual(page.faults, []);
 });
 
 for (const hasWebCrypto of [true, false]) {
   test(`the page shows the node's number after the draw, ${hasWebCrypto ? "without a call" : "also without WebCrypto"}`, async () => {
-    const { url, update, readOwnEntrant } = await openRoom(`draw-${hasWebCrypto}`, { drawTime: inMs(600_000), phase: { openTime: inMs(900_000) }, ahead: 500 });
+    const draw = { tick: toSpan(100), drawTime: inMs(600_000), phase: { openTime: inMs(900_000) }, ahead: 50 };
+    const { url, update, readOwnEntrant } = await openRoom(`draw-${hasWebCrypto}`, draw);
     await visit(url, PHONE);
     await reads("You are in the draw");
     await says(/^\d+:\d\d until the draw$/);
@@ -107,40 +123,30 @@ for (const hasWebCrypto of [true, false]) {
     else await page.evaluate(() => Object.defineProperty(crypto, "subtle", { value: undefined }));
     const calls = [];
     page.on("request", request => request.method() === "POST" && calls.push(request.url().split("/").at(-1)));
-    await update({ drawTime: inMs(500) });
+    await update({ drawTime: inMs(0) });
     await says("until the sale starts");
     assert.equal(await readFigure("Your number"), String((await readOwnEntrant()).number));
     assert.equal(calls.includes("EnterWaitingRoom"), !hasWebCrypto);
     await says("It cannot be verified independently.");
     if (!hasWebCrypto) return;
     await changeStatus(status => ({ ...status, draw: { ...status.draw, beacon: { round: "1234567", roundTime: status.updateTime } } }));
-    await says("round 1234567 of the public drand beacon decides it. You were arrival 501 of 501.");
-    await inspect("before-sale");
+    await says("round 1234567 of the public drand beacon decides it. You were arrival 51 of 51.");
+    await inspectFully("before-sale");
   });
 }
-
-test("a page that is opened early enters when the room opens", async () => {
-  const { url, update } = await openRoom("early", { openTime: inMs(DAY_MS / 2), paused: true });
-  await visit(url, PHONE);
-  await says("The queue opens on");
-  await inspect("not-open");
-  await update({ openTime: inMs(0) });
-  assert.equal(await readFigure("Your number"), "1");
-  assert.deepEqual(page.faults, []);
-});
 
 test("a far number sees its position, its wait, a warning and the end of the sale", async () => {
   const { url } = await openRoom("far", { ahead: 20_000, admissionsPerMinuteMax: 60 });
   await visit(url, PHONE);
   await reads("You are in the queue");
-  await eventually("estimate", async () => /^About \d+ (min|hours)$/.test(await readFigure("Estimated wait")));
+  await refreshUntil("estimate", async () => /^About \d+ (min|hours)$/.test(await readFigure("Estimated wait")));
   const readPosition = async () => Number((await readFigure("Your position")).replace(",", ""));
   const first = await readPosition();
-  await eventually("progress", async () => (await readPosition()) < first);
+  await refreshUntil("progress", async () => (await readPosition()) < first);
   assert.equal(await room().locator(".warning").count(), 0);
   await changeStatus(status => ({ ...status, unlikelyFrom: 20_001 }));
   await says("You are unlikely to get a seat.");
-  await inspect("unlikely");
+  await inspectFully("unlikely");
   const withSeats = (state, held) => status =>
     ({ ...status, state, dates: status.dates.map(date => ({ ...date, state, categories: date.categories.map(seats => ({ ...seats, free: 0, held })) })) });
   await changeStatus(withSeats("ADMITTING", 5));
@@ -168,28 +174,16 @@ test("a called buyer stays in the ready line while the cap delays admission", as
   }
 });
 
-test("the number survives a reload, a second device and a lost connection", async () => {
-  const { url, name, performances, update } = await openRoom("keeps", { paused: true, ahead: 2 });
-  await visit(url);
-  assert.equal(await readFigure("Your number"), "3");
-  await shop.api.waitingRooms.enterWaitingRoom({ name, buyerIds: ["later"] });
-  await page.reload();
-  assert.equal(await readFigure("Your number"), "3");
-  await visit(url, { ...PHONE, colorScheme: "dark", storageState: await page.context().storageState() });
-  assert.equal(await readFigure("Your number"), "3");
-  await page.context().setOffline(true);
-  await says("Connection lost. Reconnecting… You keep your place.");
-  await inspect("offline");
-  await update({ paused: false });
-  await page.context().setOffline(false);
-  await reachesSeats(performances[0]);
-});
-
-test("a buyer leaves only after confirming, and rejoins at the end with a renewed session", async () => {
-  const { url } = await openRoom("leaves", { paused: true });
+test("an early buyer enters at the opening, leaves only after confirming, and rejoins with a new session", async () => {
+  const { url, update } = await openRoom("leaves", { tick: toSpan(100), openTime: inMs(DAY_MS / 2), paused: true });
   await visit(url, PHONE);
+  await says("The queue opens on");
+  await inspect("not-open");
+  await update({ openTime: inMs(0) });
+  assert.equal(await readFigure("Your number"), "1");
+  assert.deepEqual(page.faults, []);
   await click("Leave the queue");
-  await inspect("ask");
+  await inspectFully("ask");
   await page.keyboard.press("Enter");
   assert.equal(await readFigure("Your number"), "1");
   await click("Leave the queue");
@@ -237,12 +231,14 @@ test("a buyer chooses between the waitlist of a sold-out date and another date",
   await reachesSeats(performances[1]);
 });
 
+const openSaleAt = (openTime, name, waitingRoom) => shop.api.admin.updatePerformance({
+  performance: { name, phases: [{ kind: 2, openTime, closeTime: inMs(DAY_MS), waitingRoom }] },
+  updateMask: { paths: ["phases"] }, requestId: randomUUID(),
+});
+
 test("an admitted buyer waits for a postponed opening, and then reaches the seats", async () => {
-  const { url, name, performances: [performance] } = await openRoom("postponed", { paused: true });
-  const openAt = openTime => shop.api.admin.updatePerformance({
-    performance: { name: performance, phases: [{ kind: 2, openTime, closeTime: inMs(DAY_MS), waitingRoom: name }] },
-    updateMask: { paths: ["phases"] }, requestId: randomUUID(),
-  });
+  const { url, name, performances: [performance] } = await openRoom("postponed", { tick: toSpan(100), paused: true });
+  const openAt = openTime => openSaleAt(openTime, performance, name);
   await visit(url, PHONE);
   await reads("The queue is paused");
   const buyerId = await room().getAttribute("buyer");
@@ -257,38 +253,41 @@ test("an admitted buyer waits for a postponed opening, and then reaches the seat
   await reachesSeats(performance);
 });
 
-test("after the admission ends, the seat map sends the buyer back, who can rejoin", async () => {
-  const { url, performances, update } = await openRoom("ends", { admissionTtl: toSpan(5_000) });
+test("after the admission ends a buyer can pay for a hold, is sent back for another, and can rejoin", async () => {
+  const settings = { admissionTtl: toSpan(1_000), phase: { waitingRoom: "" } };
+  const { url, name, performances: [performance], update } = await openRoom("ends", settings);
+  // The date joins the room only after the hold, so the hold does not have to beat the short admission.
   await visit(url, PHONE);
-  await reachesSeats(performances[0]);
-  await page.getByRole("link", { name: "Go to the waiting room" }).waitFor();
+  const buyerId = await page.locator("earlybird-seat-map").getAttribute("buyer");
+  await shop.api.seating.holdSeats({ performance, buyerId, seats: [3], requestId: randomUUID() });
+  await openSaleAt(inMs(-60_000), performance, name);
+  await shop.api.waitingRooms.admitBuyer({ name, buyerId, performance });
+  const readTurn = async () => (await page.request.get(`${shop.url}/turn/${performance}`)).json();
+  await eventually("end of the turn", async () => (await readTurn()).timeLeftMs === 0);
+  await page.reload();
+  await shows(/^Pay ₩/);
+  await press("Release seats");
+  // Keeps the first event from the shop, which would leave the page.
+  await page.evaluate(() => document.addEventListener("earlybird-not-admitted", event => {
+    event.stopPropagation();
+    window.refusal = event.detail;
+  }, { capture: true, once: true }));
+  await press("Find the best 2 seats");
+  await shows("It is not your turn, or your turn has ended.");
+  assert.deepEqual(await page.evaluate(() => window.refusal), { waitingRoom: name });
+
   await press("Find the best 2 seats");
   await reads("Your turn has ended");
   await inspect("over");
   await update({ admissionTtl: toSpan(600_000) });
+  await page.clock.install();
   await click("Join the queue again");
-  await reachesSeats(performances[0]);
-});
-
-test("a buyer with a hold can pay after the admission ends, and is told why another hold is refused", async () => {
-  const { url, name, performances: [performance] } = await openRoom("holds", { paused: true, admissionTtl: toSpan(2_000) });
-  await visit(url);
-  const buyerId = await room().getAttribute("buyer");
-  await page.goto("about:blank");
-  await shop.api.waitingRooms.admitBuyer({ name, buyerId, performance });
-  await shop.api.seating.holdSeats({ performance, buyerId, seats: [3], requestId: randomUUID() });
-  await eventually("end of the turn", async () => (await (await page.request.get(`${shop.url}/turn/${performance}`)).json()).timeLeftMs === 0);
-  await page.goto(url);
-  await shows(/^Pay ₩/);
-  await press("Release seats");
-  // Keeps the event from the shop, which would leave the page.
-  await page.evaluate(() => document.addEventListener("earlybird-not-admitted", event => {
-    event.stopPropagation();
-    window.refusal = event.detail;
-  }, { capture: true }));
-  await press("Find the best 2 seats");
-  await shows("It is not your turn, or your turn has ended.");
-  assert.deepEqual(await page.evaluate(() => window.refusal), { waitingRoom: name });
+  await reachesSeats(performance);
+  // Only the page's clock can be moved, so the shop's answer at the end of the countdown is given here.
+  await page.route("**/turn/**", route => route.fulfill({ json: { timeLeftMs: 0 } }));
+  await page.getByText(/\d:\d\d left to choose seats$/).waitFor();
+  await page.clock.fastForward(600_000);
+  await page.getByRole("link", { name: "Go to the waiting room" }).waitFor();
 });
 
 test("a presale's room needs an access code", async () => {
@@ -296,7 +295,7 @@ test("a presale's room needs an access code", async () => {
   const { url, performances } = await openRoom("members", { grades: ["fan"], phase: { kind: 1, grades: ["fan"] } });
   await visit(url, PHONE);
   await reads("This presale is for members only");
-  await inspect("members");
+  await inspectFully("members");
   await page.getByLabel("Access code").fill("WRONG-CODE");
   await page.getByRole("button", { name: "Use code" }).click();
   await page.getByRole("alert").waitFor();
@@ -305,21 +304,18 @@ test("a presale's room needs an access code", async () => {
   await reachesSeats(performances[0]);
 });
 
-test("an unknown room is reported to the buyer and to the page", async () => {
-  await visit((await openRoom("known", { paused: true })).url);
+test("the sample of `make shop` leads from the list to its draw, and an unknown room is reported", async () => {
+  await sellThroughRoom(shop.api);
+  await visit(shop.url);
+  await page.getByRole("link", { name: /Encore/ }).first().click();
+  await reads("You are in the draw");
+  await eventually("both dates", async () => (await room().locator("[data-do=date]").count()) === 2);
+  await inspectFully("desktop");
+
   const told = await room().evaluate(element => new Promise(resolve => {
     element.addEventListener("earlybird-error", event => resolve(event.detail.reason));
     element.setAttribute("room", "waitingRooms/unknown");
   }));
   assert.equal(told, "WAITING_ROOM_NOT_FOUND");
   await says("Waiting room not found.");
-});
-
-test("the sample of `make shop` leads from the list to its draw", async () => {
-  await sellThroughRoom(shop.api);
-  await visit(shop.url);
-  await page.getByRole("link", { name: /Encore/ }).first().click();
-  await reads("You are in the draw");
-  await eventually("both dates", async () => (await room().locator("[data-do=date]").count()) === 2);
-  await inspect("desktop");
 });
