@@ -20,8 +20,13 @@ const presale = (grade, days) => [{ kind: 1, grades: [grade], openTime: inDays(-
 let house;
 let api;
 let page;
-/** Slow enough to stop the refunds of a cancelled date. The node reads them at each start. */
-const settings = { EARLYBIRD_PAYMENTS__CANCELLATION_REFUNDS_PER_SECOND_MAX: "1" };
+/** The node reads them at each start. */
+const settings = {
+  // Slow enough to stop the refunds of a cancelled date.
+  EARLYBIRD_PAYMENTS__CANCELLATION_REFUNDS_PER_SECOND_MAX: "1",
+  // A node queues about 20 jobs at its start, and by default begins only two of them each second.
+  EARLYBIRD_JOBS__RUNNING_MAX: "64",
+};
 before(async () => {
   house = await openEmptyNode(settings);
   api = house.api;
