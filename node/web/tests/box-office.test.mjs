@@ -1,13 +1,14 @@
 // The console's box office in a real browser: sales, reservations, complimentary tickets, exchanges, allotments and takings.
 
 import assert from "node:assert/strict";
-import { after, afterEach, before, test } from "node:test";
-import { enterKey, evening, fill, follow, loseReplies, openAs, openEmptyNode, press, review } from "./console.mjs";
+import { after, before, test } from "node:test";
+import { enterKey, evening, fill, follow, loseReplies, openConsole, openEmptyNode, press, review } from "./console.mjs";
 import { eventually } from "./house.mjs";
 import { FLOOR, fromNow, PERFORMANCE, range, sellInventory } from "./inventory.mjs";
 
 const [CASH, CARD, COMPLIMENTARY] = [1, 2, 3];
-const REFUNDED = 6;
+/** The longest time between two polls of a date, its hold or its reservations. */
+const POLL_MS = 5_000;
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 const TERMS = {
   bookingFeeMinor: 1_000n,
@@ -17,7 +18,9 @@ const TERMS = {
 
 let house;
 let cashierKey;
+/** Tests that follow each other share the page, for as long as they need the same sign-in. */
 let page;
+let pageKey;
 /** Each test has a date of its own. */
 let performance;
 let dates = 0;
@@ -30,20 +33,37 @@ before(async () => {
   cashierKey = await createKey("till", "cashier");
 });
 after(() => house?.close());
-afterEach(() => page?.context().close());
 
 async function createDate(terms = {}) {
   const { venue, currencyCode, prices, phases } = await house.api.catalog.getPerformance({ name: PERFORMANCE });
-  const date = { displayName: "Neon Tide", venue, currencyCode, prices, phases, ...TERMS, ...terms };
-  performance = (await house.api.catalog.createPerformance({ performanceId: `date-${++dates}`, performance: date })).name;
+  dates++;
+  const date = { displayName: `Night ${dates}`, venue, currencyCode, prices, phases, ...TERMS, ...terms };
+  performance = (await house.api.catalog.createPerformance({ performanceId: `date-${dates}`, performance: date })).name;
 }
 
-async function open({ key, language = "en", terms, ...options } = {}) {
+async function signIn(key, address = "", options = {}) {
+  await page?.context().close();
+  page = await openConsole(house, address, options);
+  await page.clock.install();
+  await enterKey(page, key);
+  pageKey = key;
+}
+
+/** Opens the box office of a new date. */
+async function open({ key = house.firstKey, terms } = {}) {
   await createDate(terms);
-  page = await openAs(house, `?language=${language}#/${performance}/box-office`, key, options);
-  await page.locator("[name=allotment]").waitFor();
+  const address = `#/${performance}/box-office`;
+  if (key === pageKey) {
+    page.faults = [];
+    await page.goto(`${house.url}/${address}`);
+  } else {
+    await signIn(key, address);
+  }
+  await page.locator("h1").getByText(`Night ${dates}`, { exact: true }).waitFor();
+  await page.locator(terms?.draft ? ".counter" : "[name=allotment]").waitFor();
 }
 
+const skipToNextPoll = () => page.clock.fastForward(POLL_MS);
 const shows = text => page.locator("main").getByText(text).first().waitFor();
 const total = text => page.locator(".counter-total").getByText(text).waitFor();
 const row = text => page.locator("tr, li").filter({ hasText: text }).waitFor();
@@ -57,9 +77,21 @@ const nameField = () => page.getByLabel("Name", { exact: true });
 
 /** Ends the hold on the counter, as its expiry does. */
 async function endHold() {
-  const step = await page.evaluate(() => JSON.parse(Object.entries(sessionStorage).find(([key]) => key.includes(" counter "))[1]).edits.step);
+  const drafts = Object.entries(JSON.parse(await readStorage()));
+  const { step } = JSON.parse(drafts.find(([key]) => key.endsWith(` counter ${performance}`))[1]).edits;
   await house.api.seating.releaseHold({ name: step.hold, buyerId: step.buyerId });
+  await skipToNextPoll();
   await shows("The hold has ended, and nothing was sold.");
+}
+
+async function sellElsewhere(seats, buyerId = "walk-in", contact = undefined) {
+  const { name, amountMinor } = await house.api.seating.holdSeats({ performance, buyerId, seats });
+  await house.api.boxOffice.sellHold({ hold: name, buyerId, amountMinor, channel: CASH, contact });
+}
+
+function reserveElsewhere(seats, name) {
+  const reservation = { performance, buyerId: name, seats, contact: { name }, expireTime: fromNow(600) };
+  return house.api.boxOffice.createLongHold(reservation);
 }
 
 /** Takes cash for a seat, and the request does not reach the node. */
@@ -93,35 +125,30 @@ async function clickPlan(x, y) {
   await page.mouse.click(box.x + box.width / 2 + (x - 135) * scale, box.y + 12 + (box.height - 36) / 2 + (y - 150) * scale);
 }
 
-test("seats from the hall are sold for cash with a ticket type, once despite double clicks", async () => {
-  await open();
-  await clickPlan(0, 220);
-  await clickPlan(30, 220);
-  await review(page, "counter-choose");
-  await button("Hold 2 seats").dblclick();
-  await total("₩102,000");
-  await page.getByLabel("Ticket type of Stalls A 2").selectOption("Student");
-  await total("₩66,000");
-  await row("Booking fees₩1,000");
-  await page.getByLabel("Name", { exact: true }).fill("<b>Kim</b>");
-  await page.getByLabel("E-mail for the tickets").fill("kim");
-  await press(page, "Paid by card terminal");
-  await hasFocus(page.locator("[name=email][aria-invalid=true]"));
-  await page.getByLabel("E-mail for the tickets").fill("");
-  await review(page, "counter-pay");
-  await button("Paid in cash").dblclick();
-  await shows("Order 1 is complete");
-  await shows("<b>Kim</b>");
-  assert.deepEqual((await listOrders()).map(({ buyerName, seats, amountMinor, channel }) => [buyerName, seats, amountMinor, channel]), [["<b>Kim</b>", [0, 1], 66_000n, CASH]]);
-  assert.deepEqual(page.faults, []);
+test("a group above the public limit buys standing places by card, on a phone and in Korean", async () => {
+  await createDate();
+  await signIn(house.firstKey, `?language=ko#/${performance}/box-office`, PHONE);
+  // No other test can use a phone in Korean.
+  pageKey = undefined;
+  await page.locator("[name=allotment]").waitFor();
+  await clickPlan(135, 80);
+  await page.getByLabel("매수").fill("12");
+  await press(page, "자동 배정");
+  await total("492,000원");
+  await page.getByLabel("영수증 번호").fill("T-77");
+  await page.getByLabel("티켓을 받을 이메일").fill("han@example.com");
+  await press(page, "카드 단말기 결제 완료");
+  await row(/카드 단말기12/);
+  const [{ seats, channel, reference }] = await listOrders();
+  assert.deepEqual([seats, channel, reference], [range(FLOOR, 12), CARD, "T-77"]);
+  assert.match((await house.inbox.take("han@example.com", /Night/)).text, /예매/);
 });
 
 test("a cashier sells twice with the keyboard alone, from the list of dates", async () => {
   await createDate({ displayName: "Keys" });
-  page = await openAs(house, "#/box-office", cashierKey);
+  await signIn(cashierKey, "#/box-office");
   const { keyboard } = page;
   await shows("Keys");
-  await review(page, "box-office-dates");
   await keyboard.press("Tab");
   await keyboard.type("keys");
   await eventually("one date", async () => (await page.locator(".rows a").count()) === 1);
@@ -155,29 +182,12 @@ test("a cashier sells twice with the keyboard alone, from the list of dates", as
   assert.deepEqual(page.faults, []);
 });
 
-test("a group above the public limit buys standing places by card, on a phone and in Korean", async () => {
-  await open({ language: "ko", colorScheme: "dark", ...PHONE });
-  await clickPlan(135, 80);
-  await page.getByLabel("매수").fill("12");
-  await press(page, "자동 배정");
-  await total("492,000원");
-  await page.getByLabel("영수증 번호").fill("T-77");
-  await page.getByLabel("티켓을 받을 이메일").fill("han@example.com");
-  await press(page, "카드 단말기 결제 완료");
-  await row(/카드 단말기12/);
-  const [{ seats, channel, reference }] = await listOrders();
-  assert.deepEqual([seats, channel, reference], [range(FLOOR, 12), CARD, "T-77"]);
-  assert.match((await house.inbox.take("han@example.com", /Neon Tide/)).text, /예매/);
-  await review(page, "counter-done-ko");
-});
-
 test("a cashier finds a known customer and uses a promo code, and a gift's recipient joins no account", async () => {
-  const { coupons, contacts, seating, boxOffice } = house.api;
+  const { coupons, contacts } = house.api;
   await coupons.createCampaign({ campaignId: "storm", campaign: { displayName: "Storm", discount: { case: "percentBasisPoints", value: 1_000 }, promoCode: "STORM10", claimable: true, perMemberMax: 1, validDays: 30 } });
   await contacts.updateContact({ contact: { buyerId: "member-7", name: "Ida Lovell", email: "ida@example.com", phone: "020 7946 0123" } });
   await open({ key: cashierKey });
-  const gift = await seating.holdSeats({ performance, buyerId: "member-7", seats: [9] });
-  await boxOffice.sellHold({ hold: gift.name, buyerId: "member-7", amountMinor: gift.amountMinor, channel: CASH, contact: { name: "Nephew Ned", email: "ned@example.com" } });
+  await sellElsewhere([9], "member-7", { name: "Nephew Ned", email: "ned@example.com" });
 
   await page.getByLabel("Known customer").fill("ida@");
   await press(page, /^Ida Lovell/);
@@ -194,7 +204,6 @@ test("a cashier finds a known customer and uses a promo code, and a gift's recip
   await page.keyboard.press("Enter");
   await row(/^Discount.*10,000/);
   await row("Booking fees₩2,000");
-  await review(page, "counter-promo");
   await pay("₩92,000", "Paid in cash", 2);
 
   await page.getByLabel("Known customer").fill("nephew");
@@ -208,56 +217,132 @@ test("a cashier finds a known customer and uses a promo code, and a gift's recip
   assert.deepEqual(page.faults, []);
 });
 
-test("a reservation by phone is found and paid later, and another is released", async () => {
-  const returnPolicy = { restMin: { seconds: 600n }, restMax: { seconds: 600n } };
-  await open({ key: cashierKey, terms: { startTime: fromNow(5 * 86_400), returnPolicy } });
-  for (const [seats, name, phone, days] of [["A 4~5", "Eve Müller", "020 7946 0000", 3], ["A 7", "Fay", "", 7]]) {
-    await add(seats);
-    await press(page, "Reserve by phone");
-    await fill(page.locator(".counter"), { Phone: phone });
-    await page.getByLabel("Name", { exact: true }).fill(name);
-    await page.getByLabel("Keep until").fill(evening(15));
-    await press(page, "Reserve seats");
-    await shows("Choose a time within the next 14 days.");
-    await page.getByLabel("Keep until").fill(evening(days));
-    await press(page, "Reserve seats");
-    await button(`Take payment: ${name}`).waitFor();
-    await page.locator(".counter-receipt", { hasText: name }).waitFor();
-    assert.equal(await page.getByText("The reservation ends earlier than you entered").count(), Number(days > 5));
-  }
-  await review(page, "counter-shortened");
-  await page.goto(`${house.url}/#/${performance}`);
-  await press(page, "Release reservation: Fay");
-  await shows("nobody can sell or book a seat for up to 10 minutes");
-  await press(page, "Release reservation");
-  await shows("Reservations (1)");
-  await add("A 7");
-  await errorAt("typedSeats", /Not available: Stalls A 7\. .* up to 10 minutes/);
+test("a reservation by phone is found and paid later, and a cashier cannot refund it", async () => {
+  await open({ key: cashierKey, terms: { startTime: fromNow(5 * 86_400) } });
+  await add("A 4~5");
+  await press(page, "Reserve by phone");
+  await fill(page.locator(".counter"), { Phone: "020 7946 0000", "Keep until": evening(15) });
+  await nameField().fill("Eve Müller");
+  await press(page, "Reserve seats");
+  await shows("Choose a time within the next 14 days.");
+  await page.getByLabel("Keep until").fill(evening(3));
+  await press(page, "Reserve seats");
+  await page.locator(".counter-receipt", { hasText: "Eve Müller" }).waitFor();
+  assert.equal(await page.getByText("The reservation ends earlier than you entered").count(), 0);
+
   await page.getByLabel("Name or phone number").fill("79460");
-  await review(page, "counter-reservations");
   await press(page, "Take payment: Eve Müller");
-  await total("₩102,000");
-  const otherTill = await openAs(house, `#/${performance}/box-office`);
-  await press(otherTill, "Take payment: Eve Müller");
   await pay("₩102,000", "Paid by card terminal", 1);
-  await otherTill.getByText(`These seats are already paid. Booking reference ${(await listOrders())[0].bookingReference}`).waitFor();
-  await follow(otherTill, "Open the order");
-  await otherTill.getByRole("heading", { name: "Eve Müller" }).waitFor();
-  await otherTill.context().close();
-  assert.deepEqual((await listOrders()).map(({ buyerName, seats, channel }) => [buyerName, seats, channel]), [["Eve Müller", [3, 4], CARD]]);
+  const orders = (await listOrders()).map(({ buyerName, seats, channel }) => [buyerName, seats, channel]);
+  assert.deepEqual(orders, [["Eve Müller", [3, 4], CARD]]);
   await follow(page, "Open the order");
   await button("Exchange seats").waitFor();
   assert.equal(await page.getByRole("button", { name: /Refund|Complimentary|Release House/ }).count(), 0);
   assert.deepEqual(page.faults, []);
 });
 
+test("a reservation that would outlast the start is shortened, and its release delays the next sale", async () => {
+  const returnPolicy = { restMin: { seconds: 600n }, restMax: { seconds: 600n } };
+  await open({ key: cashierKey, terms: { startTime: fromNow(5 * 86_400), returnPolicy } });
+  await add("A 7");
+  await press(page, "Reserve by phone");
+  await nameField().fill("Fay");
+  await page.getByLabel("Keep until").fill(evening(7));
+  await press(page, "Reserve seats");
+  await shows("The reservation ends earlier than you entered");
+  await press(page, "Release reservation: Fay");
+  await shows("nobody can sell or book a seat for up to 10 minutes");
+  await press(page, "Release reservation");
+  await page.locator("li", { hasText: "Fay" }).waitFor({ state: "detached" });
+  await add("A 7");
+  await errorAt("typedSeats", /Not available: Stalls A 7\. .* up to 10 minutes/);
+  assert.deepEqual(page.faults, []);
+});
+
+test("a reservation that another till has sold leaves the counter, with a link to its order", async () => {
+  await open({ key: cashierKey });
+  const { name, buyerId, amountMinor } = await reserveElsewhere([0], "Gil");
+  await skipToNextPoll();
+  await press(page, "Take payment: Gil");
+  await total("₩51,000");
+  const sale = { hold: name, buyerId, amountMinor, channel: CASH, contact: { name: "Gil" } };
+  const { bookingReference } = await house.api.boxOffice.sellHold(sale);
+  await skipToNextPoll();
+  await shows(`These seats are already paid. Booking reference ${bookingReference}`);
+  await follow(page, "Open the order");
+  await page.getByRole("heading", { name: "Gil" }).waitFor();
+});
+
+test("a draft, a paused and a cancelled date say so, and only the paused one sells", async () => {
+  await open({ key: cashierKey, terms: { draft: true } });
+  await shows("This date is a draft.");
+  assert.equal(await page.locator(".counter button").count(), 0);
+
+  await createDate();
+  await house.api.admin.pauseSale({ performance });
+  // A cashier has no live view, so the address of a date leads to its box office.
+  await page.goto(`${house.url}/#/${performance}`);
+  await shows("Online sales are paused.");
+  await press(page, "Hold best available");
+  await total("₩");
+  await house.api.admin.cancelPerformance({ name: performance });
+  await skipToNextPoll();
+  await shows("This date is cancelled");
+  assert.equal(await page.locator(".counter button").count(), 0);
+});
+
+test("after a sign-in has ended, another person sends or discards each unanswered sale", async () => {
+  await open({ key: cashierKey });
+  await sellUnheard("A 1", "Max");
+  const firstDate = performance;
+  await open({ key: cashierKey });
+  await sellUnheard("A 1", "Noa");
+  await page.evaluate(() => sessionStorage.removeItem("earlybird-token"));
+  await skipToNextPoll();
+  await enterKey(page, house.firstKey);
+  pageKey = house.firstKey;
+  await shows("This was begun by till");
+  assert.deepEqual(await listOrders(), []);
+  await press(page, "Send it in my name");
+  await shows("Order 1 is complete");
+
+  performance = firstDate;
+  await page.goto(`${house.url}/#/${performance}/box-office`);
+  await press(page, "Discard it");
+  await add("A 2");
+  await press(page, "Hold 1 seat");
+  await pay("₩51,000", "Paid in cash", 1);
+  assert.deepEqual((await listOrders()).map(({ buyerName, seats }) => [buyerName, seats]), [["", [1]]]);
+});
+
+test("seats from the hall are sold for cash with a ticket type, once despite double clicks", async () => {
+  await open();
+  await clickPlan(0, 220);
+  await clickPlan(30, 220);
+  await button("Hold 2 seats").dblclick();
+  await total("₩102,000");
+  await page.getByLabel("Ticket type of Stalls A 2").selectOption("Student");
+  await total("₩66,000");
+  await row("Booking fees₩1,000");
+  await page.getByLabel("Name", { exact: true }).fill("<b>Kim</b>");
+  await page.getByLabel("E-mail for the tickets").fill("kim");
+  await press(page, "Paid by card terminal");
+  await hasFocus(page.locator("[name=email][aria-invalid=true]"));
+  await page.getByLabel("E-mail for the tickets").fill("");
+  await review(page, "counter-pay");
+  await button("Paid in cash").dblclick();
+  await shows("Order 1 is complete");
+  await shows("<b>Kim</b>");
+  assert.deepEqual((await listOrders()).map(({ buyerName, seats, amountMinor, channel }) => [buyerName, seats, amountMinor, channel]), [["<b>Kim</b>", [0, 1], 66_000n, CASH]]);
+  assert.deepEqual(page.faults, []);
+});
+
 test("house seats and complimentary tickets have their own takings, and an allotment is released after a confirmation", async () => {
   await open();
-  for (const [index, [seat, way]] of [["A 1", "Paid in cash"], ["B 1", "Paid by card terminal"]].entries()) {
-    await add(seat);
-    await press(page, "Hold 1 seat");
-    await pay("₩51,000", way, index + 1);
-  }
+  await sellElsewhere([0]);
+  await add("B 1");
+  await press(page, "Hold 1 seat");
+  await pay("₩51,000", "Paid by card terminal", 2);
   await page.getByLabel("Seats from").selectOption("house");
   await press(page, "Complimentary");
   await page.getByLabel("Name", { exact: true }).fill("A critic");
@@ -267,35 +352,25 @@ test("house seats and complimentary tickets have their own takings, and an allot
   assert.deepEqual((await listOrders()).slice(2).map(({ channel, note, amountMinor }) => [channel, note, amountMinor]), [[COMPLIMENTARY, "press", 0n]]);
   for (const text of [/Public sale · RCash10₩51,000/, /House seats · RCard terminal10₩51,000/, /House seats · RComplimentary20₩0/, /Total40₩102,000/]) await row(text);
 
-  await page.locator("summary", { hasText: "Orders" }).click();
-  await page.getByRole("combobox", { name: "Channel" }).selectOption("Complimentary");
-  await eventually("one order", async () => (await page.locator(".order-list li").count()) === 1);
-  await press(page, "A critic");
-  await page.getByRole("heading", { name: "A critic" }).waitFor();
-
   await row("House seats 1 of 4 available · Release: by hand");
   await button("Release House seats").dblclick();
   await shows("This cannot be undone.");
-  await review(page, "counter-lists");
   await press(page, "Release to the public");
   await row("House seats Released");
   const sold = (await listOrders()).flatMap(order => order.seats);
   await holdOnline(range(10, 4).filter(seat => !sold.includes(seat)));
 });
 
-test("a seat is exchanged for a house seat, and the order is refunded by handing the money back", async () => {
+test("a seat is exchanged for a house seat, which a refund returns to its allotment", async () => {
   await open({ terms: { returnPolicy: { restMax: { seconds: 1n } } } });
-  await add("A 1-2");
-  await press(page, "Hold 2 seats");
-  await pay("₩102,000", "Paid in cash", 1);
-  await page.goto(`${house.url}/?language=en#/${performance}/box-office?order=1`);
+  await sellElsewhere([0, 1]);
+  await page.goto(`${house.url}/#/${performance}/box-office?order=1`);
   await press(page, "Exchange seats");
   await hasFocus(page.getByLabel("Add seats by name"));
   await add("B 2");
   await press(page, "Exchange 2 seats");
   await shows("Select the same number of each.");
   await page.getByLabel("Stalls A 1").uncheck();
-  await review(page, "counter-exchange");
   await press(page, "Exchange 1 seat");
   await shows("Order 1 has new seats");
   assert.deepEqual((await listOrders())[0].seatsLeft, [0, 11]);
@@ -305,9 +380,9 @@ test("a seat is exchanged for a house seat, and the order is refunded by handing
   await press(page, "Refund order");
   await shows("nobody can sell or book a seat for up to 1 second");
   await press(page, "Refund ₩102,000");
-  await shows("Hand back ₩102,000 in cash.");
   await press(page, "Money handed back");
-  await eventually("a refunded order", async () => (await listOrders())[0].state === REFUNDED);
+  await page.locator(".badge").getByText("Refunded", { exact: true }).waitFor();
+  await skipToNextPoll();
   await row("House seats 4 of 4");
 });
 
@@ -349,7 +424,6 @@ test("a customer's details do not pass unseen to the next one", async () => {
   await fill(page, { "E-mail for the tickets": "ivy@example.com", "Receipt number": "T-9" });
   await endHold();
   await shows("Ivy · ivy@example.com");
-  await review(page, "counter-kept");
   await press(page, "Another customer");
   assert.doesNotMatch(await readStorage(), /Ivy|ivy@|T-9/);
 
@@ -367,74 +441,6 @@ test("after the end of a hold, the next one says that the ticket types are gone"
   await endHold();
   await press(page, "Hold 1 seat");
   await shows("Choose them again.");
-});
-
-test("a sign-out asks about the open sales of all dates, releases their holds and leaves nothing", async () => {
-  await open({ key: cashierKey });
-  const reservedDate = performance;
-  await press(page, "Reserve by phone");
-  await nameField().fill("Kay");
-  await press(page, "Reserve seats");
-  await press(page, "Take payment: Kay");
-  const visitNewDate = async () => {
-    await createDate({ displayName: `Night ${dates}` });
-    await page.evaluate(address => location.assign(address), `#/${performance}/box-office`);
-    await page.getByRole("heading", { name: `Night ${dates - 1}` }).waitFor();
-  };
-  await visitNewDate();
-  await sellUnheard("A 1", "Lou Unheard");
-  const soldDate = performance;
-  await visitNewDate();
-  await press(page, "Sign out");
-  await page.locator("header.top").getByText("A sale · Lou Unheard").waitFor();
-  await review(page, "sign-out");
-  await press(page, "Sign out anyway");
-  await page.locator("[name=token]").waitFor();
-  assert.doesNotMatch(await readStorage(), /Lou|Kay/);
-  assert.equal((await house.api.boxOffice.listLongHolds({ parent: reservedDate })).longHolds.length, 1);
-  performance = soldDate;
-  await holdOnline([0]);
-});
-
-test("after a sign-in has ended, another person is asked before an unanswered sale is sent", async () => {
-  await open({ key: cashierKey });
-  await sellUnheard("A 1", "Max");
-  await page.evaluate(() => sessionStorage.removeItem("earlybird-token"));
-  await enterKey(page, house.firstKey);
-  await shows("This was begun by till");
-  await review(page, "counter-foreign");
-  assert.deepEqual(await listOrders(), []);
-  await press(page, "Send it in my name");
-  await shows("Order 1 is complete");
-});
-
-test("another person's unanswered sale can be discarded", async () => {
-  await open({ key: cashierKey });
-  await sellUnheard("A 1", "Max");
-  await page.evaluate(() => sessionStorage.removeItem("earlybird-token"));
-  await enterKey(page, house.firstKey);
-  await press(page, "Discard it");
-  await add("A 2");
-  await press(page, "Hold 1 seat");
-  await pay("₩51,000", "Paid in cash", 1);
-  assert.deepEqual((await listOrders()).map(({ buyerName, seats }) => [buyerName, seats]), [["", [1]]]);
-});
-
-test("a draft, a paused and a cancelled date say so, and only the paused one sells", async () => {
-  await open({ key: cashierKey });
-  await house.api.admin.pauseSale({ performance });
-  await page.reload();
-  await shows("Online sales are paused.");
-  await press(page, "Hold best available");
-  await total("₩");
-  await house.api.admin.cancelPerformance({ name: performance });
-  await page.reload();
-  await shows("This date is cancelled");
-  assert.equal(await page.locator(".counter button").count(), 0);
-  await createDate({ draft: true });
-  await page.goto(`${house.url}/?language=en#/${performance}/box-office`);
-  await shows("This date is a draft.");
-  assert.equal(await page.locator(".counter button").count(), 0);
 });
 
 test("requests whose replies are lost happen once, also after a reload", async () => {
@@ -466,10 +472,30 @@ test("requests whose replies are lost happen once, also after a reload", async (
   await press(page, "Reserve seats");
   await shows("the result is unknown");
   await restore();
-  await page.clock.setSystemTime(Date.now() + 26 * 60_000);
-  await page.reload();
+  await page.clock.setSystemTime((await page.evaluate(() => Date.now())) + 26 * 60_000);
+  await press(page, "Try again");
   await shows("too late to repeat it safely");
   await press(page, "I have checked");
+  await page.clock.setSystemTime(Date.now());
   await shows("Reservations (1)");
   assert.deepEqual((await listOrders()).map(({ channel }) => channel), [CASH, COMPLIMENTARY]);
+});
+
+test("a sign-out asks about the open sales of all dates, releases their holds and leaves nothing", async () => {
+  await open();
+  const reservedDate = performance;
+  await reserveElsewhere([0], "Kay");
+  await skipToNextPoll();
+  await press(page, "Take payment: Kay");
+  await open();
+  await sellUnheard("A 1", "Lou Unheard");
+  await follow(page, "Customers");
+  await press(page, "Sign out");
+  pageKey = undefined;
+  await page.locator("header.top").getByText("A sale · Lou Unheard").waitFor();
+  await press(page, "Sign out anyway");
+  await page.locator("[name=token]").waitFor();
+  assert.doesNotMatch(await readStorage(), /Lou|Kay/);
+  assert.equal((await house.api.boxOffice.listLongHolds({ parent: reservedDate })).longHolds.length, 1);
+  await holdOnline([0]);
 });

@@ -4,25 +4,30 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { after, afterEach, before, test } from "node:test";
-import { openPage } from "./browser.mjs";
-import { download, fill, follow, loseReplies, openAs, openEmptyNode, press, review } from "./console.mjs";
+import { after, before, test } from "node:test";
+import { MoneyOutcome } from "../api/earlybird/v1/orders_pb.js";
+import {
+  download, enterKey, fill, follow, goTo, loseReplies, openConsole, openEmptyNode, press, review,
+} from "./console.mjs";
 import { eventually, openShopHouse, PLANS } from "./house.mjs";
 import { concert, sell } from "./sales.mjs";
 
 /** Of `Order.State`. */
 const [PAID, REFUNDING] = [2, 4];
 const CASH = 1;
+/** The longest time between two polls of an order's mail, a passing state or a list of orders. */
+const POLL_MS = 5_000;
 const DAY_S = 86_400;
 const inDays = days => ({ seconds: BigInt(Math.floor(Date.now() / 1000) + days * DAY_S), nanos: 0 });
 
 /** `house` checks tokens and sends mail. `toss` has a provider that takes deposits. */
 let house;
 let toss;
+/** Tests that follow each other share a page, for as long as they need the same node and sign-in. */
+let shared;
 before(async () => {
   [house, toss] = await Promise.all([openEmptyNode(), openShopHouse()]);
 });
-afterEach(() => Promise.all(house.browser.contexts().map(context => context.close())));
 after(() => Promise.all([house?.close(), toss?.close()]));
 
 const open = ({ api }, id, title, settings) => sell(api, join(PLANS, "club.json"), id, title, settings);
@@ -38,13 +43,34 @@ async function buy(performance, buyerId, seats, paymentKey = randomUUID()) {
   return toss.api.orders.payHold({ hold: name, buyerId, amountMinor, paymentKey, requestId: randomUUID() });
 }
 
-const openToss = address => openPage(house.browser, `${toss.console}/#/${address}`);
+async function visit(url, key, address) {
+  if (shared?.url === url && shared.key === key) {
+    shared.page.faults = [];
+    if (!shared.page.url().endsWith(`#/${address}`)) await goTo(shared.page, `#/${address}`);
+  } else {
+    await shared?.page.context().close();
+    shared = { url, key, page: await openConsole({ browser: house.browser, url }, `#/${address}`) };
+    await shared.page.clock.install();
+    if (key) await enterKey(shared.page, key);
+  }
+  return shared.page;
+}
+
+const openHouse = (address, key = house.firstKey) => visit(house.url, key, address);
+const openToss = address => visit(toss.console, undefined, address);
+const skipToNextPoll = page => page.clock.fastForward(POLL_MS);
+const settleRefund = ({ name }) => house.api.orders.settleRefund({ name, refund: 1, outcome: MoneyOutcome.MOVED });
 const searchBox = page => page.getByRole("combobox", { name: "Find a customer" });
 const showsState = (page, state) => page.locator(".badge").getByText(state, { exact: true }).first().waitFor();
 const showsCustomer = (page, name) => page.getByRole("heading", { name, level: 1 }).waitFor();
 
-/** A hidden page does not poll, so it stays behind. */
-const stopPolling = page => page.evaluate(() => Object.defineProperty(document, "visibilityState", { value: "hidden" }));
+/** A hidden page does not poll. An order that it opens later stays as it was first read, until the end of the test. */
+async function stopPolling(page, context) {
+  await page.evaluate(() => {
+    Object.defineProperty(document, "visibilityState", { value: "hidden", configurable: true });
+  });
+  context.after(() => page.evaluate(() => delete document.visibilityState));
+}
 
 /** The two steps that find a caller. */
 async function find(page, text, result) {
@@ -59,13 +85,12 @@ test("a caller who forgot the date is found in two steps, with the orders of all
   await sellAtCounter(first, [2], { name: "Tamara Quill", email: "tamara@example.com" });
   await sellAtCounter(first, [3], { name: "김민준" });
   for (const name of ["박서준", "박하나"]) await house.api.contacts.updateContact({ contact: { buyerId: name, name, email: "park@example.com" } });
-  const page = await openAs(house, "#/customers");
+  const page = await openHouse("customers");
   await find(page, "mueller", /Mara Müller/);
   await showsCustomer(page, "Mara Müller");
   const references = async () => (await page.locator(".customer-order > summary").allTextContents()).map(text => /[A-Z]+-\d+/.exec(text)[0]).sort();
   assert.deepEqual(await references(), orders.map(order => order.bookingReference).sort());
   await page.getByText("Stalls, row A, seat 2").waitFor();
-  await review(page, "customer");
 
   await page.keyboard.press("/");
   await page.keyboard.type("mara");
@@ -79,7 +104,7 @@ test("a caller who forgot the date is found in two steps, with the orders of all
 
   await searchBox(page).fill("park@");
   await page.getByRole("option", { name: /박서준/ }).waitFor();
-  await find(page, "park@", /박하나/);
+  await page.getByRole("option", { name: /박하나/ }).click();
   await showsCustomer(page, "박하나");
 
   await page.keyboard.press("/");
@@ -93,20 +118,16 @@ test("a caller who forgot the date is found in two steps, with the orders of all
   await find(page, orders[1].bookingReference, /Mara Müller/);
   await page.locator(".customer-order", { hasText: "Carmen" }).getByRole("link", { name: "Open order" }).click();
   await showsCustomer(page, `Order ${orders[1].bookingReference}`);
-  await review(page, "order");
   await follow(page, "All orders of this customer");
   await showsCustomer(page, "Mara Müller");
   assert.deepEqual(page.faults, []);
-  await page.goto(page.url().replace("#", "?language=ko#"));
-  await page.getByRole("button", { name: "주문 환불" }).first().waitFor();
-  await review(page, "customer-ko");
 });
 
 test("a late answer does not replace the matches of a newer text", async () => {
   const performance = await open(house, "late", "Late");
   await sellAtCounter(performance, [0], { name: "Early Bird" });
   await sellAtCounter(performance, [1], { name: "Night Owl" });
-  const page = await openAs(house, "#/customers");
+  const page = await openHouse("customers");
   let first;
   await page.route("**/SearchContacts", route => (first = route), { times: 1 });
   await searchBox(page).fill("early");
@@ -119,93 +140,67 @@ test("a late answer does not replace the matches of a newer text", async () => {
   await showsCustomer(page, "Night Owl");
 });
 
-test("a refused address is shown with its cause, and is corrected and resent in five steps", async () => {
-  await sellAtCounter(await open(house, "typo", "Typo"), [0], { name: "Gil Noor", email: "gone@example.com" });
-  const page = await openAs(house, "#/customers");
-  await find(page, "noor", /Gil Noor/);
+test("a refused address is shown with its cause, and is corrected and resent", async () => {
+  const gil = { name: "Gil Noor", email: "gone@example.com" };
+  const { buyerId } = await sellAtCounter(await open(house, "typo", "Typo"), [0], gil);
+  const page = await openHouse(`customers/${buyerId}`);
+  await page.locator(".order-address").waitFor();
+  await skipToNextPoll(page);
   await page.getByText("Mail does not arrive").waitFor();
   await page.getByRole("listitem").filter({ hasText: /Confirmation Failed.*550/ }).waitFor();
   await press(page, "Correct the address");
   await fill(page, { "E-mail address": "no address" });
   await press(page, "Save and resend");
   await page.locator(".field", { hasText: "E-mail address" }).getByRole("alert").waitFor();
-  await review(page, "correction");
   await fill(page, { "E-mail address": "gil@example.com" });
   await press(page, "Save and resend");
   await house.inbox.take("gil@example.com", /Typo/);
   await page.locator(".order-address", { hasText: "gil@example.com" }).getByText("The mail is on its way").waitFor();
+  await skipToNextPoll(page);
   await page.getByRole("listitem").filter({ hasText: "Confirmation Sent" }).getByRole("button", { name: "Resend" }).click();
   await house.inbox.take("gil@example.com", /Typo/);
   assert.deepEqual(page.faults, []);
 });
 
-test("a seat is refunded once, and a cashier hands the money back without a forbidden call", async () => {
-  const order = await sellAtCounter(await open(house, "cash", "Cash"), [0, 1], { name: "Hal Ito", email: "hal@example.com" });
-  const page = await openAs(house, `#/${order.name}`);
-  await page.getByRole("checkbox", { name: "Stalls, row A, seat 2" }).check();
-  await press(page, "Refund seat");
-  await page.getByText("Refund ₩198,000 for Stalls, row A, seat 2?").waitFor();
-  const restore = await loseReplies(page, "RefundOrder");
-  await press(page, "Refund ₩198,000");
-  await page.getByText(/the result is unknown|Hand back/).waitFor();
-  await restore();
+async function refundAtCounter(id) {
+  const order = await sellAtCounter(await open(house, id, id), [0]);
+  await house.api.orders.refundOrder({ name: order.name, requestId: randomUUID() });
+  const page = await openHouse(order.name);
+  await page.getByText("Hand back ₩198,000").waitFor();
+  return { order, page };
+}
 
-  const { secret } = await house.api.apiKeys.createApiKey({ apiKeyId: "till", roles: ["cashier"] });
-  const till = await openAs(house, "#/customers", secret);
-  await find(till, "hal ito", /Hal Ito/);
-  await till.getByText("Hand back ₩198,000 in cash.").waitFor();
-  await review(till, "hand-back");
-  await press(till, "Money handed back");
-  await showsState(till, "Partially refunded");
-  assert.deepEqual(await till.getByRole("main").getByRole("button").allTextContents(), ["Print tickets", "Correct the address"]);
-  assert.deepEqual((await house.api.orders.getOrder({ name: order.name })).refunds.map(refund => refund.seats), [[1]]);
-  assert.deepEqual(till.faults, []);
+test("the second person to hand money back is told", async context => {
+  await stopPolling(await openHouse("customers"), context);
+  const { order, page } = await refundAtCounter("twice");
+  await settleRefund(order);
+  await press(page, "Money handed back");
+  await showsState(page, "Refunded");
+  await page.getByRole("alert").getByText("₩198,000 had already been handed back").waitFor();
 });
 
-test("the second person to hand money back is told, but not one whose reply was lost", async () => {
-  const order = await sellAtCounter(await open(house, "twice", "Twice"), [0]);
-  await house.api.orders.refundOrder({ name: order.name, requestId: randomUUID() });
-  const [first, second] = [await openAs(house, `#/${order.name}`), await openAs(house, `#/${order.name}`)];
-  await second.getByText("Hand back ₩198,000").waitFor();
-  await stopPolling(second);
-  await first.route("**/SettleRefund", route => route.fetch().then(() => route.abort()), { times: 1 });
-  await press(first, "Money handed back");
-  await showsState(first, "Refunded");
-  await press(second, "Money handed back");
-  await showsState(second, "Refunded");
-  await second.getByRole("alert").getByText("₩198,000 had already been handed back").waitFor();
-  assert.equal(await first.getByRole("alert").count(), 0);
+test("a lost reply does not make a person the second to hand money back", async () => {
+  const { page } = await refundAtCounter("lost");
+  await page.route("**/SettleRefund", route => route.fetch().then(() => route.abort()), { times: 1 });
+  await press(page, "Money handed back");
+  await showsState(page, "Refunded");
+  assert.equal(await page.getByRole("alert").count(), 0);
 });
 
-test("a refund at the counter is cancelled, and listed seats are withdrawn", async () => {
-  const order = await sellAtCounter(await open(house, "undo", "Undo"), [0]);
-  await house.api.orders.refundOrder({ name: order.name, requestId: randomUUID() });
-  const page = await openAs(house, `#/${order.name}`);
+test("a refund is followed to its end", async () => {
+  const { order, page } = await refundAtCounter("followed");
+  await settleRefund(order);
+  await skipToNextPoll(page);
+  await showsState(page, "Refunded");
+  assert.deepEqual(page.faults, []);
+});
+
+test("a refund at the counter is cancelled", async () => {
+  const { page } = await refundAtCounter("undo");
   await press(page, "Cancel refund");
   await showsState(page, "Paid");
   assert.equal(await page.getByText(/Hand back|has failed/).count(), 0);
-
-  const { name } = await buy(await open(toss, "resale", "Resale", { resalePolicy: {} }), "rex", [0]);
-  await toss.api.orders.listForResale({ name, buyerId: "rex", seats: [0], requestId: randomUUID() });
-  const listed = await openToss(name);
-  await press(listed, "Withdraw from resale");
-  await press(listed, "Return the seats to the seller");
-  await listed.getByText("Listed for resale").waitFor({ state: "detached" });
-  assert.deepEqual((await toss.api.orders.getOrder({ name })).resales, []);
-  assert.deepEqual([...page.faults, ...listed.faults], []);
-});
-
-test("a refund of a seat that was refunded meanwhile says so", async () => {
-  const { name } = await buy(await open(toss, "meanwhile", "Meanwhile"), "gus", [0, 1, 2]);
-  const page = await openToss(name);
-  for (const seat of [1, 2]) await page.getByRole("checkbox", { name: `Stalls, row A, seat ${seat}` }).check();
-  await stopPolling(page);
-  await press(page, "Refund 2 seats");
-  await page.getByText("The tickets become void.").waitFor();
-  await toss.api.orders.refundOrder({ name, seats: [0], requestId: randomUUID() });
-  await press(page, "Refund ₩396,000");
-  await page.getByRole("button", { name: "Refund seat" }).waitFor();
-  await page.getByRole("alert").getByText("refunded or exchanged in the meantime").waitFor();
+  assert.deepEqual(page.faults, []);
 });
 
 test("the mail of a gift names its recipients, and the payer's data is not offered as the recipient's", async () => {
@@ -213,7 +208,7 @@ test("the mail of a gift names its recipients, and the payer's data is not offer
   const { name, amountMinor } = await hold(house, await open(house, "gift", "Gift"), "ann", [0]);
   await house.api.orderContacts.setOrderContact({ name, visitor: { accountId: "ann", verifiedEmail: "ann@example.com" }, contact: { name: "Bob", email: "bob@example.com" } });
   const order = await house.api.orders.payHold({ hold: name, buyerId: "ann", amountMinor, paymentKey: "ctoken_sim.card.0", requestId: randomUUID() });
-  const page = await openAs(house, `#/${order.name}`);
+  const page = await openHouse(order.name);
   const rows = page.getByRole("list", { name: "Mail" }).getByRole("listitem");
   await rows.nth(1).waitFor();
   await rows.first().getByText("Copy to the payer, ann@example.com").waitFor();
@@ -221,40 +216,10 @@ test("the mail of a gift names its recipients, and the payer's data is not offer
   await find(page, "bob@example.com", /Bob/);
   await page.getByText("This order is for Bob · bob@example.com, but this page belongs to its payer, Ann.").waitFor();
   assert.equal(await page.getByRole("button", { name: /Download the data|Erase|Edit contact/ }).count(), 0);
-  await review(page, "gift");
   await follow(page, "Open the account of Ann");
   await page.getByRole("button", { name: "Download the data" }).waitFor();
   await press(page, "Erase: Ann");
   await page.locator(".asked").getByText("This record also covers the orders in the name of Bob.").waitFor();
-  assert.deepEqual(page.faults, []);
-});
-
-test("an erased customer is called so, and cannot be changed", async () => {
-  const { name } = await buy(await open(toss, "erased", "Erased"), "eve", [0]);
-  await toss.api.orders.refundOrder({ name, requestId: randomUUID() });
-  await toss.api.jobs.startJob({ kind: "buyer-erasure", arguments: { buyer: "eve" }, requestId: randomUUID() });
-  const readBuyer = async () => (await toss.api.orders.getOrder({ name }).catch(() => ({ buyerId: "eve" }))).buyerId;
-  await eventually("erasure", async () => (await readBuyer()) !== "eve");
-  for (const address of [name, `customers/${await readBuyer()}`]) {
-    const page = await openToss(address);
-    await page.getByText("The customer's data was erased.").waitFor();
-    assert.doesNotMatch(await page.getByRole("main").innerText(), /All orders of|Correct the|Edit contact|Change grade|Erase$|erased-/m);
-    assert.deepEqual(page.faults, []);
-  }
-});
-
-test("an organiser's administrator finds only that organiser's customers", async () => {
-  const { secret } = await house.api.apiKeys.createApiKey({ apiKeyId: "blue--office", roles: ["admin"], organiser: "blue" });
-  const { name: venue } = await house.api.catalog.importVenue({ venueId: "blue--club", seatingPlan: await readFile(join(PLANS, "club.json")) });
-  await sellAtCounter(await open(house, "blue--gala", "Gala", { venue }), [0], { name: "Ivy Blue", email: "ivy@example.com" });
-  await sellAtCounter(await open(house, "house-gala", "Gala"), [0], { name: "Ivy House" });
-  const page = await openAs(house, "#/customers?text=ivy", secret);
-  await page.getByRole("link", { name: /Ivy Blue/ }).waitFor();
-  assert.equal(await page.getByRole("link", { name: /Ivy/ }).count(), 1);
-  await follow(page, /Ivy Blue/);
-  await page.getByText("Confirmation").waitFor();
-  await download(page, "Download the data");
-  assert.equal(await page.getByRole("button", { name: /Erase|grade/ }).count(), 0);
   assert.deepEqual(page.faults, []);
 });
 
@@ -264,7 +229,7 @@ test("a contact and a grade are changed, and the date of birth stays", async () 
     yield { members: [{ memberId, grade: "silver", birthDate: "1990-02-03", contact: { name: "Jo Park", email: "jo@example.com", language: "ko" } }] };
   };
   for await (const { written } of house.api.members.importMembers(members())) assert.equal(written, 1n);
-  const page = await openAs(house, "#/customers");
+  const page = await openHouse("customers");
   await find(page, "jo park", /Jo Park/);
   await page.getByText("Grade: silver").waitFor();
   await press(page, "Change grade");
@@ -294,12 +259,11 @@ test("a request for erasure is carried out or dismissed, and a ticket in the way
     await house.api.contacts.requestErasure({ buyerId: name.toLowerCase() });
   }
   await sellAtCounter(await open(house, "soon", "Coming Soon"), [0], undefined, "kai");
-  const page = await openAs(house, "#/customers");
+  const page = await openHouse("customers");
   await press(page, "Erase: Kai");
   await press(page, "Erase for good");
   await page.getByRole("alert").getByText(/has a ticket.* for Coming Soon, /).waitFor();
   await press(page, "Dismiss: Lea");
-  await review(page, "erasure-requests");
   await press(page, "Dismiss");
   await page.getByRole("link", { name: /Lea/ }).waitFor({ state: "detached" });
   await follow(page, /Max/);
@@ -310,6 +274,124 @@ test("a request for erasure is carried out or dismissed, and a ticket in the way
   await assert.rejects(house.api.contacts.getContact({ buyerId: "max" }), { reason: "CONTACT_NOT_FOUND" });
   assert.equal((await house.api.contacts.getContact({ buyerId: "lea" })).name, "Lea");
   assert.deepEqual(page.faults, []);
+});
+
+test("orders of a performance are listed newest first, in pages, and can be opened", async () => {
+  const performance = await open(house, "order-list", "Order list");
+  const page = await openHouse(`${performance}/box-office`);
+  await page.locator("summary", { hasText: "Orders" }).click();
+  await page.getByText("No orders yet.").waitFor();
+  const names = Array.from({ length: 21 }, (_, seat) => `Fan ${seat}`);
+  for (const [seat, name] of names.entries()) await sellAtCounter(performance, [seat], { name });
+  await skipToNextPoll(page);
+  const list = page.locator(".order-list");
+  const listed = list.getByRole("listitem").getByRole("button");
+  await list.getByRole("button", { name: "Show older orders" }).waitFor();
+  assert.deepEqual(await listed.allTextContents(), names.slice(1).toReversed());
+  await press(list, "Show older orders");
+  await listed.nth(20).waitFor();
+  assert.deepEqual(await listed.allTextContents(), names.toReversed());
+
+  await list.getByLabel("Channel").selectOption("Online");
+  await list.getByText("No matching orders.").waitFor();
+  await list.getByLabel("Channel").selectOption("Cash");
+  await list.getByRole("textbox").fill("fan 20");
+  await eventually("one match", async () => (await listed.count()) === 1);
+  await press(list, "Fan 20");
+  await page.locator(".order-panel", { hasText: "Fan 20" }).getByRole("button", { name: "Refund order" }).waitFor();
+  assert.deepEqual(page.faults, []);
+});
+
+test("a declined payment is listed after the paid one of its hold, and cannot be corrected", async () => {
+  const { name, amountMinor } = await hold(house, await open(house, "second-try", "Second try"), "ike", [0]);
+  await house.api.orderContacts.setOrderContact({ name, visitor: { guestId: "ike" }, contact: { name: "Ike Dunn", email: "ike@example.com" } });
+  const pay = card => house.api.orders.payHold({ hold: name, buyerId: "ike", amountMinor, paymentKey: `ctoken_sim.${card}.${randomUUID()}`, requestId: randomUUID() });
+  await pay("expired_card").catch(() => {});
+  await pay("card");
+  await eventually("listed orders", async () => (await house.api.orders.listOrders({ parent: "performances/-", buyerId: "ike" })).orders.length === 2);
+  const page = await openHouse("customers");
+  await find(page, "dunn", /Ike Dunn/);
+  await showsState(page, "Declined");
+  assert.deepEqual(await page.locator(".customer-order > summary .badge").allTextContents(), ["Paid", "Declined"]);
+  const declined = page.locator(".customer-order").last();
+  await declined.locator("summary").click();
+  await declined.locator(".order-address").waitFor();
+  assert.equal(await declined.getByRole("button", { name: "Correct the address" }).count(), 0);
+});
+
+test("a seat is refunded once, and a cashier hands the money back without a forbidden call", async () => {
+  const order = await sellAtCounter(await open(house, "cash", "Cash"), [0, 1], { name: "Hal Ito", email: "hal@example.com" });
+  const page = await openHouse(order.name);
+  await page.getByRole("checkbox", { name: "Stalls, row A, seat 2" }).check();
+  await press(page, "Refund seat");
+  await page.getByText("Refund ₩198,000 for Stalls, row A, seat 2?").waitFor();
+  const restore = await loseReplies(page, "RefundOrder");
+  await press(page, "Refund ₩198,000");
+  await page.getByText(/the result is unknown|Hand back/).first().waitFor();
+  await restore();
+
+  const { secret } = await house.api.apiKeys.createApiKey({ apiKeyId: "till", roles: ["cashier"] });
+  const till = await openHouse("customers", secret);
+  await find(till, "hal ito", /Hal Ito/);
+  await till.getByText("Hand back ₩198,000 in cash.").waitFor();
+  await press(till, "Money handed back");
+  await showsState(till, "Partially refunded");
+  assert.deepEqual(await till.getByRole("main").getByRole("button").allTextContents(), ["Print tickets", "Correct the address"]);
+  assert.deepEqual((await house.api.orders.getOrder({ name: order.name })).refunds.map(refund => refund.seats), [[1]]);
+  assert.deepEqual(till.faults, []);
+});
+
+test("an organiser's administrator finds only that organiser's customers", async () => {
+  const { secret } = await house.api.apiKeys.createApiKey({ apiKeyId: "blue--office", roles: ["admin"], organiser: "blue" });
+  const { name: venue } = await house.api.catalog.importVenue({ venueId: "blue--club", seatingPlan: await readFile(join(PLANS, "club.json")) });
+  await sellAtCounter(await open(house, "blue--gala", "Gala", { venue }), [0], { name: "Ivy Blue", email: "ivy@example.com" });
+  await sellAtCounter(await open(house, "house-gala", "Gala"), [0], { name: "Ivy House" });
+  const page = await openHouse("customers?text=ivy", secret);
+  await page.getByRole("link", { name: /Ivy Blue/ }).waitFor();
+  assert.equal(await page.getByRole("link", { name: /Ivy/ }).count(), 1);
+  await follow(page, /Ivy Blue/);
+  await page.getByText("Confirmation").waitFor();
+  await download(page, "Download the data");
+  assert.equal(await page.getByRole("button", { name: /Erase|grade/ }).count(), 0);
+  assert.deepEqual(page.faults, []);
+});
+
+test("listed seats are withdrawn from resale", async () => {
+  const { name } = await buy(await open(toss, "resale", "Resale", { resalePolicy: {} }), "rex", [0]);
+  await toss.api.orders.listForResale({ name, buyerId: "rex", seats: [0], requestId: randomUUID() });
+  const listed = await openToss(name);
+  await press(listed, "Withdraw from resale");
+  await press(listed, "Return the seats to the seller");
+  await listed.getByText("Listed for resale").waitFor({ state: "detached" });
+  assert.deepEqual((await toss.api.orders.getOrder({ name })).resales, []);
+  assert.deepEqual(listed.faults, []);
+});
+
+test("a refund of a seat that was refunded meanwhile says so", async context => {
+  const { name } = await buy(await open(toss, "meanwhile", "Meanwhile"), "gus", [0, 1, 2]);
+  await stopPolling(await openToss("customers"), context);
+  const page = await openToss(name);
+  for (const seat of [1, 2]) await page.getByRole("checkbox", { name: `Stalls, row A, seat ${seat}` }).check();
+  await press(page, "Refund 2 seats");
+  await page.getByText("The tickets become void.").waitFor();
+  await toss.api.orders.refundOrder({ name, seats: [0], requestId: randomUUID() });
+  await press(page, "Refund ₩396,000");
+  await page.getByRole("button", { name: "Refund seat" }).waitFor();
+  await page.getByRole("alert").getByText("refunded or exchanged in the meantime").waitFor();
+});
+
+test("an erased customer is called so, and cannot be changed", async () => {
+  const { name } = await buy(await open(toss, "erased", "Erased"), "eve", [0]);
+  await toss.api.orders.refundOrder({ name, requestId: randomUUID() });
+  await toss.api.jobs.startJob({ kind: "buyer-erasure", arguments: { buyer: "eve" }, requestId: randomUUID() });
+  const readBuyer = async () => (await toss.api.orders.getOrder({ name }).catch(() => ({ buyerId: "eve" }))).buyerId;
+  await eventually("erasure", async () => (await readBuyer()) !== "eve");
+  for (const address of [name, `customers/${await readBuyer()}`]) {
+    const page = await openToss(address);
+    await page.getByText("The customer's data was erased.").waitFor();
+    assert.doesNotMatch(await page.getByRole("main").innerText(), /All orders of|Correct the|Edit contact|Change grade|Erase$|erased-/m);
+    assert.deepEqual(page.faults, []);
+  }
 });
 
 test("buyers are found by any name, also if they have bought nothing", async () => {
@@ -331,35 +413,8 @@ test("buyers are found by any name, also if they have bought nothing", async () 
     await follow(page, new RegExp(result));
     await page.getByText(found).waitFor();
   }
-  await review(page, "claims");
   await search("nobody");
   await page.getByRole("main").getByText("No matching customer or order.").waitFor();
-  assert.deepEqual(page.faults, []);
-});
-
-test("orders of a performance are listed newest first, in pages, and can be opened", async () => {
-  const performance = await open(house, "order-list", "Order list");
-  const page = await openAs(house, `#/${performance}/box-office`);
-  await page.locator("summary", { hasText: "Orders" }).click();
-  await page.getByText("No orders yet.").waitFor();
-  const names = Array.from({ length: 21 }, (_, seat) => `Fan ${seat}`);
-  for (const [seat, name] of names.entries()) await sellAtCounter(performance, [seat], { name });
-  const list = page.locator(".order-list");
-  const listed = list.getByRole("listitem").getByRole("button");
-  await list.getByRole("button", { name: "Show older orders" }).waitFor();
-  assert.deepEqual(await listed.allTextContents(), names.slice(1).toReversed());
-  await press(list, "Show older orders");
-  await listed.nth(20).waitFor();
-  assert.deepEqual(await listed.allTextContents(), names.toReversed());
-
-  await list.getByLabel("Channel").selectOption("Online");
-  await list.getByText("No matching orders.").waitFor();
-  await list.getByLabel("Channel").selectOption("Cash");
-  await list.getByRole("textbox").fill("fan 20");
-  await eventually("one match", async () => (await listed.count()) === 1);
-  await press(list, "Fan 20");
-  await page.locator(".order-panel", { hasText: "Fan 20" }).getByRole("button", { name: "Refund order" }).waitFor();
-  await review(page, "order-list");
   assert.deepEqual(page.faults, []);
 });
 
@@ -376,42 +431,12 @@ test("support finds a buyer without accents, and cancels an order that awaits a 
   assert.deepEqual(page.faults, []);
 });
 
-test("a declined payment is listed after the paid one of its hold, and cannot be corrected", async () => {
-  const { name, amountMinor } = await hold(house, await open(house, "second-try", "Second try"), "ike", [0]);
-  await house.api.orderContacts.setOrderContact({ name, visitor: { guestId: "ike" }, contact: { name: "Ike Dunn", email: "ike@example.com" } });
-  const pay = card => house.api.orders.payHold({ hold: name, buyerId: "ike", amountMinor, paymentKey: `ctoken_sim.${card}.${randomUUID()}`, requestId: randomUUID() });
-  await pay("expired_card").catch(() => {});
-  await pay("card");
-  await eventually("listed orders", async () => (await house.api.orders.listOrders({ parent: "performances/-", buyerId: "ike" })).orders.length === 2);
-  const page = await openAs(house, "#/customers");
-  await find(page, "dunn", /Ike Dunn/);
-  await showsState(page, "Declined");
-  assert.deepEqual(await page.locator(".customer-order > summary .badge").allTextContents(), ["Paid", "Declined"]);
-  const declined = page.locator(".customer-order").last();
-  await declined.locator("summary").click();
-  await declined.locator(".order-address").waitFor();
-  assert.equal(await declined.getByRole("button", { name: "Correct the address" }).count(), 0);
-});
-
-test("a refund is followed to its end", async () => {
-  // The provider makes the refund, and its answer is lost: the node asks again some seconds later.
-  const order = await buy(await open(toss, "refund", "Refund"), "dora", [0], `sim.cancel-silent-done.${randomUUID()}`);
-  const page = await openToss("customers");
-  await searchBox(page).waitFor();
-  const refund = toss.api.orders.refundOrder({ name: order.name, requestId: randomUUID() });
-  await eventually("refund", async () => (await toss.api.orders.getOrder({ name: order.name })).state === REFUNDING);
-  await page.goto(`${toss.console}/#/${order.name}`);
-  await showsState(page, "Refund pending");
-  await page.getByRole("button", { name: "Stop waiting for the refund" }).waitFor();
-  await showsState(page, "Refunded");
-  await refund;
-  assert.deepEqual(page.faults, []);
-});
-
 test("a refund that the provider never makes is ended, and the seat stays sold", async () => {
   const order = await buy(await open(toss, "stuck", "Stuck"), "gus", [0], `sim.cancel-COMMON_ERROR-always.${randomUUID()}`);
   const refusal = assert.rejects(toss.api.orders.refundOrder({ name: order.name, requestId: randomUUID() }));
+  await eventually("refund", async () => (await toss.api.orders.getOrder({ name: order.name })).state === REFUNDING);
   const page = await openToss(order.name);
+  await showsState(page, "Refund pending");
   await press(page, "Stop waiting for the refund");
   await page.getByText("the refund counts as failed").waitFor();
   await press(page, "Stop waiting for the refund");
@@ -448,7 +473,6 @@ test("whoever gives a deposit back says to which account", async () => {
   const page = await openToss((await buyByDeposit("deposit", "emil")).name);
   await press(page, "Refund order");
   await fill(page, { "Bank code": "20", "Account number": "123-4567-8901", "Account holder": "Emil" });
-  await review(page, "refund-account");
   await press(page, /^Refund ₩/);
   await showsState(page, "Refunded");
   assert.deepEqual(page.faults, []);

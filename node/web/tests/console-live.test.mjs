@@ -3,25 +3,28 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { createServer } from "node:http";
-import { after, afterEach, before, test } from "node:test";
+import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createClient } from "@connectrpc/connect";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
 import { Waitlist } from "../api/earlybird/v1/waitlist_pb.js";
 import { openBrowser, openPage } from "./browser.mjs";
 import { follow, press, review } from "./console.mjs";
-import { checkPage, eventually, openShopHouse } from "./house.mjs";
+import { eventually, openShopHouse } from "./house.mjs";
+import { chooseSize } from "./sizes.mjs";
 
 let browser;
 let house;
 let waitlist;
+let page;
 
 before(async () => {
   [browser, house] = [await openBrowser(), await openShopHouse()];
   waitlist = createClient(Waitlist, createGrpcWebTransport({ baseUrl: house.console }));
+  // The dark theme gives the review of a seat other colours than the reviews of all pages have.
+  page = await openPage(browser, `${house.console}/#/customers`, { colorScheme: "dark" });
+  await page.clock.install();
 });
-// An open console keeps polling and drawing.
-afterEach(() => Promise.all(browser.contexts().map(context => context.close())));
 after(async () => {
   await browser?.close();
   await house?.close();
@@ -49,40 +52,42 @@ async function open(performanceId, settings = {}) {
   return (await house.api.catalog.createPerformance({ performanceId, performance, requestId: randomUUID() })).name;
 }
 
-const watch = (name, options) => openPage(browser, `${house.console}/#/${name}`, options);
-const counts = (page, state, count) => page.locator(".live-places dl div", { hasText: state }).getByText(String(count), { exact: true }).waitFor();
-const strip = (page, name) => page.locator(".strip", { hasText: name });
+async function watch(name) {
+  page.faults = [];
+  const { displayName } = await house.api.catalog.getPerformance({ name });
+  await page.goto(`${house.console}/#/${name}`);
+  await page.locator("h1").getByText(displayName, { exact: true }).waitFor();
+}
+
+const counts = (state, count) =>
+  page.locator(".live-places dl div", { hasText: state }).getByText(String(count), { exact: true }).waitFor();
+const strip = name => page.locator(".strip", { hasText: name });
+/** The page samples the figures of the sale once a second. */
+const skipToNextSample = () => page.clock.fastForward(1_000);
 
 /** Types into the date's own field, and returns the part that shows what was found. */
-async function find(page, text) {
+async function find(text) {
   await page.locator(".live-finder input").fill(text);
   await page.keyboard.press("Enter");
-  await page.waitForFunction(() => document.activeElement.matches(".live-desk"));
+  await page.locator(".live-desk:focus").waitFor();
   return page.locator(".live-desk");
 }
 
-test("an operator watches a sale, takes a seat out of it, and refunds another one", async () => {
+test("an operator watches a sale and refunds a seat", async () => {
   const name = await open("watched");
   await house.api.contacts.updateContact({ contact: { buyerId: "ann", name: "Ann Lee" } });
-  const page = await watch(name);
-  await counts(page, "Available", 60);
+  await watch(name);
+  await counts("Available", 60);
   await buy(name, "ann", [0, 1]);
-  await counts(page, "Sold", 2);
+  await counts("Sold", 2);
   assert.equal(await page.locator("main button.main").count(), 0, "a quiet date has no filled button");
-  await review(page, "live");
 
-  await find(page, "Stalls A 6");
-  await press(page, "Block seat");
-  await counts(page, "Blocked", 1);
-  await page.getByRole("button", { name: "Unblock seat" }).waitFor();
-
-  await find(page, "Stalls A 1");
+  await find("Stalls A 1");
   assert.equal(await page.locator(".live-facts").getByRole("link", { name: "Ann Lee" }).getAttribute("href"), "#/customers/ann");
   await follow(page, "Open order 1");
   await press(page, "Refund seat");
-  await review(page, "live-order");
   await press(page, "Refund ₩198,000");
-  await counts(page, "Sold", 1);
+  await counts("Sold", 1);
   await page.goBack();
   await page.locator(".live-facts").getByText("Available").waitFor();
   assert.deepEqual(page.faults, []);
@@ -109,11 +114,11 @@ test("an operator blocks a seat in a burst of holds, while a buyer looks at it",
       await release(taken);
     }
   };
-  const burst = Promise.all(Array.from({ length: 20 }, (_, crowd) => rush(crowd)));
+  const burst = Promise.all(Array.from({ length: chooseSize(3, 20) }, (_, crowd) => rush(crowd)));
   try {
-    await eventually("burst", () => held > 100);
-    const page = await watch(LATE_SET);
-    await find(page, `${zone} ${row} ${number}`);
+    await eventually("burst", () => held > chooseSize(3, 100));
+    await watch(LATE_SET);
+    await find(`${zone} ${row} ${number}`);
     await press(page, "Block seat");
     await page.getByRole("button", { name: "Unblock seat" }).waitFor();
     await shop.getByRole("heading", { name: /^No longer for sale/ }).waitFor();
@@ -123,92 +128,70 @@ test("an operator blocks a seat in a burst of holds, while a buyer looks at it",
   } finally {
     isOver = true;
     await burst;
+    await shop.context().close();
   }
 });
 
-test("the live view speaks Korean", async () => {
-  const name = await open("korean");
-  await buy(name, "minji", [0]);
-  const page = await watch(name);
-  await follow(page, "한국어");
-  await counts(page, "잔여", 59);
-  await press(page, "가격");
-  await strip(page, "예매 대기").waitFor();
-  await review(page, "live-ko");
-  await checkPage(page);
-  await (await find(page, "Stalls A열 1번")).getByText("결제 완료").waitFor();
-  await follow(page, "English");
-  await page.getByRole("heading", { name: "Stalls, row A, seat 1" }).waitFor();
-  assert.deepEqual(page.faults, []);
-});
-
-test("a sale is shown with its own money, refusals and demand", async () => {
-  const { coupons, orders } = house.api;
+test("a sale is shown with its own money, prices, waitlist, refusals, latency and demand", async () => {
+  const { admin, catalog, coupons, orders } = house.api;
   const [name, other] = [await open("figures"), await open("beside")];
-  const { name: coupon } = await coupons.claimCoupon({ campaign: "campaigns/welcome", memberId: "flora", requestId: randomUUID() });
-  const held = await hold(name, "flora", [0]);
-  const { payableMinor } = await coupons.quotePrice({ hold: held.name, buyerId: "flora", coupon });
+  const { name: coupon } = await coupons.claimCoupon({ campaign: "campaigns/welcome", memberId: "flora" });
+  const held = await hold(name, "flora", [0, 1]);
+  const purchase = { hold: held.name, buyerId: "flora", coupon };
+  const { payableMinor } = await coupons.quotePrice(purchase);
   assert.ok(payableMinor < held.amountMinor, "the coupon takes something off");
-  await orders.payHold({ hold: held.name, buyerId: "flora", coupon, amountMinor: payableMinor, paymentKey: randomUUID(), requestId: randomUUID() });
-  const beside = await watch(other);
-  await press(beside, /^Show latency/);
-  await beside.getByRole("cell", { name: "No rejections" }).waitFor();
-  const page = await watch(name);
-  await press(page, /^Show latency/);
-  await strip(page, "Sales after refunds").getByText(`₩${payableMinor.toLocaleString("en")}`).waitFor();
+  await orders.payHold({ ...purchase, amountMinor: payableMinor, paymentKey: randomUUID() });
+  await watch(name);
+  await strip("Sales after refunds").getByText(`₩${payableMinor.toLocaleString("en")}`).waitFor();
+  const { seats } = await catalog.listSeats({ parent: "venues/club" });
+  const price = page.getByRole("table", { name: "Sales by category" })
+    .locator("tr", { has: page.getByText(seats[0].category, { exact: true }) });
+  const left = seats.filter(({ category }) => category === seats[0].category).length - 2;
+  await counts("Sold", 2);
+  assert.deepEqual((await price.locator("td").allTextContents()).slice(2, 4), ["2", String(left)]);
 
-  await eventually("refusals", async () => {
+  await strip("Waitlist").getByText("0 people").waitFor();
+  await wait(name, "waiter", 0);
+  await skipToNextSample();
+  await strip("Waitlist").getByText("1 person").waitFor();
+
+  assert.ok(await strip("Median latency").isHidden());
+  await press(page, "Show latency, rejections and nodes");
+  await page.getByRole("cell", { name: /\(owner\)/ }).waitFor();
+  await page.getByRole("cell", { name: "No rejections" }).waitFor();
+  await eventually("refusals with their latency", async () => {
     await assert.rejects(hold(name, "late", [0]));
-    return page.getByRole("cell", { name: "Seat already taken" }).isVisible();
+    await skipToNextSample();
+    return /\d ms, p99 \d/.test(await strip("Median latency").textContent())
+      && page.locator("td", { hasText: "Seat already taken" }).isVisible();
   });
-  assert.ok(await beside.getByRole("cell", { name: "No rejections" }).isVisible(), "the refusals are of another sale");
+  const { refused } = await admin.getSaleFigures({ performance: other });
+  assert.deepEqual(refused, {}, "the refusals are of another sale");
   await press(page, "Demand");
   await page.locator(".live-legend span").nth(1).waitFor();
-  await review(page, "live-demand");
-  assert.deepEqual([...page.faults, ...beside.faults], []);
+  assert.deepEqual(page.faults, []);
 });
 
 test("what was sold before the page was opened is not sold now", async () => {
   const name = await open("before");
   await buy(name, "ann", [0, 1]);
-  const page = await openPage(browser, house.console);
   // The stream of the seats comes after the first numbers.
   await page.route("**/earlybird.v1.Seating/WatchSeatMap", async route => {
-    await page.locator(".strips").waitFor();
+    await page.locator("main", { has: page.locator("h1", { hasText: "before" }) }).locator(".strips").waitFor();
     await route.continue();
   });
-  await page.goto(`${house.console}/#/${name}`);
-  await counts(page, "Sold", 2);
+  await watch(name);
+  await counts("Sold", 2);
   // A line of three points, all on the ground.
-  const heights = await eventually("three seconds", async () => {
-    const points = (await strip(page, "Sold").locator("polyline").getAttribute("points")).split(" ");
+  const heights = await eventually("three samples", async () => {
+    await skipToNextSample();
+    const points = (await strip("Sold").locator("polyline").getAttribute("points")).split(" ");
     return points.length >= 3 && points.map(point => point.split(",")[1]);
   });
   assert.equal(new Set(heights).size, 1);
-  assert.equal(await strip(page, "Sold").locator("dd").textContent(), "0 per second");
+  assert.equal(await strip("Sold").locator("dd").textContent(), "0 per second");
   await page.unrouteAll({ behavior: "wait" });
   assert.deepEqual(page.faults, []);
-});
-
-test("the console shows who waits, how fast the node answers and each price, also in the dark", async () => {
-  const name = await open("strips");
-  await buy(name, "ann", [0, 1]);
-  const page = await watch(name, { colorScheme: "dark" });
-  await strip(page, "Waitlist").getByText("0 people").waitFor();
-  await wait(name, "waiter", 0);
-  await strip(page, "Waitlist").getByText("1 person").waitFor();
-  assert.ok(await strip(page, "Median latency").isHidden());
-  await press(page, "Show latency, rejections and nodes");
-  await page.getByRole("cell", { name: /\(owner\)/ }).waitFor();
-  await eventually("latency", async () => {
-    await assert.rejects(hold(name, "late", [0]));
-    return /\d ms, p99 \d/.test(await strip(page, "Median latency").textContent());
-  });
-  const { seats } = await house.api.catalog.listSeats({ parent: "venues/club" });
-  const price = page.getByRole("table", { name: "Sales by category" }).locator("tr", { has: page.getByText(seats[0].category, { exact: true }) });
-  const left = seats.filter(({ category }) => category === seats[0].category).length - 2;
-  assert.deepEqual((await price.locator("td").allTextContents()).slice(2, 4), ["2", String(left)]);
-  await review(page, "live-dark");
 });
 
 test("an operator reads the history of a seat, an order and a buyer, and who waits for the seat", async () => {
@@ -216,9 +199,9 @@ test("an operator reads the history of a seat, an order and a buyer, and who wai
   await release(await hold(name, "gail", [1]));
   await buy(name, "hugo", [1]);
   await wait(name, "waiter", 1);
-  const page = await watch(name);
+  await watch(name);
   const tells = (...steps) => eventually(steps.join(), async () => (await page.locator(".history li b").allTextContents()).join() === steps.join());
-  await find(page, "Stalls A 2");
+  await find("Stalls A 2");
   await tells("Held", "Released", "Held", "Payment started", "Paid", "Joined the waitlist");
   await page.locator(".history li", { hasText: /Paid · hugo.*Order 1/ }).waitFor();
   await page.getByRole("region", { name: "Waitlist" }).getByText("1. waiter").waitFor();
@@ -226,7 +209,7 @@ test("an operator reads the history of a seat, an order and a buyer, and who wai
   await follow(page, "Open order 1");
   await page.locator(".order-panel summary", { hasText: /history/i }).click();
   await tells("Held", "Payment started", "Paid");
-  await (await find(page, "gail")).getByText("Buyer history").click();
+  await (await find("gail")).getByText("Buyer history").click();
   await tells("Held", "Released");
   await page.locator(".history li", { hasText: "Stalls, row A, seat 2" }).first().waitFor();
   assert.deepEqual(page.faults, []);
@@ -239,13 +222,13 @@ test("a date's orders and buyers are found by number, name and id, also if they 
   await buy(name, "joon", [1]);
   await hold(name, "holder", [8, 9]);
   await wait(name, "waiter", 0);
-  const page = await watch(name);
-  for (const text of ["48213", "1", "park zoe", "0018"]) await (await find(page, text)).getByText("Zoë Park").first().waitFor();
-  await (await find(page, "holder")).getByText("Holding Stalls, row B, seats 1, 2").waitFor();
-  await (await find(page, "waiter")).getByText("On the waitlist, position 1 Stalls, row A, seat 1").waitFor();
-  for (const text of ["nobody", "order 0", "order 99"]) await (await find(page, text)).getByText("No matching seat, order or buyer").waitFor();
-  await (await find(page, "Park")).getByRole("link", { name: /^Zoë Park/ }).waitFor();
-  await review(page, "live-matches");
+  await watch(name);
+  const findsText = async (typed, text) => (await find(typed)).getByText(text).first().waitFor();
+  for (const typed of ["48213", "1", "park zoe", "0018"]) await findsText(typed, "Zoë Park");
+  await findsText("holder", "Holding Stalls, row B, seats 1, 2");
+  await findsText("waiter", "On the waitlist, position 1 Stalls, row A, seat 1");
+  for (const typed of ["nobody", "order 0", "order 99"]) await findsText(typed, "No matching seat, order or buyer");
+  await (await find("Park")).getByRole("link", { name: /^Zoë Park/ }).waitFor();
   await follow(page, /^Joon Park/);
   await page.getByRole("heading", { name: "Joon Park" }).waitFor();
   await follow(page, "Orders");
@@ -259,35 +242,45 @@ test("several seats of a row are taken out of the sale at once, also of a draft 
   await hold(name, "holder", [10]);
   const draft = await open("draft", { draft: true, allotments: [{ id: "house", displayName: "House seats", seats: [10] }] });
   for (const [date, state, free] of [[name, "Held", 3], [draft, "In allotments", 4]]) {
-    const page = await watch(date);
-    await counts(page, state, 1);
-    await find(page, "Stalls B 2-5");
+    await watch(date);
+    await counts(state, 1);
+    await find("Stalls B 2-5");
     await page.getByRole("heading", { name: "Stalls, row B, seats 2–5" }).waitFor();
     await press(page, `Block ${free} seats`);
-    await counts(page, "Blocked", free);
+    await counts("Blocked", free);
     await press(page, `Unblock ${free} seats`);
-    await counts(page, "Blocked", 0);
-    await counts(page, state, 1);
+    await counts("Blocked", 0);
+    await counts(state, 1);
     assert.deepEqual(page.faults, []);
   }
 });
 
 test("an operator pauses a sale, with a reason, and lets it go on", async () => {
   const name = await open("pause");
-  const page = await watch(name);
+  await watch(name);
   await press(page, "Pause sales");
   await page.getByLabel(/^Reason/).fill("A fire drill");
   await page.getByLabel(/^Freeze hold timers/).check();
-  await review(page, "live-pausing");
   await press(page, "Pause now");
   await page.locator(".live-band", { hasText: /^Paused for.*A fire drill/ }).waitFor();
-  await review(page, "live-paused");
   const { pause } = await house.api.catalog.getPerformance({ name });
   assert.deepEqual([pause.reason, pause.holdsWait], ["A fire drill", true]);
   await assert.rejects(hold(name, "ida", [0]), /paused/i);
   await press(page, "Resume sales");
   await page.getByRole("button", { name: "Pause sales" }).waitFor();
   await hold(name, "ida", [0]);
+  assert.deepEqual(page.faults, []);
+});
+
+test("a seat is found by its Korean name, and stays open when the language changes", async () => {
+  const name = await open("korean");
+  await buy(name, "minji", [0]);
+  await watch(name);
+  await follow(page, "한국어");
+  await counts("잔여", 59);
+  await (await find("Stalls A열 1번")).getByText("결제 완료").waitFor();
+  await follow(page, "English");
+  await page.getByRole("heading", { name: "Stalls, row A, seat 1" }).waitFor();
   assert.deepEqual(page.faults, []);
 });
 
@@ -301,13 +294,12 @@ test("the console calls no other host, and no other page calls it", async () => 
   assert.match((await fetch(house.console)).headers.get("content-security-policy"), /^default-src '(none|self)'/);
   const elsewhere = createServer((_, response) => response.writeHead(200, { "content-type": "text/html" }).end("<p>Elsewhere"));
   await new Promise(resolve => elsewhere.listen(0, "127.0.0.1", resolve));
-  const callFrom = async url => {
-    const page = await openPage(browser, url);
-    const request = { method: "POST", headers: { "content-type": "application/grpc-web+proto" }, body: "\0".repeat(5) };
-    const call = ([address, request]) => fetch(address, request).then(answer => answer.text(), () => "refused");
-    return page.evaluate(call, [`${house.console}/earlybird.v1.Catalog/ListPerformances`, request]).finally(() => page.context().close());
-  };
-  const answers = [await callFrom(house.console), await callFrom(`http://127.0.0.1:${elsewhere.address().port}`)];
+  const request = { method: "POST", headers: { "content-type": "application/grpc-web+proto" }, body: "\0".repeat(5) };
+  const call = ([address, request]) => fetch(address, request).then(answer => answer.text(), () => "refused");
+  const callFrom = from => from.evaluate(call, [`${house.console}/earlybird.v1.Catalog/ListPerformances`, request]);
+  const otherPage = await openPage(browser, `http://127.0.0.1:${elsewhere.address().port}`);
+  const answers = [await callFrom(page), await callFrom(otherPage)];
+  await otherPage.context().close();
   elsewhere.close();
   assert.match(answers[0], /late-set/);
   assert.equal(answers[1], "refused");

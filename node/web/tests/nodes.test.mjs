@@ -3,24 +3,24 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
+import { after, afterEach, before, test } from "node:test";
 import { Earlybird } from "@earlybird/sdk";
-import { openBrowser, openPage } from "./browser.mjs";
+import { openPage } from "./browser.mjs";
 import { openCluster, skip } from "./cluster.mjs";
 import { fill, follow, holdStreamOpen, openAs, openEmptyNode, press, review } from "./console.mjs";
-import { eventually, PLANS } from "./house.mjs";
+import { PLANS } from "./house.mjs";
 import { concert, sell } from "./sales.mjs";
+import { chooseSize } from "./sizes.mjs";
 
-let browser;
+let house;
 let cluster;
 
 before(async () => {
-  if (skip) return;
-  browser = await openBrowser();
-  cluster = await openCluster();
+  house = await openEmptyNode();
 });
+afterEach(() => Promise.all(house.browser.contexts().map(context => context.close())));
 after(async () => {
-  await browser?.close();
+  await house?.close();
   await cluster?.close();
 });
 
@@ -34,9 +34,18 @@ async function buyAndReturn(round) {
   await orders.refundOrder({ name });
 }
 
-test("an operator sees who sells what and who did what, and an organiser sees neither", async t => {
-  const house = await openEmptyNode();
-  t.after(() => house.close());
+let rounds = 0;
+
+/** Presses a button that moves buckets, and sells through both nodes meanwhile. */
+async function sellDuring(button) {
+  await button.waitFor();
+  const sellAll = async () => {
+    for (let sale = 0; sale < chooseSize(1, 20); sale++) await buyAndReturn(rounds++);
+  };
+  await Promise.all([button.click(), sellAll()]);
+}
+
+test("an operator sees who sells what and who did what, and an organiser sees neither", async () => {
   const name = await sell(house.api, join(PLANS, "club.json"), "late-set", "Late set at the club", concert);
   const email = "kim@example.com";
   await house.api.staff.inviteStaff({ email, displayName: "Kim Park", role: "admin" });
@@ -52,7 +61,7 @@ test("an operator sees who sells what and who did what, and an organiser sees ne
   await page.getByRole("row", { name: /Kim Park Cancel performance Late set at the club.*Succeeded/ }).waitFor();
   await page.getByRole("row", { name: /Key first Create performance/ }).waitFor();
   await page.getByRole("listitem").filter({ hasText: /Refund orders for Late set at the club.*Completed/ }).waitFor();
-  await review(page, "activity");
+  await page.context().close();
 
   const { secret } = await house.api.apiKeys.createApiKey({ apiKeyId: "admin", roles: ["admin"], organiser: "blue" });
   const blue = await openAs(house, "#/waitingRooms", secret);
@@ -67,23 +76,18 @@ test("an operator sees who sells what and who did what, and an organiser sees ne
   assert.deepEqual([...page.faults, ...blue.faults], []);
 });
 
-test("an operator moves a performance, empties a node and shares the work out anew, while tickets are sold", { skip }, async () => {
-  let isOver = false;
-  let bought = 0;
-  const sales = (async () => {
-    for (; !isOver; bought++) await buyAndReturn(bought);
-  })();
-  const page = await openPage(browser, `${cluster.console}/#/nodes`);
+test("an operator moves a date, drains a node and rebalances, while tickets are sold", { skip }, async () => {
+  cluster = await openCluster();
+  const page = await openPage(house.browser, `${cluster.console}/#/nodes`);
   await page.getByRole("heading", { name: "2 nodes" }).waitFor();
-  await review(page, "nodes");
   const soldBy = node => page.getByRole("row", { name: new RegExp(`^Late set at the club .*\\d ${node} \\d`) });
   const node = page.getByRole("table", { name: "Nodes", exact: true }).getByRole("row", { name: /^node-2/ });
-  await soldBy("node-1").getByRole("button", { name: "Move" }).click();
+  await sellDuring(soldBy("node-1").getByRole("button", { name: "Move" }));
   await soldBy("node-2").waitFor();
 
   await node.getByRole("button", { name: "Drain", exact: true }).click();
   await review(page, "nodes-drain");
-  await page.getByRole("button", { name: "Drain node-2" }).click();
+  await sellDuring(page.getByRole("button", { name: "Drain node-2" }));
   await page.getByText(/^Buckets moved: \d+\.$/).waitFor();
   await soldBy("node-1").waitFor();
   await node.getByRole("button", { name: "Undrain" }).click();
@@ -93,7 +97,7 @@ test("an operator moves a performance, empties a node and shares the work out an
   await page.getByText(/^Buckets .* to move/).waitFor();
   // The moves can be over between two looks for their bar.
   const endStream = await holdStreamOpen(page, "ApplyRebalance");
-  await page.getByRole("button", { name: "Start rebalance" }).click();
+  await sellDuring(page.getByRole("button", { name: "Start rebalance" }));
   await page.getByRole("progressbar").waitFor();
   // The moves go on behind another page.
   await follow(page, "Activity");
@@ -104,8 +108,5 @@ test("an operator moves a performance, empties a node and shares the work out an
   await page.getByRole("progressbar").waitFor({ state: "detached" });
   await page.getByText(/^Buckets moved: \d+\.$/).waitFor();
   await node.getByRole("cell", { name: /^(4|5)\d%$/ }).waitFor();
-  await eventually("sixth sale", () => bought > 5);
-  isOver = true;
-  await sales;
   assert.deepEqual(page.faults, []);
 });
