@@ -7,10 +7,11 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { openShopHouse, PLANS, PROGRAMS } from "./house.mjs";
+import { eventually, openShopHouse, PLANS, PROGRAMS } from "./house.mjs";
 import { openInbox } from "./inbox.mjs";
 import { SHOP_SECRET } from "./released-cookies.mjs";
 import { sell } from "./sales.mjs";
+import { chooseSize } from "./sizes.mjs";
 
 export const findLink = mail => mail.text.match(/http:\S+/)?.[0];
 export const readField = (page, name) => new RegExp(`name="${name}"(?: type="tel")? value="(.*?)"`).exec(page.text)?.[1];
@@ -43,37 +44,149 @@ export async function openMailingShop({ nodeSettings = {}, signIn = "optional", 
   };
 }
 
+const ENTITIES = { amp: "&", lt: "<", gt: ">", quot: '"' };
+const decodeEntities = html => html.replace(/&(?:#x(\w+)|(amp|lt|gt|quot));/g, (_, code, name) =>
+  code ? String.fromCodePoint(Number.parseInt(code, 16)) : ENTITIES[name]);
+const isMatch = (text, wanted) => (wanted instanceof RegExp ? wanted.test(text) : text.includes(wanted));
+
+/** A part of a page. An element must not contain another element of its own name. */
+export class Markup {
+  constructor(text, attributes = {}) {
+    this.text = text;
+    this.attributes = attributes;
+  }
+
+  /** The text without tags, with a space in place of each. */
+  get words() {
+    const body = this.text.replace(/<head>.*?<\/head>/s, "");
+    return decodeEntities(body.replace(/<[^>]*>/g, " ")).replace(/\s+/g, " ").trim();
+  }
+
+  /** Returns the elements of this name, or only those of a class. */
+  list(name, className) {
+    const rest = name === "input" ? "()" : `(.*?)</${name}>`;
+    const elements = [...this.text.matchAll(new RegExp(`<${name}(\\s[^>]*)?>${rest}`, "gs"))].map(([, tag, text]) => {
+      const pairs = [...(tag ?? "").matchAll(/([\w-]+)(?:="([^"]*)")?/g)];
+      return new Markup(text, Object.fromEntries(pairs.map(([, key, value]) => [key, decodeEntities(value ?? "")])));
+    });
+    return elements.filter(({ attributes }) => !className || attributes.class?.split(" ").includes(className));
+  }
+
+  listWords(name, className) {
+    return this.list(name, className).map(element => element.words);
+  }
+
+  /** Returns the first element of this name that has these words, and fails without one. */
+  find(name, words) {
+    const element = this.list(name).find(each => isMatch(each.words, words));
+    assert.ok(element, `no <${name}> with "${words}" in: ${this.words}`);
+    return element;
+  }
+
+  get heading() {
+    return this.listWords("h1")[0];
+  }
+
+  get alert() {
+    return this.list("p").filter(({ attributes }) => attributes.role === "alert").map(({ words }) => words).join(" ");
+  }
+
+  /** Returns the values of the checkboxes or radio buttons with this label. */
+  listChoices(label) {
+    const labels = this.list("label").filter(({ words }) => isMatch(words, label));
+    return labels.map(each => each.list("input")[0].attributes.value);
+  }
+
+  /** Returns the pairs of a name and a value that a browser sends for an untouched form. */
+  listFields() {
+    const isSent = input => input.name && (!["checkbox", "radio"].includes(input.type) || "checked" in input);
+    const inputs = this.list("input").map(({ attributes }) => attributes).filter(isSent);
+    const selections = this.list("select").map(select => {
+      const options = select.list("option").map(({ attributes }) => attributes);
+      return [select.attributes.name, (options.find(option => "selected" in option) ?? options[0]).value];
+    });
+    return [...inputs.map(({ name, value = "" }) => [name, value]), ...selections];
+  }
+}
+
 export class HttpBrowser {
   constructor(house, cookies = {}) {
     this.house = house;
+    this.headers = {};
     this.cookies = new Map(Object.entries(cookies));
   }
 
   /** Comes through a proxy on this machine, from the given address. */
   from(client) {
-    this.forwarded = { "x-forwarded-for": client };
+    this.headers["x-forwarded-for"] = client;
+    return this;
+  }
+
+  prefer(language) {
+    this.headers["accept-language"] = language;
     return this;
   }
 
   /** Sends a form if there is one. Returns the last page. */
   async open(path, form) {
     const url = new URL(path, this.house.url);
-    const headers = { ...this.forwarded, origin: this.house.url, cookie: [...this.cookies].map(pair => pair.join("=")).join("; ") };
+    const cookie = [...this.cookies].map(pair => pair.join("=")).join("; ");
+    const headers = { ...this.headers, origin: this.house.url, cookie };
     const answer = await fetch(url, { headers, redirect: "manual", ...(form && { method: "POST", body: new URLSearchParams(form) }) });
     for (const [name, value] of answer.headers.getSetCookie().map(line => line.split(";")[0].split("="))) {
       if (value) this.cookies.set(name, value);
       else this.cookies.delete(name);
     }
-    const text = await answer.text();
-    return answer.status === 303 ? this.open(answer.headers.get("location")) : { status: answer.status, url, path: url.pathname.slice(1), text, headers: answer.headers };
+    const bytes = Buffer.from(await answer.arrayBuffer());
+    if (answer.status === 303) return this.open(new URL(answer.headers.get("location"), url));
+    const facts = { status: answer.status, url, path: url.pathname.slice(1), headers: answer.headers, bytes };
+    return Object.assign(new Markup(String(bytes)), facts);
   }
 
-  /** Reloads the page of a payment for as long as it asks for that. */
+  follow(page, link) {
+    return this.open(new URL(page.find("a", link).attributes.href, page.url));
+  }
+
+  /** Sends the form of a button. `changes` has a value, or a list of values, for each field that the buyer changes. */
+  press(page, name, changes = {}) {
+    const form = page.list("form").find(each => each.listWords("button").some(words => isMatch(words, name)));
+    assert.ok(form, `no form with "${name}" in: ${page.words}`);
+    const button = form.find("button", name).attributes;
+    const fields = form.listFields().filter(([field]) => !(field in changes));
+    for (const [field, values] of Object.entries(changes)) {
+      assert.ok(form.text.includes(`name="${field}"`), `no field "${field}" in: ${form.text}`);
+      fields.push(...[values].flat().map(value => [field, value]));
+    }
+    if (button.name) fields.push([button.name, button.value]);
+    const url = new URL(button.formaction ?? form.attributes.action ?? "", page.url);
+    if (form.attributes.method === "post") return this.open(url, fields);
+    url.search = new URLSearchParams(fields);
+    return this.open(url);
+  }
+
+  /** Opens an address in a page of a real browser, which gets these cookies in place of its own. */
+  async showIn(page, path) {
+    await page.context().clearCookies();
+    await page.context().addCookies([...this.cookies].map(([name, value]) => ({ name, value, url: this.house.url })));
+    await page.goto(new URL(path, this.house.url).href);
+  }
+
+  /** Reloads the page of a payment while it asks for that. Only the crowds of a soak keep the page's pace. */
   async waitForPayment(page) {
     const seconds = page.path.startsWith("payment/") && /http-equiv="refresh" content="(\d+)"/.exec(page.text)?.[1];
     if (!seconds) return page;
-    await sleep(seconds * 1_000);
+    await sleep(chooseSize(250, seconds * 1_000));
     return this.waitForPayment(await this.open(page.url));
+  }
+
+  /** Reloads a page until it has this heading. Until then, the page must ask for reloads. */
+  waitForHeading(first, heading) {
+    let page = first;
+    return eventually(`heading "${heading}"`, async () => {
+      if (page.heading === heading) return page;
+      assert.match(page.text, /http-equiv="refresh"/, `no heading "${heading}" in: ${page.words}`);
+      page = await this.open(page.url);
+    });
   }
 
   async canOpen(path) {
@@ -92,6 +205,16 @@ export class HttpBrowser {
 
   async hold(performance, seats) {
     return (await this.house.api.seating.holdSeats({ performance, buyerId: await this.readBuyer(performance), seats })).name;
+  }
+
+  /** Holds seats, and returns the page on which they are paid for. */
+  async checkOut(performance, seats) {
+    return this.open(`pay/${await this.hold(performance, seats)}`);
+  }
+
+  /** Presses "Pay" on a checkout, and returns the page with the outcome. */
+  async pressPay(checkout, changes) {
+    return this.waitForPayment(await this.press(checkout, /^Pay /, changes));
   }
 
   async fillCheckout(hold, email) {

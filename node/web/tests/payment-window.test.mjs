@@ -1,22 +1,26 @@
 // Paying in the provider's own window, with a stand-in for its script.
 
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { MoneyOutcome } from "../api/earlybird/v1/orders_pb.js";
-import { openMailingShop } from "./http-browser.mjs";
+import { HttpBrowser, openMailingShop } from "./http-browser.mjs";
 import { sell } from "./sales.mjs";
 import { openBrowser, openPage } from "./browser.mjs";
 import { checkPage, openShopHouse, PLANS } from "./house.mjs";
 
+const LATE_SET = "performances/late-set";
+
 let browser;
 let house;
+let page;
+/** The provider of the shop whose checkout is open. */
+let provider;
 
 before(async () => {
   browser = await openBrowser();
   house = await openShopHouse({ tossClientKey: "test_gck_stand_in" });
+  page = await openWithWindow();
 });
 after(async () => {
   await browser?.close();
@@ -43,8 +47,8 @@ const SCRIPT = `window.TossPayments = () => ({ widgets() {
   };
 } });`;
 
-async function openWithWindow(url, { provider } = house) {
-  const page = await openPage(browser, url);
+async function openWithWindow() {
+  const page = await openPage(browser, "about:blank");
   await page.route("https://js.tosspayments.com/**", route => route.fulfill({ contentType: "text/javascript", body: SCRIPT }));
   // The provider refuses payments that were opened for another order or amount.
   await page.exposeFunction("openSession", async session => {
@@ -54,41 +58,37 @@ async function openWithWindow(url, { provider } = house) {
   return page;
 }
 
+async function openCheckout(shop, performance, seats) {
+  const buyer = new HttpBrowser(shop);
+  provider = shop.provider;
+  await buyer.showIn(page, `pay/${await buyer.hold(performance, seats)}`);
+}
+
 /** Opens the payment page for two seats of 25.55 each. */
 async function holdTwoSeats(currencyCode) {
   const settings = prices => ({ currencyCode, prices: prices.map(price => ({ ...price, amountMinor: 2_555n })) });
   const performance = await sell(house.api, join(PLANS, "club.json"), currencyCode.toLowerCase(), `${"Gala, ".repeat(16)}🎻🎻🎻 ${currencyCode}`, settings);
-  const page = await openWithWindow(`${house.url}/${performance}`);
-  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
-  await page.getByRole("button", { name: /^Pay .51\.10/ }).click();
-  await page.waitForURL(/\/pay\//);
-  return page;
+  await openCheckout(house, performance, [0, 1]);
 }
 
 test("the provider's window charges dollars, not cents", async () => {
-  const page = await holdTwoSeats("USD");
+  await holdTwoSeats("USD");
   await page.getByText("By card").waitFor();
   await page.getByRole("button", { name: "Pay $51.10" }).click();
   await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   assert.equal((await (await fetch(`${house.provider}/sim/ledger`)).json()).totals.captured_amount, 5_110);
-  await page.context().close();
 });
 
 test("in a shop that takes real money, an order in euros waits for a cashier", async () => {
-  const page = await holdTwoSeats("EUR");
+  await holdTwoSeats("EUR");
   await page.getByRole("button", { name: "Reserve for €51.10" }).click();
   await page.getByRole("heading", { name: /^Pay the organiser by / }).waitFor();
   await house.api.orders.settlePayment({ name: new URL(page.url()).pathname.slice(1), outcome: MoneyOutcome.MOVED });
   await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
-  await page.context().close();
 });
 
 test("whoever does not pay in the provider's window hears why, and can try again", async () => {
-  const page = await openWithWindow(house.url);
-  await page.getByRole("link", { name: /Late set/ }).click();
-  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
-  await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.waitForURL(/\/pay\//);
+  await openCheckout(house, LATE_SET, [0, 1]);
   const allowsProvider = async url => (await page.request.get(url)).headers()["content-security-policy"].includes("tosspayments.com");
   assert.deepEqual([await allowsProvider(page.url()), await allowsProvider(house.url)], [true, false]);
   const pay = async outcome => {
@@ -113,50 +113,28 @@ test("whoever does not pay in the provider's window hears why, and can try again
 });
 
 test("a ticket type that is chosen before the page's script arrives gets its price", async () => {
-  const page = await openWithWindow(house.url);
-  await page.getByRole("link", { name: /Late set/ }).click();
-  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
   let holdBack;
   const script = new Promise(resolve => (holdBack = resolve));
-  await page.route("**/pay.js", route => holdBack(route));
-  await page.getByRole("button", { name: /^Pay ₩/ }).click();
+  await page.route("**/pay.js", route => holdBack(route), { times: 1 });
+  const loaded = openCheckout(house, LATE_SET, [2, 3]);
+  await script;
   await page.getByLabel("Ticket").first().selectOption("Child: ₩101,000");
   await (await script).continue();
+  await loaded;
   await page.getByRole("button", { name: "Pay ₩301,000" }).click();
   await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
-  await page.context().close();
 });
 
-test("the provider's window opens only once the shop has the guest's address", async context => {
-  const folder = await mkdtemp(join(tmpdir(), "earlybird-secret-"));
-  await writeFile(join(folder, "secret"), "s".repeat(32));
-  const shop = await openShopHouse({ tossClientKey: "test_gck_stand_in", config: `sign_in = "optional"\nsecret_file = "${folder}/secret"` });
-  context.after(() => shop.close().then(() => rm(folder, { recursive: true })));
-  const page = await openWithWindow(`${shop.url}/performances/late-set`, shop);
-  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
-  await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.getByLabel("Name", { exact: true }).fill("Ann");
-  const payAs = async email => {
-    await page.getByLabel("E-mail for the tickets").fill(email);
-    await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  };
-  await payAs("ann");
-  await page.getByRole("alert").getByText("Please enter an e-mail address").waitFor();
-  await payAs("ann@example.com");
-  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
-  assert.equal((await shop.api.contacts.searchContacts({ text: "ann@example.com" })).contacts[0].name, "Ann");
-  await page.context().close();
-});
-
-test("a new price and the provider's window wait for a node that is down, and the typed name stays", async context => {
+test("the provider's window waits for the guest's address, and for a node that is down", async context => {
   const shop = await openMailingShop({ tossClientKey: "test_gck_stand_in" });
   context.after(() => shop.close());
-  const page = await openWithWindow(`${shop.url}/performances/late-set`, shop);
-  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
-  await page.getByRole("button", { name: /^Pay ₩/ }).click();
+  await openCheckout(shop, LATE_SET, [0, 1]);
   await page.getByLabel("Name", { exact: true }).fill("Ann");
-  await page.getByLabel("E-mail for the tickets").fill("ann@example.com");
+  await page.getByLabel("E-mail for the tickets").fill("ann");
   await page.getByLabel("I accept the terms").check();
+  await page.getByRole("button", { name: /^Pay ₩/ }).click();
+  await page.getByRole("alert").getByText("Please enter an e-mail address").waitFor();
+  await page.getByLabel("E-mail for the tickets").fill("ann@example.com");
   const duringOutage = act => shop.withoutNode(() => Promise.all([page.waitForResponse(answer => answer.status() === 503), act()]));
   await duringOutage(() => page.getByLabel("Ticket").first().selectOption("Child: ₩101,000"));
   const pay = page.getByRole("button", { name: "Pay ₩301,000" });
@@ -164,5 +142,5 @@ test("a new price and the provider's window wait for a node that is down, and th
   assert.equal(await page.getByLabel("Name", { exact: true }).inputValue(), "Ann");
   await duringOutage(() => pay.click());
   await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
-  await page.context().close();
+  assert.equal((await shop.api.contacts.searchContacts({ text: "ann@example.com" })).contacts[0].name, "Ann");
 });

@@ -1,4 +1,4 @@
-// The samples of `make shop`, sold in a real browser: a pop concert and a theatre run.
+// The samples of `make shop`, as buyers see them: a pop concert and a theatre run.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -7,10 +7,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { checkPage, eventually, openShopHouse, PROGRAMS } from "./house.mjs";
-import { element, findMap, PHONE, page, press, shows, visit } from "./seat-map.mjs";
+import { HttpBrowser } from "./http-browser.mjs";
+import { element, findMap, PHONE, page, press, visit } from "./seat-map.mjs";
 
 const FIRST_NIGHT = "performances/neon-tide-first-night";
 const SECOND_NIGHT = "performances/neon-tide-second-night";
+const PLAIN_PHONE = { ...PHONE, deviceScaleFactor: 1 };
 
 let shop;
 let folder;
@@ -32,8 +34,7 @@ after(async () => {
 
 const click = name => page.getByRole("button", { name }).click();
 const reads = name => page.getByRole("heading", { name }).waitFor();
-const warns = text => page.getByRole("alert").getByText(text).waitFor();
-const readTickets = (within = "main") => page.locator(`${within} .ticket dl`).evaluateAll(all => all.map(each => [...each.querySelectorAll("dd")].map(part => part.textContent).join("/")));
+const readPlaces = shown => shown.list("li", "ticket").map(ticket => ticket.listWords("dd").join("/"));
 const findSeat = async label => (await shop.api.catalog.listSeats({ parent: "venues/lantern-theatre", label })).seats[0].seat;
 
 /** Checks accessibility and the width. With `SCREENSHOTS`, it saves a picture in that folder. */
@@ -44,129 +45,104 @@ async function inspect(name) {
   assert.deepEqual(page.faults, []);
 }
 
-async function enterCode(code) {
-  if (!(await page.getByLabel("Access code").isVisible())) await page.getByText("Have a code?").click();
-  await page.getByLabel("Access code").fill(code);
-  await Promise.all([page.waitForEvent("load"), click("Use code")]);
-}
+const enterCode = async (buyer, performance, code) => buyer.press(await buyer.open(performance), "Use code", { code });
 
 async function chooseSeats(...labels) {
   await findMap();
   for (const label of labels) await element().evaluate((map, seat) => map.press(seat), await findSeat(label));
 }
 
-async function checkOut() {
-  await press(/^Pay ₩/);
-  await page.waitForURL(/\/pay\//);
-}
-
-async function holdStanding() {
-  await findMap();
-  await press(/^Standing/);
-  await press("Reserve 2 standing places");
-  await checkOut();
-}
-
-async function pay() {
-  await click(/^Pay ₩/);
-  await reads("Booking confirmed");
+async function checkOutStanding(buyer, accessCode) {
+  const request = { performance: FIRST_NIGHT, buyerId: await buyer.readBuyer(FIRST_NIGHT), accessCode };
+  const { name } = await shop.api.seating.holdBestAvailable({ ...request, category: "Standing", count: 2 });
+  return buyer.open(`pay/${name}`);
 }
 
 async function buySeats(performance, ...labels) {
-  await visit(`${shop.url}/${performance}`, PHONE);
-  await chooseSeats(...labels);
-  await press(/^Reserve /);
-  await checkOut();
-  await pay();
+  const buyer = new HttpBrowser(shop);
+  const order = await buyer.pressPay(await buyer.checkOut(performance, await Promise.all(labels.map(findSeat))));
+  assert.equal(order.heading, "Booking confirmed");
+  return [buyer, order];
 }
 
-async function startExchange() {
-  await page.getByText("Change or return tickets").click();
-  await page.getByRole("link", { name: "Exchange seats" }).click();
-  await page.waitForURL(/\/exchange\//);
+/** Confirms an exchange for new seats, and returns the next page. */
+async function exchange(buyer, order, oldLabels, newLabels) {
+  const joinSeats = async labels => (await Promise.all(labels.map(findSeat))).join(" ");
+  const query = new URLSearchParams({ old: await joinSeats(oldLabels), new: await joinSeats(newLabels) });
+  return buyer.press(await buyer.open(`exchange/${order.path}?${query}`), "Confirm exchange");
 }
 
-async function proposeSeats(...labels) {
-  await chooseSeats(...labels);
-  await click("Continue");
-  await reads("Exchange these seats?");
-}
-
-test("the list has posters, a calendar and a search by day", async () => {
+test("the list has posters and a compact calendar, which fit a phone", async () => {
   await visit(shop.url);
   assert.deepEqual(await page.locator(".show img").evaluateAll(all => all.map(each => each.naturalWidth > 0)), [true, true]);
-  await inspect("list");
-  await visit(shop.url, { ...PHONE, timezoneId: "America/Los_Angeles" });
+  assert.ok((await page.locator(".show", { has: page.locator(".calendar") }).boundingBox()).height < 1_000);
+  await page.setViewportSize(PHONE.viewport);
   await inspect("list-phone");
-  const saturdays = page.locator(".calendar td:nth-child(6) a");
-  assert.equal(await page.locator(".calendar a").count(), 12);
-  assert.equal(await saturdays.count(), 4);
-  assert.match(await saturdays.first().textContent(), /^14:00, Saturday.*from ₩34,000$/);
-  await page.getByLabel("Date").fill((await saturdays.first().getAttribute("href")).replace(/.*(\d{4})(\d\d)(\d\d)-1400$/, "$1-$2-$3"));
-  await click("Search");
-  await page.waitForURL(/date=\d/);
-  assert.deepEqual(await page.locator(".shows h2").allTextContents(), ["The Paper Orchard"]);
-  assert.equal(await page.locator(".shows a").count(), 2);
-  await page.goto(`${shop.url}/?date=<never>`);
-  await page.getByText("No events match your search.").waitFor();
-  await page.goto(`${shop.url}/?language=ko`);
-  assert.equal(await page.locator(".calendar td:nth-child(7) a").count(), 4, "Korean weeks begin on Sunday");
-  await inspect("list-korean");
+});
+
+test("the calendar has each date in its column, and a search finds a day", async () => {
+  const guest = new HttpBrowser(shop);
+  const list = await guest.open("/");
+  const listLinks = (shown, column) => shown.list("tr").flatMap(week => week.list("td")[column]?.list("a") ?? []);
+  const saturdays = listLinks(list, 5);
+  assert.deepEqual([list.list("table").flatMap(month => month.list("a")).length, saturdays.length], [12, 4]);
+  assert.match(saturdays[0].words, /^14:00 , Saturday.*from ₩34,000$/);
+  const date = saturdays[0].attributes.href.replace(/.*(\d{4})(\d\d)(\d\d)-1400$/, "$1-$2-$3");
+  const found = await guest.press(list, "Search", { date });
+  assert.deepEqual([found.listWords("h2"), found.list("div", "dates")[0].list("a").length], [["The Paper Orchard"], 2]);
+  assert.match((await guest.open("/?date=<never>")).words, /No events match your search/);
+  assert.equal(listLinks(await guest.open("/?language=ko"), 6).length, 4, "Korean weeks begin on Sunday");
 });
 
 test("a fan buys the first entry numbers in the presale, with the printed codes", async () => {
   const [accessCode, promoCode] = printed.trim().split("\n").map(line => line.match(/code: +(\S+)/)[1]);
-  await visit(shop.url, PHONE);
-  await page.getByRole("link", { name: /Members-only presale/ }).click();
-  await enterCode("<guess>");
-  await warns("This code is not valid");
+  const fan = new HttpBrowser(shop);
+  assert.match((await fan.open("/")).find("a", "Members-only presale").attributes.href, /second-night$/);
+  const refused = await enterCode(fan, SECOND_NIGHT, "<guess>");
+  assert.match(refused.alert, /This code is not valid/);
+  await visit("about:blank", PLAIN_PHONE);
+  await fan.showIn(page, refused.url);
   await findMap();
   await inspect("presale-phone");
-  await enterCode(` ${accessCode.toLowerCase()} `);
-  await page.getByText("Access code tide-fan is applied.").waitFor();
+  const applied = await fan.press(refused, "Use code", { code: ` ${accessCode.toLowerCase()} ` });
+  assert.match(applied.words, /Access code tide-fan is applied/);
+  await fan.showIn(page, applied.url);
   await findMap();
-  await inspect("code-phone");
-  await holdStanding();
-  assert.deepEqual(await readTickets(), ["Floor/1", "Floor/2"]);
-  await page.getByLabel("Promo code").fill("NEON99");
-  await click("Use code");
-  await warns("This code is not valid");
+  await press(/^Standing/);
+  await press("Reserve 2 standing places");
+  await press(/^Pay ₩/);
+  await page.waitForURL(/\/pay\//);
+  const mistyped = await fan.press(await fan.open(page.url()), "Use code", { promo: "NEON99" });
+  assert.match(mistyped.alert, /This code is not valid/);
   await page.getByLabel("Promo code").fill(promoCode.toLowerCase());
   await click("Pay ₩312,000");
   await page.getByText("discount of ₩30,800").waitFor();
-  await inspect("checkout-phone");
-  await pay();
-  assert.deepEqual(await readTickets(), ["Floor/1", "Floor/2"]);
-  assert.equal(await page.getByRole("link", { name: "Exchange seats", includeHidden: true }).count(), 0);
-  await inspect("order-phone");
+  const checkout = await fan.open(page.url());
+  const bought = await fan.pressPay(checkout);
+  for (const shown of [checkout, bought]) assert.deepEqual(readPlaces(shown), ["Floor/1", "Floor/2"]);
+  assert.equal(bought.heading, "Booking confirmed");
+  assert.doesNotMatch(bought.words, /Exchange seats/);
   const [order] = (await shop.api.orders.listOrders({ parent: SECOND_NIGHT })).orders;
   assert.deepEqual([order.amountMinor, order.charges[0].allotment], [281_200n, "fan-club"]);
 
-  await page.goto(`${shop.url}/${FIRST_NIGHT}`);
-  await page.getByText("Access code tide-fan is applied.").waitFor();
-  await click("Remove");
-  await page.getByText("Have a code?").waitFor();
-  await holdStanding();
-  assert.deepEqual(await readTickets(), ["Floor/301", "Floor/302"]);
-  assert.deepEqual(await page.locator(".offer b").allTextContents(), ["Welcome: 10% off"]);
-  await page.getByLabel("Promo code").fill(promoCode);
-  await page.keyboard.press("Enter");
-  await warns("You have already used this promo code.");
+  const otherNight = await fan.open(FIRST_NIGHT);
+  assert.match(otherNight.words, /Access code tide-fan is applied/);
+  assert.match((await fan.press(otherNight, "Remove")).words, /Have a code\?/);
+  const second = await checkOutStanding(fan);
+  assert.deepEqual(readPlaces(second), ["Floor/301", "Floor/302"]);
+  assert.deepEqual(second.list("p", "offer").flatMap(offer => offer.listWords("b")), ["Welcome: 10% off"]);
+  assert.match((await fan.pressPay(second, { promo: promoCode })).alert, /You have already used this promo code/);
 });
 
 test("a Korean buyer without a code buys standing places in the general sale", async () => {
-  await visit(`${shop.url}/${FIRST_NIGHT}`);
-  await findMap();
-  await inspect("concert");
-  await holdStanding();
-  await page.getByRole("link", { name: "한국어" }).click();
-  await page.getByLabel("할인 코드").fill("없는 코드");
-  await click("코드 등록");
-  await warns("사용할 수 없는 코드입니다.");
-  await click(/원 결제하기$/);
-  await reads("예매 완료");
-  const numbers = await page.locator("dt:text('입장 번호') + dd").allTextContents();
-  assert.deepEqual(numbers.map(number => Number(number) > 300), [true, true]);
+  const buyer = new HttpBrowser(shop);
+  const checkout = await buyer.follow(await checkOutStanding(buyer), "한국어");
+  const refused = await buyer.press(checkout, "코드 등록", { promo: "없는 코드" });
+  assert.match(refused.alert, /사용할 수 없는 코드입니다/);
+  const order = await buyer.waitForPayment(await buyer.press(refused, /원 결제하기$/));
+  assert.equal(order.heading, "예매 완료");
+  const numbers = order.listWords("dl").map(place => Number(/입장 번호 (\d+)/.exec(place)[1]));
+  assert.deepEqual(numbers.map(number => number > 300), [true, true]);
 });
 
 test("a personal code works for one buyer, opens its ticket type, and is dropped when revoked", async () => {
@@ -175,92 +151,80 @@ test("a personal code works for one buyer, opens its ticket type, and is dropped
   const [{ code }] = (await accessCodes.createAccessCodes({ parent, grade: "fan", count: 1 })).accessCodes;
   const ticketTypes = [{ name: "Member", grades: ["fan"], prices: [{ category: "Standing", amountMinor: 100_000n }] }];
   await admin.updatePerformance({ performance: { name: FIRST_NIGHT, ticketTypes }, updateMask: { paths: ["ticket_types"] } });
-  await visit(`${shop.url}/${FIRST_NIGHT}`);
-  await enterCode(code);
-  await holdStanding();
-  await page.getByLabel("Ticket type").first().selectOption("Member: ₩102,000");
-  await click("Pay ₩258,000");
-  await reads("Booking confirmed");
-  const cookies = await page.context().cookies();
+  const [member, other] = [new HttpBrowser(shop), new HttpBrowser(shop)];
+  assert.match((await enterCode(member, FIRST_NIGHT, code)).text, / access-code="/);
+  const checkout = await checkOutStanding(member, code);
+  const [first, second] = checkout.list("select");
+  const types = [first.find("option", "Member: ₩102,000"), second.find("option", "Standard")];
+  const chosen = await member.press(checkout, /^Apply$/, { ticket: types.map(option => option.attributes.value) });
+  assert.equal((await member.waitForPayment(await member.press(chosen, "Pay ₩258,000"))).heading, "Booking confirmed");
 
-  await visit(`${shop.url}/${FIRST_NIGHT}`);
-  await enterCode(code);
-  await warns("This access code has already been used.");
-  await holdStanding();
-  assert.equal(await page.getByLabel("Ticket type").count(), 0);
+  assert.match((await enterCode(other, FIRST_NIGHT, code)).alert, /This access code has already been used/);
+  assert.doesNotMatch((await checkOutStanding(other)).words, /Ticket type/);
 
   await accessCodes.revokeAccessCode({ parent, code });
-  await page.context().addCookies(cookies);
-  await eventually("notice", async () => (await page.goto(`${shop.url}/${FIRST_NIGHT}`)) && page.getByText("Your access code is no longer valid.").count());
-  assert.equal(await element().getAttribute("access-code"), null);
+  const noticed = await eventually("notice", async () => {
+    const shown = await member.open(FIRST_NIGHT);
+    return shown.words.includes("Your access code is no longer valid.") && shown;
+  });
+  assert.doesNotMatch(noticed.text, / access-code="/);
 });
 
-test("theatre seats are bought from the calendar and exchanged once", async () => {
-  await visit(shop.url, PHONE);
-  await page.locator(".calendar a").first().click();
-  await chooseSeats("Stalls/C/5", "Stalls/K/5");
-  assert.equal(await page.getByText("access code").count(), 0);
-  await press("Reserve 2 seats");
-  await checkOut();
-  assert.deepEqual(await page.getByLabel("Ticket type").first().locator("option").allTextContents(), ["Standard: ₩67,000", "Child: ₩34,000"]);
-  await page.goto(`${page.url()}?ticket=${await findSeat("Stalls/C/5")}:Student standby`);
-  await warns("This ticket type is only for the box office");
-  await pay();
-  await inspect("theatre-order-phone");
-  await startExchange();
+test("theatre seats are bought and exchanged once", async () => {
+  const [buyer, labels] = [new HttpBrowser(shop), ["Stalls/C/5", "Stalls/K/5"]];
+  assert.doesNotMatch((await buyer.open(run[0])).words, /access code/i);
+  const checkout = await buyer.checkOut(run[0], await Promise.all(labels.map(findSeat)));
+  assert.deepEqual(checkout.list("select")[0].listWords("option"), ["Standard: ₩67,000", "Child: ₩34,000"]);
+  const refused = await buyer.open(`${checkout.path}?ticket=${await findSeat("Stalls/C/5")}:Student standby`);
+  assert.match(refused.alert, /This ticket type is only for the box office/);
+  const bought = await buyer.pressPay(refused);
+  const mismatched = await exchange(buyer, bought, labels, ["Stalls/D/7", "Stalls/D/8"]);
+  assert.match(mismatched.alert, /The new seats must have the same price/);
+
+  await visit("about:blank", PLAIN_PHONE);
+  await buyer.showIn(page, bought.find("a", "Exchange seats").attributes.href);
   await inspect("exchange-1-phone");
   await click("Choose new seats");
-  await chooseSeats("Circle/A/1", "Stalls/D/8");
-  assert.equal(await page.locator("[name=new]").inputValue(), String(await findSeat("Stalls/D/8")), "a seat of another price cannot be chosen");
+  await chooseSeats("Circle/A/1", "Stalls/L/9");
+  const picked = await page.locator("[name=new]").inputValue();
+  assert.equal(picked, String(await findSeat("Stalls/L/9")), "a seat of another price cannot be chosen");
   assert.ok(await page.getByRole("button", { name: "Continue" }).isDisabled());
   await inspect("exchange-2-phone");
-  await proposeSeats("Stalls/D/7");
-  await click("Confirm exchange");
-  await warns("The new seats must have the same price");
-  // The cheaper seat first: the shop pairs them by price.
-  await proposeSeats("Stalls/L/9", "Stalls/D/9");
+  // The cheaper seat came first: the shop pairs them by price.
+  await chooseSeats("Stalls/D/9");
+  await click("Continue");
+  await reads("Exchange these seats?");
   await inspect("exchange-3-phone");
-  const form = await page.locator("form").evaluate(each => Object.fromEntries(new FormData(each)));
-  const address = page.url();
-  await click("Confirm exchange");
-  await page.getByText(/^Seats exchanged on /).waitFor();
-  assert.deepEqual((await readTickets()).sort(), ["Stalls/D/9", "Stalls/L/9"]);
-  assert.equal(await page.getByRole("link", { name: "Exchange seats", includeHidden: true }).count(), 0);
 
-  const send = fields => page.request.post(address, { form: { ...form, ...fields }, headers: { origin: shop.url } }).then(answer => answer.text());
-  assert.doesNotMatch(await send({}), /role="alert"/, "a form that is sent twice is no error");
-  assert.match(await send({ request: "second", old: await findSeat("Stalls/D/9"), new: await findSeat("Stalls/D/1") }), /cannot be exchanged online/);
-  assert.equal((await fetch(address)).status, 404, "another buyer cannot open the exchange");
+  const question = await buyer.open(page.url());
+  const send = changes => buyer.press(question, "Confirm exchange", changes);
+  const exchanged = await send();
+  assert.match(exchanged.words, /Seats exchanged on /);
+  assert.deepEqual(readPlaces(exchanged).sort(), ["Stalls/D/9", "Stalls/L/9"]);
+  assert.doesNotMatch(exchanged.words, /Exchange seats/);
+  assert.equal((await send()).alert, "", "a form that is sent twice is no error");
+  const again = { request: "second", old: await findSeat("Stalls/D/9"), new: await findSeat("Stalls/D/1") };
+  assert.match((await send(again)).words, /cannot be exchanged online/);
+  assert.equal((await fetch(question.url)).status, 404, "another buyer cannot open the exchange");
   const [order] = (await shop.api.orders.listOrders({ parent: run[0] })).orders;
   assert.deepEqual([order.exchanges.length, order.amountMinor], [1, 123_000n]);
 });
 
 test("a failed exchange says why, and keeps the seat", async () => {
-  await buySeats(run[1], "Circle/B/3");
-  const order = page.url();
-  await startExchange();
-  await page.setViewportSize({ width: 1280, height: 800 });
-  await proposeSeats("Circle/B/4");
+  const [buyer, order] = await buySeats(run[1], "Circle/B/3");
+  const readRefusal = async label => (await exchange(buyer, order, ["Circle/B/3"], [label])).alert;
   await shop.api.seating.holdSeats({ performance: run[1], buyerId: "other", seats: [await findSeat("Circle/B/4")] });
-  await click("Confirm exchange");
-  await warns("Another customer has just taken");
-  await findMap();
-  await inspect("exchange-2");
-  const address = order.replace("/performances/", "/exchange/performances/");
-  await page.goto(`${address}?new=${await findSeat("Stalls/P/2")}`);
-  await click("Confirm exchange");
-  await warns("A companion seat can only be booked with its wheelchair space.");
-  await page.goto(`${address}?new=99999999999`);
-  await warns("Choose one new seat for each ticket.");
-  await page.getByRole("link", { name: "Keep my seats" }).click();
-  await reads("Booking confirmed");
-  assert.deepEqual(await readTickets(), ["Circle/B/3"]);
+  assert.match(await readRefusal("Circle/B/4"), /Another customer has just taken/);
+  assert.match(await readRefusal("Stalls/P/2"), /A companion seat can only be booked with its wheelchair space/);
+  const picking = await buyer.open(`exchange/${order.path}?new=99999999999`);
+  assert.match(picking.alert, /Choose one new seat for each ticket/);
+  const kept = await buyer.follow(picking, "Keep my seats");
+  assert.deepEqual([kept.heading, readPlaces(kept)], ["Booking confirmed", ["Circle/B/3"]]);
 });
 
 test("a wheelchair place is sold with its companion seat, and house seats are not sold online", async () => {
-  await buySeats(run[2], "Stalls/P/1", "Stalls/P/2");
-  assert.deepEqual(await page.locator(".ticket p span").allTextContents(), ["Wheelchair", "Companion"]);
-  await page.goto(`${shop.url}/${run[2]}`);
-  await chooseSeats("Stalls/F/8", "Stalls/F/7");
-  await shows("Reserve 1 seat");
+  const [buyer, order] = await buySeats(run[2], "Stalls/P/1", "Stalls/P/2");
+  assert.deepEqual(order.list("li", "ticket").flatMap(ticket => ticket.listWords("span")), ["Wheelchair", "Companion"]);
+  await assert.rejects(buyer.hold(run[2], [await findSeat("Stalls/F/8")]), { reason: /^SEAT_/ });
+  await buyer.hold(run[2], [await findSeat("Stalls/F/7")]);
 });

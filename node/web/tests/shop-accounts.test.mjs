@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import Provider from "oidc-provider";
 import { checkPage, eventually, findFreePort, openShopHouse } from "./house.mjs";
+import { HttpBrowser } from "./http-browser.mjs";
 import { openInbox } from "./inbox.mjs";
 import { page, visit } from "./seat-map.mjs";
 
@@ -27,7 +28,7 @@ before(async () => {
   const issuer = `http://127.0.0.1:${issuerPort}`;
   const config = `cache_ms = 0\nsign_in = "optional"\nsecret_file = "${folder}/secret"\nfiles_dir = "${folder}"
     [openid]\nname = "Town ID"\nissuer = "${issuer}"\nclient_id = "shop"\nclient_secret_file = "${folder}/client.secret"`;
-  house = await openShopHouse({ config, nodeSettings: inbox.nodeSettings });
+  house = { ...(await openShopHouse({ config, nodeSettings: inbox.nodeSettings })), inbox };
   // A login is `subject address`, with `?` behind an address that is not verified.
   const findAccount = (_, accountId) => ({ accountId, claims: () => ({ sub: accountId, email: accountId.split(/[ ?]/)[1], email_verified: !accountId.endsWith("?") }) });
   const clients = [{ client_id: "shop", client_secret: "client-secret", redirect_uris: [`${house.url}/sign-in/openid/return`] }];
@@ -40,198 +41,171 @@ after(async () => {
   await rm(folder, { recursive: true });
 });
 
-const click = name => page.getByRole("button", { name }).click();
-const follow = name => page.getByRole("link", { name }).click();
-const reads = name => page.getByRole("heading", { name }).waitFor();
-const countOrders = async () => (await page.goto(`${house.url}/orders`)) && page.getByRole("link", { name: "Show tickets" }).count();
-const post = (url, form) => page.request.post(url, { form, headers: { origin: house.url } });
-const readForm = () => page.locator("#pay").evaluate(form => Object.fromEntries(new FormData(form)));
+const openBrowser = cookies => new HttpBrowser(house, cookies);
+const signIn = email => openBrowser().signIn(email);
+const countOrders = async browser => (await browser.listOrders()).length;
+const checkOut = browser => browser.checkOut(performance, [nextSeat++]);
 const listOrders = async buyerId => (await house.api.orders.listOrders({ parent: performance, buyerId })).orders;
 
-async function checkOut(email) {
-  const { buyer: buyerId } = await (await page.request.get(`${house.url}/session/${performance}`)).json();
-  const { name } = await house.api.seating.holdSeats({ performance, buyerId, seats: [nextSeat++] });
-  await page.goto(`${house.url}/pay/${name}`);
-  await page.getByLabel("Name", { exact: true }).fill('"><img src=x> 김');
-  await page.getByLabel("E-mail for the tickets").fill(email);
-  await page.getByLabel("I accept the terms").check();
-  return buyerId;
+/** Returns what a buyer enters in a checkout. */
+function fillIn(checkout, email) {
+  return { buyerName: '"><img src=x> 김', email, terms: checkout.listChoices("I accept the terms")[0] };
 }
 
-async function buyAsGuest(email) {
-  await visit(house.url);
-  await checkOut(email);
-  await click(/^Pay ₩/);
-  await reads("Booking confirmed");
-  return page.url();
-}
+const readForm = (checkout, email) => ({ ...Object.fromEntries(checkout.listFields()), ...fillIn(checkout, email) });
 
-async function signIn(email) {
-  await visit(`${house.url}/sign-in`);
-  await inbox.signIn(page, email);
+async function buyAsGuest(email, guest = openBrowser()) {
+  const checkout = await checkOut(guest);
+  const order = await guest.pressPay(checkout, fillIn(checkout, email));
+  assert.equal(order.heading, "Booking confirmed");
+  return order.path;
 }
 
 async function signInAtProvider(login) {
-  await visit(`${house.url}/sign-in`);
-  // The provider's test pages ask for a font of another host.
-  await page.route(url => url.hostname !== "127.0.0.1", route => route.abort());
-  await follow("Sign in with Town ID");
-  await page.locator("[name=login]").fill(login);
-  await page.locator("[name=password]").fill("any");
-  await click("Sign-in");
-  await click("Continue");
-  await reads("My tickets");
+  const browser = openBrowser();
+  const loginPage = await browser.follow(await browser.open("sign-in"), "Sign in with Town ID");
+  const consent = await browser.press(loginPage, "Sign-in", { login, password: "any" });
+  assert.equal((await browser.press(consent, "Continue")).heading, "My tickets");
+  return browser;
 }
 
 test("a guest's mail opens that one order, a sign-in shows all of the address, and typing it shows none", async () => {
-  const first = await buyAsGuest("ann@example.com");
+  const [first, guest, reader] = [await buyAsGuest("ann@example.com"), openBrowser(), openBrowser()];
   const link = (await inbox.take("ann@example.com", /Your booking/)).text.match(/http:\S+/)[0];
-  const second = await buyAsGuest("Ann@Example.com");
-  assert.deepEqual([await countOrders(), (await page.goto(first)).status()], [1, 404]);
-  await visit(link);
-  await follow("Show tickets");
-  await reads("Your ticket");
-  assert.deepEqual([await countOrders(), (await page.goto(`${second}${new URL(link).search}`)).status()], [0, 404]);
-  await signIn("ann@example.com");
-  assert.equal(await countOrders(), 2);
-  await page.goto(first);
-  await page.getByText("Change or return tickets").click();
-  await page.getByLabel("Refund this ticket").check();
-  await click("Request a refund");
-  await click("Confirm refund");
-  await reads("Order refunded");
+  const second = await buyAsGuest("Ann@Example.com", guest);
+  assert.deepEqual([await countOrders(guest), (await guest.open(first)).status], [1, 404]);
+  assert.equal((await reader.follow(await reader.open(link), "Show tickets")).heading, "Your ticket");
+  assert.deepEqual([await countOrders(reader), (await reader.open(second + new URL(link).search)).status], [0, 404]);
+  const ann = await signIn("ann@example.com");
+  assert.equal(await countOrders(ann), 2);
+  const order = await ann.open(first);
+  const quote = await ann.press(order, "Request a refund", { seat: order.listChoices("Refund this ticket") });
+  await ann.waitForHeading(await ann.press(quote, "Confirm refund"), "Order refunded");
 
-  await signIn("eve@example.com");
-  await post(`${house.url}/account`, { buyerName: "Eve", email: "ann@example.com" });
-  assert.deepEqual([await countOrders(), (await page.goto(second)).status()], [0, 404]);
+  const eve = await signIn("eve@example.com");
+  await eve.open("account", { buyerName: "Eve", email: "ann@example.com" });
+  assert.deepEqual([await countOrders(eve), (await eve.open(second)).status], [0, 404]);
 });
 
 test("a guest cookie keeps its buyer id, a sign-in links it, and a sign-out leaves nothing in the browser", async () => {
   const buyerId = `guest-${createHash("sha256").update("old-secret").digest("hex").slice(0, 20)}`;
   const { name: hold, amountMinor } = await house.api.seating.holdSeats({ performance, buyerId, seats: [nextSeat++] });
   await house.api.orders.payHold({ hold, buyerId, amountMinor, paymentKey: randomUUID() });
-  await visit(house.url);
-  await page.context().addCookies([{ name: "guest", value: "old-secret", url: house.url }]);
-  assert.equal(await countOrders(), 1);
-  await page.getByRole("banner").getByRole("link", { name: "Sign in" }).click();
-  await inbox.signIn(page, "old@example.com");
-  await follow("My account");
-  await click(/^Sign out$/);
-  await reads("Events");
-  assert.equal(await countOrders(), 0);
-  await signIn("old@example.com");
-  assert.equal(await countOrders(), 1);
+  const browser = openBrowser({ guest: "old-secret" });
+  assert.equal(await countOrders(browser), 1);
+  await browser.signIn("old@example.com");
+  const account = await browser.follow(await browser.open("orders"), "My account");
+  assert.equal((await browser.press(account, /^Sign out$/)).heading, "Events");
+  assert.equal(await countOrders(browser), 0);
+  assert.equal(await countOrders(await signIn("old@example.com")), 1);
 });
 
 test("the account has waitlists, contact details, an export and a request for erasure", async () => {
   await buyAsGuest("bo@example.com");
-  await signIn("bo@example.com");
-  const { buyer: buyerId } = await (await page.request.get(`${house.url}/session/${performance}`)).json();
-  await house.api.waitlist.joinWaitlist({ performance, buyerId, seat: nextSeat - 1 });
-  await page.reload();
-  await page.getByText("Number 1 on the waitlist").waitFor();
-  await follow("My account");
-  await page.getByLabel("Name", { exact: true }).fill('"><b>Bo');
-  await page.getByLabel("Phone").fill("call me");
-  await click("Save");
-  await page.getByRole("alert").getByText("check the phone number").waitFor();
-  assert.equal(await page.getByLabel("Name", { exact: true }).inputValue(), '"><b>Bo');
-  await checkPage(page);
-  const { buyers } = await (await page.request.get(`${house.url}/account/export`)).json();
+  const bo = await signIn("bo@example.com");
+  await house.api.waitlist.joinWaitlist({ performance, buyerId: await bo.readBuyer(performance), seat: nextSeat - 1 });
+  const orders = await bo.open("orders");
+  assert.match(orders.words, /Number 1 on the waitlist/);
+  const typed = { buyerName: '"><b>Bo', phone: "call me" };
+  const account = await bo.press(await bo.follow(orders, "My account"), "Save", typed);
+  assert.match(account.alert, /check the phone number/);
+  assert.equal(new Map(account.listFields()).get("buyerName"), '"><b>Bo');
+  const { buyers } = JSON.parse((await bo.open("account/export")).text);
   assert.deepEqual(buyers.map(({ orders }) => orders?.length), [undefined, 1]);
-  await follow("Erase my data");
-  await click("Request erasure");
-  await reads("We have your request");
+  const erasure = await bo.follow(account, "Erase my data");
+  assert.equal((await bo.press(erasure, "Request erasure")).heading, "We have your request");
   assert.equal((await house.api.contacts.listErasureRequests({})).erasureRequests.length, 2);
 });
 
 test("a wrong code, a changed session and a link to another site lead to clear pages of the shop", async () => {
-  await visit(`${house.url}/sign-in?next=//other.example/`);
-  assert.equal(await page.locator("[name=next]").inputValue(), "/orders");
-  assert.match(await (await post(`${house.url}/sign-in`, { email: "no address" })).text(), /Please enter an e-mail address/);
-  await post(`${house.url}/sign-in`, { email: "wrong@example.com" });
-  assert.match(await (await post(`${house.url}/sign-in/code`, { code: "1234567" })).text(), /This code is wrong/);
-  assert.equal((await post(`${house.url}/sign-in`, { email: "x".repeat(20_000) })).status(), 413);
-  await signIn("cy@example.com");
-  const session = (await page.context().cookies()).find(({ name }) => name === "session");
-  await page.context().addCookies([{ ...session, value: `X${session.value.slice(1)}` }]);
-  await page.goto(`${house.url}/account`);
-  await reads("Sign in");
+  const guest = openBrowser();
+  assert.equal(new Map((await guest.open("sign-in?next=//other.example/")).listFields()).get("next"), "/orders");
+  assert.match((await guest.open("sign-in", { email: "no address" })).alert, /Please enter an e-mail address/);
+  await guest.open("sign-in", { email: "wrong@example.com" });
+  assert.match((await guest.open("sign-in/code", { code: "1234567" })).alert, /This code is wrong/);
+  assert.equal((await guest.open("sign-in", { email: "x".repeat(20_000) })).status, 413);
+  const cy = await signIn("cy@example.com");
+  const session = cy.cookies.get("session");
+  cy.cookies.set("session", `${session.startsWith("X") ? "Y" : "X"}${session.slice(1)}`);
+  assert.equal((await cy.open("account")).heading, "Sign in");
 });
 
 test("OpenID Connect shows the orders of an address only if the provider has verified it", async () => {
   await buyAsGuest("di@example.com");
-  await signInAtProvider("1 di@example.com?");
-  assert.equal(await countOrders(), 0);
-  await signInAtProvider("2 di@example.com");
-  assert.equal(await countOrders(), 1);
-  await visit(`${house.url}/sign-in/openid/return?code=x&state=y`);
-  await page.getByRole("alert").getByText("The sign-in was not completed.").waitFor();
+  assert.equal(await countOrders(await signInAtProvider("1 di@example.com?")), 0);
+  assert.equal(await countOrders(await signInAtProvider("2 di@example.com")), 1);
+  assert.match((await openBrowser().open("sign-in/openid/return?code=x&state=y")).alert, /sign-in was not completed/);
 });
 
 test("a double click, a second tab and the back button pay once, and none pays without the terms or an address", async () => {
-  await visit(house.url);
-  const buyerId = await checkOut("twice@example.com");
-  const [address, { terms, ...form }] = [page.url(), await readForm()];
-  assert.match(await (await post(address, form)).text(), /Please accept the terms/);
-  assert.match(await (await post(address, { ...form, terms, email: "" })).text(), /Please enter an e-mail address/);
-  await Promise.all([form.paymentKey, form.paymentKey, `sim.KRW.${randomUUID()}`].map(paymentKey => post(address, { ...form, terms, paymentKey })));
+  const guest = openBrowser();
+  const [checkout, buyerId] = [await checkOut(guest), await guest.readBuyer(performance)];
+  const { terms, ...form } = readForm(checkout, "twice@example.com");
+  const post = fields => guest.open(checkout.url, { ...form, ...fields });
+  assert.match((await post({})).alert, /Please accept the terms/);
+  assert.match((await post({ terms, email: "" })).alert, /Please enter an e-mail address/);
+  const keys = [form.paymentKey, form.paymentKey, `sim.KRW.${randomUUID()}`];
+  await Promise.all(keys.map(paymentKey => post({ terms, paymentKey })));
   await eventually("paid order", async () => (await listOrders(buyerId))[0]?.payTime);
-  await click(/^Pay ₩/);
-  await reads("Booking confirmed");
-  await page.goto(address);
-  await reads("Booking confirmed");
+  for (const { heading } of [await post({ terms }), await guest.open(checkout.url)]) {
+    assert.equal(heading, "Booking confirmed");
+  }
   assert.equal((await listOrders(buyerId)).length, 1);
 });
 
 test("a return from the provider in another browser pays the hold after a restart, and shows nothing of it", async () => {
-  await visit(house.url);
-  const buyerId = await checkOut("app@example.com");
-  const [address, { seal, amount, paymentKey, ...form }] = [page.url(), await readForm()];
-  assert.ok((await post(address.replace("/pay/", "/contact/"), form)).ok());
+  const [guest, other] = [openBrowser(), openBrowser()];
+  const [checkout, buyerId] = [await checkOut(guest), await guest.readBuyer(performance)];
+  const { seal, amount, paymentKey, ...form } = readForm(checkout, "app@example.com");
+  assert.ok((await guest.open(checkout.path.replace("pay/", "contact/"), form)).status < 300);
   await house.killAndRestartShop();
-  await visit(`${address.replace("/pay/", "/paid/")}?${new URLSearchParams({ seal, amount, paymentKey })}`);
-  await page.getByText("Your booking is in the browser in which you chose the seats.").waitFor();
+  const query = new URLSearchParams({ seal, amount, paymentKey });
+  const { words } = await other.waitForPayment(await other.open(`${checkout.path.replace("pay/", "paid/")}?${query}`));
+  assert.match(words, /Your booking is in the browser in which you chose the seats/);
   await inbox.take("app@example.com", /Your booking/);
-  assert.deepEqual([await countOrders(), (await listOrders(buyerId)).length], [0, 1]);
+  assert.deepEqual([await countOrders(other), (await listOrders(buyerId)).length], [0, 1]);
 });
 
 test("a guest who signs in during the checkout still pays that hold, also after the node was down", async () => {
-  await visit(house.url);
-  await checkOut("late@example.com");
-  const address = page.url();
+  const guest = openBrowser();
+  const checkout = await checkOut(guest);
   await house.withoutNode(async () => {
-    await click(/^Pay ₩/);
-    await page.getByText("The ticket system does not answer yet.").waitFor();
-    await page.goto("about:blank");
+    const { words } = await guest.press(checkout, /^Pay ₩/, fillIn(checkout, "late@example.com"));
+    assert.match(words, /The ticket system does not answer yet/);
   });
-  await page.goto(`${house.url}/sign-in`);
-  await inbox.signIn(page, "late@example.com");
-  await follow(/Reserved for you/);
-  await page.waitForURL(address);
-  await page.getByLabel("Name", { exact: true }).fill("Late");
-  await page.getByLabel("E-mail for the tickets").fill("late@example.com");
-  await page.getByLabel("I accept the terms").check();
-  await click(/^Pay ₩/);
-  await reads("Booking confirmed");
+  await eventually("the node", () => guest.canOpen("orders"));
+  await guest.signIn("late@example.com");
+  const again = await guest.follow(await guest.open("orders"), "Reserved for you");
+  assert.equal(again.path, checkout.path);
+  assert.equal((await guest.pressPay(again, fillIn(again, "late@example.com"))).heading, "Booking confirmed");
 });
 
 test("a file adds a language, and English fills its gaps", async () => {
-  await visit(house.url);
-  await follow("Français");
-  await reads("Spectacles");
-  await follow("My tickets");
-  assert.equal(await page.locator("html").getAttribute("lang"), "fr");
+  const guest = openBrowser();
+  const list = await guest.follow(await guest.open("/"), "Français");
+  assert.equal(list.heading, "Spectacles");
+  assert.match((await guest.follow(list, "My tickets")).text, /<html lang="fr"/);
+});
+
+test("axe finds nothing on the account's page", async () => {
+  await visit("about:blank");
+  await (await signIn("axe@example.com")).showIn(page, "account");
+  await page.getByRole("heading", { name: "My account" }).waitFor();
+  await checkPage(page);
 });
 
 test("a payment during an outage of the node is sent again by its page, and is charged once", async () => {
-  await visit(house.url);
-  const buyerId = await checkOut("patient@example.com");
+  const guest = openBrowser();
+  await visit("about:blank");
+  await guest.showIn(page, (await checkOut(guest)).url);
+  await page.getByLabel("Name", { exact: true }).fill('"><img src=x> 김');
+  await page.getByLabel("E-mail for the tickets").fill("patient@example.com");
+  await page.getByLabel("I accept the terms").check();
   await house.withoutNode(async () => {
-    await click(/^Pay ₩/);
-    await reads("One moment, please");
+    await page.getByRole("button", { name: /^Pay ₩/ }).click();
+    await page.getByRole("heading", { name: "One moment, please" }).waitFor();
   });
-  await reads("Booking confirmed");
-  assert.equal((await listOrders(buyerId)).length, 1);
+  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
+  assert.equal((await listOrders(await guest.readBuyer(performance))).length, 1);
   await inbox.take("patient@example.com", /Your booking/);
 });

@@ -2,58 +2,74 @@
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
+import { createHash, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { get } from "node:http";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
 import { eventually, findFreePort } from "./house.mjs";
 import { HttpBrowser, openMailingShop } from "./http-browser.mjs";
 import { sell } from "./sales.mjs";
+import { chooseSize } from "./sizes.mjs";
 
 let house;
 before(async () => {
-  house = await openMailingShop({ isLive: true, nodeSettings: { EARLYBIRD_BROWSERS__SESSION_TTL: "10s" } });
+  house = await openMailingShop({ isLive: true });
   await writeFile(join(house.folder, "hall.csv"), `zone,row,seat,category\n${range(1_000).map(seat => `Stalls,${1 + Math.floor(seat / 40)},${1 + (seat % 40)},A`).join("\n")}`);
 });
 after(() => house?.close());
 
 const range = length => [...Array(length).keys()];
-const sellHall = (id, terms) => sell(house.api, join(house.folder, "hall.csv"), id, "Hall", terms);
+const sellHall = (shop, id, terms) => sell(shop.api, join(house.folder, "hall.csv"), id, "Hall", terms);
 const post = (url, method, body, headers) =>
   fetch(`${url}/earlybird.v1.${method}`, { method: "POST", body: JSON.stringify(body), headers: { "content-type": "application/json", ...headers } }).then(answer => answer.json());
 
-test("a client that keeps opening guest sessions never holds more than 5% of the hall", async () => {
-  const performance = await sellHall("hoarded", { limits: { holdTtl: { seconds: 4n } } });
-  const [sessions, firstGuest, heldCounts] = [new Map(), new HttpBrowser(house), []];
-  // One guest renews its token. The others leave their places to new guests after 18 seconds, which is more than three hold lifetimes.
-  for (let round = 0; sessions.size < 11 && round < 1_000; round++, await sleep(100)) {
-    for (const guest of [firstGuest, new HttpBrowser(house)]) {
-      const { path, text } = await guest.from(`10.0.0.${round % 250}, 192.0.2.1`).open(`session/${performance}`);
+test("a client that keeps opening guest sessions never holds more than 5% of the hall", async t => {
+  const shop = await openMailingShop({ isLive: true, nodeSettings: { EARLYBIRD_BROWSERS__SESSION_TTL: "10s" } });
+  t.after(() => shop.close());
+  // One guest renews its token. In the large case, the other five leave their places to new guests after 18 seconds,
+  // which is more than three hold lifetimes.
+  const [guests, holdS] = chooseSize([6, 600n], [11, 4n]);
+  const performance = await sellHall(shop, "hoarded", { limits: { holdTtl: { seconds: holdS } } });
+  const [sessions, firstGuest, heldCounts] = [new Map(), new HttpBrowser(shop), []];
+  await eventually(`${guests} guests with holds`, async () => {
+    for (const guest of [firstGuest, new HttpBrowser(shop)]) {
+      guest.from(`10.0.0.${heldCounts.length % 250}, 192.0.2.1`);
+      const { path, text } = await guest.open(`session/${performance}`);
       if (path !== "sign-in") sessions.set(JSON.parse(text).buyer, JSON.parse(text).token);
     }
     await Promise.all([...sessions].map(async ([buyerId, token]) => {
-      const call = (method, body) => post(house.browsers, method, { buyerId, requestId: crypto.randomUUID(), ...body }, { authorization: `Bearer ${token}`, origin: house.url });
+      const headers = { authorization: `Bearer ${token}`, origin: shop.url };
+      const call = (method, body) =>
+        post(shop.browsers, method, { buyerId, requestId: randomUUID(), ...body }, headers);
       const { name } = await call("Seating/HoldBestAvailable", { performance, count: 8 });
       if (name) setTimeout(() => call("Seating/ExtendHold", { name }).catch(() => {}), 3_500).unref();
     }));
-    heldCounts.push((await house.api.seating.getSeatMap({ performance })).counts.held);
-  }
-  assert.equal(sessions.size, 11);
-  assert.ok(Math.max(...heldCounts) >= 40 && Math.max(...heldCounts) <= 50, String(heldCounts));
+    heldCounts.push((await shop.api.seating.getSeatMap({ performance })).counts.held);
+    return heldCounts.length >= 10 && sessions.size >= guests && Math.max(...heldCounts) >= 40;
+  });
+  assert.equal(sessions.size, guests);
+  assert.ok(Math.max(...heldCounts) <= 50, String(heldCounts));
 });
 
-test("guests with offers that outlast their tokens still count", async () => {
+test("guests with a token or an offer still count after a hold's time, and an idle guest makes room", async () => {
   const performance = await house.sellDate({ limits: { holdTtl: { seconds: 1n } }, offerTtlMax: { seconds: 3_600n } });
-  const arrive = () => new HttpBrowser(house).from("192.0.2.8");
+  const arrive = secret => new HttpBrowser(house, secret && { guest: secret }).from("192.0.2.8");
+  // This page gives no token, so it counts a guest only for the lifetime of a hold.
+  const isCounted = async secret => (await arrive(secret).open(`turn/${performance}`)).path !== "sign-in";
   const { name } = await house.api.boxOffice.issueComplimentary({ performance, seats: range(5), buyerId: "press", note: "review" });
-  for (const seat of range(5)) await house.api.waitlist.joinWaitlist({ performance, seat, buyerId: await arrive().readBuyer(performance) });
+  for (const seat of range(4)) {
+    assert.ok(await isCounted(`waiter-${seat}`));
+    const buyerId = `guest-${createHash("sha256").update(`waiter-${seat}`).digest("hex").slice(0, 20)}`;
+    await house.api.waitlist.joinWaitlist({ performance, seat, buyerId });
+  }
   await house.api.orders.refundOrder({ name, seats: range(3), reason: "ill" });
   await arrive().readBuyer(performance);
+  assert.ok(await isCounted("idle"));
   await eventually("the place of the idle guest", async () => (await arrive().open(performance)).path === performance);
-  await sleep(1_000);
-  assert.equal((await arrive().open(performance)).path, "sign-in");
+  // The idle guest came last, so no other guest keeps a place by a hold's time alone.
+  assert.equal(await isCounted("idle"), false);
 });
 
 test("past the budget, no page gives a guest or a second account a token or a try at a code", async () => {
@@ -159,19 +175,23 @@ test("only Caddy and its CDN name clients", async t => {
 });
 
 // Last, because its node goes on writing tickets.
-test("500 buyers behind one address all buy, and so do two guests at one computer", async () => {
-  const [performance, computer] = [await sellHall("campus"), new HttpBrowser(house).from("192.0.2.4")];
+test("many buyers behind one address all buy, and so do two guests at one computer", async () => {
+  const [performance, computer] = [await sellHall(house, "campus"), new HttpBrowser(house).from("192.0.2.4")];
   await computer.buy(performance, [600, 601], "one@example.com");
   await computer.buy(performance, [602, 603], "two@example.com");
   await computer.open("forget", {});
   await computer.buy(performance, range(8).map(seat => 604 + seat), "three@example.com");
   // All sign in before the first pays, so that no code waits for the mail server to finish tickets.
-  const students = range(500).map(seat => ({ seat, browser: new HttpBrowser(house).from("192.0.2.3"), email: `student${seat}@example.com` }));
+  const count = chooseSize(12, 500);
+  const students = range(count).map(seat => ({
+    seat, browser: new HttpBrowser(house).from("192.0.2.3"), email: `student${seat}@example.com`,
+  }));
   const runAll = (step, waiting = students.values()) => Promise.all(range(50).map(async () => {
     for (const student of waiting) await step(student);
   }));
   await runAll(async ({ browser, email }) => (await browser.open(performance)).path === "sign-in" && browser.signIn(email));
-  assert.equal(students.filter(({ browser }) => browser.cookies.has("session")).length, 494);
+  assert.equal(students.filter(({ browser }) => browser.cookies.has("session")).length, count - 6);
   await runAll(({ browser, seat, email }) => browser.buy(performance, [seat], email));
-  await eventually("512 sold seats", async () => (await house.api.seating.getSeatMap({ performance })).counts.sold === 512);
+  const countSold = async () => (await house.api.seating.getSeatMap({ performance })).counts.sold;
+  await eventually("all sold seats", async () => (await countSold()) === count + 12);
 });

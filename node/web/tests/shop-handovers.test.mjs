@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { checkPage, eventually, openShopHouse } from "./house.mjs";
+import { HttpBrowser } from "./http-browser.mjs";
 import { openInbox } from "./inbox.mjs";
 import { findMap, page, PHONE, press, shows, visit } from "./seat-map.mjs";
 
@@ -28,151 +29,114 @@ after(async () => {
   await rm(folder, { recursive: true });
 });
 
-const click = name => page.getByRole("button", { name }).click();
-const follow = name => page.getByRole("link", { name }).click();
 const listCodes = async buyerId => (await house.api.tickets.listTickets({ parent: performance, buyerId })).tickets.map(ticket => ticket.code);
-const findBuyer = async () => (await (await page.request.get(`${house.url}/session/${performance}`)).json()).buyer;
+const nameContact = email => ({ buyerName: email.split("@")[0], email });
 
-async function reads(name) {
-  await page.getByRole("heading", { name }).waitFor();
-  await checkPage(page);
-}
-
-async function giveContact(email) {
-  await page.getByLabel("Name", { exact: true }).fill(email.split("@")[0]);
-  await page.getByLabel("E-mail for the tickets").fill(email);
-}
-
-/** Buys seats in a new browser, and returns a function that comes back to the order's page. */
 async function buy(email, seats) {
-  await visit(house.url, PHONE);
-  const buyerId = await findBuyer();
-  await page.goto(`${house.url}/pay/${(await house.api.seating.holdSeats({ performance, buyerId, seats })).name}`);
-  await giveContact(email);
-  await click(/^Pay ₩/);
-  await reads("Booking confirmed");
-  return { buyerId, comeBack: await rememberBrowser() };
+  const browser = new HttpBrowser(house);
+  const order = await browser.buy(performance, seats, email);
+  return { browser, order, buyerId: await browser.readBuyer(performance) };
 }
 
-async function rememberBrowser() {
-  const [url, cookies] = [page.url(), await page.context().cookies()];
-  return async () => {
-    await visit(house.url, PHONE);
-    await page.context().addCookies(cookies);
-    await page.goto(url);
-  };
+/** Shows a buyer's page in the real browser, for axe. */
+async function inspect(browser, { url, heading }) {
+  await browser.showIn(page, url);
+  await page.getByRole("heading", { name: heading }).waitFor();
+  await checkPage(page);
 }
 
 test("a buyer transfers one of two tickets by mail, and the recipient gives it back", async () => {
-  const ann = await buy("ann@example.com", [10, 11]);
-  const [kept, given] = await listCodes(ann.buyerId);
-  await page.getByText("Change or return tickets").click();
-  await follow("Transfer tickets");
-  await page.getByLabel("Transfer this ticket").last().check();
-  await page.getByLabel("Mail the link to").fill("bob@example.com");
-  await click("Create link");
-  const link = await page.getByLabel("Link for the recipient").inputValue();
-  await reads("Transfer tickets");
+  await visit("about:blank", PHONE);
+  const [{ browser: ann, order, buyerId }, bob] = [await buy("ann@example.com", [10, 11]), new HttpBrowser(house)];
+  const [kept, given] = await listCodes(buyerId);
+  const choice = await ann.follow(await ann.open(order), "Transfer tickets");
+  const seat = choice.listChoices("Transfer this ticket").at(-1);
+  const offer = await ann.press(choice, "Create link", { seat, email: "bob@example.com" });
+  const link = offer.find("label", "Link for the recipient").list("input")[0].attributes.value;
+  await inspect(ann, offer);
   assert.ok((await inbox.take("bob@example.com", /Tickets for you/)).text.includes(link));
-  await ann.comeBack();
-  await page.getByRole("link", { name: "Link not yet accepted" }).waitFor();
-  await checkPage(page);
+  assert.match((await ann.open(order)).words, /Link not yet accepted/);
 
-  await visit(link, PHONE);
-  await reads("Tickets for you");
-  await giveContact("bob@example.com");
-  await click("Accept tickets");
-  await reads("Your ticket");
-  const [received] = await listCodes(await findBuyer());
-  assert.deepEqual([await listCodes(ann.buyerId), received !== given], [[kept], true]);
-  assert.equal((await page.request.get(`${page.url()}?pdf`)).headers()["content-type"], "application/pdf");
-  await page.goto(link);
-  await page.getByText("This link was already used or cancelled.").waitFor();
-  await page.goto(`${house.url}/orders`);
-  await reads("My tickets");
-  const bob = await rememberBrowser();
+  const invitation = await bob.open(link);
+  assert.equal(invitation.heading, "Tickets for you");
+  await inspect(bob, invitation);
+  const ticket = await bob.press(invitation, "Accept tickets", nameContact("bob@example.com"));
+  assert.equal(ticket.heading, "Your ticket");
+  const [received] = await listCodes(await bob.readBuyer(performance));
+  assert.deepEqual([await listCodes(buyerId), received !== given], [[kept], true]);
+  assert.equal((await bob.follow(ticket, "Download PDF")).headers.get("content-type"), "application/pdf");
+  assert.match((await bob.open(link)).words, /This link was already used or cancelled/);
+  assert.match((await ann.open(order)).words, /Transferred/);
 
-  await ann.comeBack();
-  await page.getByText("Transferred").waitFor();
-  await bob();
-  await follow(/Received by transfer/);
-  await click("Return to sender");
-  await page.getByText("You have no tickets yet.").waitFor();
-  assert.equal((await listCodes(ann.buyerId)).length, 2);
+  const listed = await bob.follow(await bob.open("orders"), "Received by transfer");
+  assert.match((await bob.press(listed, "Return to sender")).words, /You have no tickets yet/);
+  assert.equal((await listCodes(buyerId)).length, 2);
 });
 
 test("a pair is resold to a pair that waits in the sold-out house", async () => {
-  const cat = await buy("cat@example.com", [20, 21]);
-  const { states } = await house.api.seating.getSeatMap({ performance });
+  const [{ browser: cat, order, buyerId }, dan] = [await buy("cat@example.com", [20, 21]), new HttpBrowser(house)];
+  const { states } = await eventually("the sale on the map", async () => {
+    const map = await house.api.seating.getSeatMap({ performance });
+    return map.states[21] !== 0 && map;
+  });
   await house.api.admin.blockSeats({ performance, seats: [...states.keys()].filter(seat => states[seat] === 0) });
   const { venue } = await house.api.catalog.getPerformance({ name: performance });
   const { category } = (await house.api.catalog.listSeats({ parent: venue })).seats[20];
 
-  await visit(`${house.url}/events/late-set`, PHONE);
-  await follow("Join the waitlist");
+  await eventually("the waitlist", async () => (await dan.open("events/late-set")).words.includes("Join the waitlist"));
+  const { url } = await dan.follow(await dan.open("events/late-set"), "Join the waitlist");
+  await visit("about:blank", PHONE);
+  await dan.showIn(page, url);
   await findMap();
   await press(new RegExp(`^${category} `));
   await press(`Wait for 2 in ${category}, together`);
-  await reads("Where shall we send your offer?");
-  await click("Not now");
+  await page.getByRole("heading", { name: "Where shall we send your offer?" }).waitFor();
+  await checkPage(page);
+  await page.getByRole("button", { name: "Not now" }).click();
   await press(`Wait for 2 in ${category}, together`);
   await page.getByLabel("E-mail address").fill("dan@example.com");
   await page.keyboard.press("Enter");
   await shows("Your waitlist");
-  await checkPage(page);
-  const dan = await rememberBrowser();
 
-  await cat.comeBack();
-  await page.getByText("Change or return tickets").click();
-  await follow("Resell tickets");
-  for (const box of await page.getByLabel("Resell this ticket").all()) await box.check();
-  await click("Show my refund");
-  await reads(/^Your refund once resold: ₩/);
-  await click("Put on sale");
-  await click("Withdraw from resale");
-  await page.getByText("Another customer is buying these tickets.").waitFor();
-  assert.deepEqual(await listCodes(cat.buyerId), []);
-
+  const choice = await cat.follow(await cat.open(order), "Resell tickets");
+  const quote = await cat.press(choice, "Show my refund", { seat: choice.listChoices("Resell this ticket") });
+  assert.match(quote.heading, /^Your refund once resold: ₩/);
+  await inspect(cat, quote);
+  const onSale = await cat.press(quote, "Put on sale");
   await inbox.take("dan@example.com", /Seats are free/);
-  await dan();
-  await findMap();
+  assert.match((await cat.press(onSale, "Withdraw from resale")).alert, /Another customer is buying these tickets/);
+  assert.deepEqual(await listCodes(buyerId), []);
+
+  await dan.showIn(page, url);
   await page.locator("earlybird-seat-map .offer .main").click();
-  await giveContact("dan@example.com");
-  await click(/^Pay ₩/);
-  await reads("Booking confirmed");
-  assert.equal((await listCodes(await findBuyer())).length, 2);
+  await page.waitForURL(/\/pay\//);
+  const bought = await dan.pressPay(await dan.open(page.url()), nameContact("dan@example.com"));
+  assert.equal(bought.heading, "Booking confirmed");
+  assert.equal((await listCodes(await dan.readBuyer(performance))).length, 2);
   assert.match((await inbox.take("cat@example.com", /Refund/)).text, /Your seats have been resold/);
-  await cat.comeBack();
-  await reads("Order refunded");
-  await page.getByText("Fees kept").waitFor();
+  assert.match((await cat.open(order)).words, /Order refunded.*Fees kept/);
 });
 
 test("a recipient is found at the door, and is told of a new date and of a cancellation", async () => {
   const { api } = house;
   await api.admin.unblockSeats({ performance, seats: [30] });
-  const { buyerId } = await buy("eve@example.com", [30]);
-  const order = new URL(page.url()).pathname.slice(1);
+  const [{ order, buyerId }, gloria] = [await buy("eve@example.com", [30]), new HttpBrowser(house)];
   const { token } = await api.tickets.transferTicket({ order, buyerId, seats: [30] });
-  await visit(`${house.url}/${performance}/transfers/${token}`, PHONE);
-  await giveContact("gloria@example.com");
-  await click("Accept tickets");
-  await reads("Your ticket");
-  const received = page.url();
+  const invitation = await gloria.open(`${performance}/transfers/${token}`);
+  const { url } = await gloria.press(invitation, "Accept tickets", nameContact("gloria@example.com"));
+  const readTicket = async () => (await gloria.open(url)).words;
   const { startTime } = await api.catalog.getPerformance({ name: performance });
   await api.admin.postponePerformance({ name: performance, startTime: { seconds: startTime.seconds + 86_400n }, reason: "Snow" });
-  await page.reload();
-  await page.getByText(/Snow/).waitFor();
+  assert.match(await readTicket(), /Snow.*Return to sender/);
 
-  await page.goto(`${house.console}/#/${performance}`);
+  await visit(`${house.console}/#/${performance}`, PHONE);
   await page.getByRole("navigation", { name: "Pages of this date" }).getByRole("link", { name: "Door" }).click();
   await page.getByRole("region", { name: "Check in by hand" }).getByRole("searchbox").fill("glori");
   await page.keyboard.press("Enter");
   await page.getByRole("button", { name: /^Check in/ }).click();
   await eventually("entry", async () => (await api.tickets.listTickets({ parent: order })).tickets[0]?.presence === 2);
-  await page.goto(received);
-  assert.equal(await page.getByRole("button", { name: "Return to sender" }).count(), 0);
+  assert.doesNotMatch(await readTicket(), /Return to sender/);
 
   await api.admin.cancelPerformance({ name: performance, reason: "Flood" });
-  await page.reload();
-  await page.getByText(/Flood/).waitFor();
+  assert.match(await readTicket(), /Flood/);
 });

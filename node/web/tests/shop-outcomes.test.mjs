@@ -11,6 +11,7 @@ import { Order_DeclineCause } from "@earlybird/sdk";
 import { eventually, openShopHouse, PLANS, PROGRAMS } from "./house.mjs";
 import { HttpBrowser, readField } from "./http-browser.mjs";
 import { payThroughStripe, sell } from "./sales.mjs";
+import { chooseSize } from "./sizes.mjs";
 
 const LATE_SET = "performances/late-set";
 
@@ -35,9 +36,12 @@ async function visitBank(browser, page, end) {
   return browser.waitForPayment(await browser.open(bank[1], { end }));
 }
 
-test("500 buyers pay at once at 25 payments a second, and each sees the true outcome", async context => {
-  const house = await openStripeShop(context, { calls_per_second_max: 25, latency_median_ms: 300 }, { config: "" });
-  const seatingPlan = Buffer.from(`zone,row,seat,category\n${Array.from({ length: 500 }, (_, seat) => `Floor,${1 + Math.floor(seat / 25)},${1 + (seat % 25)},Stalls\n`).join("")}`);
+test("a crowd pays faster than the provider allows, and each buyer sees the true outcome", async context => {
+  const [count, callsPerSecond] = chooseSize([20, 10], [500, 25]);
+  const behaviour = { calls_per_second_max: callsPerSecond, latency_median_ms: 300 };
+  const house = await openStripeShop(context, behaviour, { config: "" });
+  const describeSeat = (_, seat) => `Floor,${1 + Math.floor(seat / 25)},${1 + (seat % 25)},Stalls\n`;
+  const seatingPlan = Buffer.from(`zone,row,seat,category\n${Array.from({ length: count }, describeSeat).join("")}`);
   const venue = await house.api.catalog.importVenue({ venueId: "floor", seatingPlan });
   const performance = await sell(house.api, join(PLANS, "club.json"), "rush", "Rush", { venue: venue.name, prices: [{ category: "Stalls", amountMinor: 1_000n }] });
   const kinds = [
@@ -48,10 +52,12 @@ test("500 buyers pay at once at 25 payments a second, and each sees the true out
     { steps: "incorrect_cvc", says: /security code is wrong/ },
   ];
   const buyers = [];
-  for (let seat = 0; seat < 500; seat++) {
+  for (let seat = 0; seat < count; seat++) {
     const browser = new HttpBrowser(house);
     buyers.push({ browser, pay: await prepare(browser, performance, [seat]), ...kinds[seat % 5] });
   }
+  // However short the queue is, one payment outlasts the three seconds that the shop waits for it.
+  buyers[0].steps = "card.delay-3500";
   const counts = { waited: 0, paidAgain: 0 };
   const payUntilStarted = async buyer => {
     const first = await buyer.pay(buyer.steps);
@@ -59,7 +65,7 @@ test("500 buyers pay at once at 25 payments a second, and each sees the true out
     counts.waited += first.url.searchParams.has("attempt");
     // A busy machine turns some buyers away. The provider's count of payments shows whether that was true.
     if (!/did not reach us/.test(page.text) && (first.status !== 503 || first.url.search || !first.path.startsWith("pay/"))) return page;
-    assert.ok(++counts.paidAgain < 1_500);
+    assert.ok(++counts.paidAgain < 3 * count);
     return payUntilStarted(buyer);
   };
   await Promise.all(buyers.map(async buyer => {
@@ -69,8 +75,10 @@ test("500 buyers pay at once at 25 payments a second, and each sees the true out
   context.diagnostic(JSON.stringify(counts));
   assert.ok(counts.waited > 0);
   const { totals } = await (await fetch(`${house.provider}/sim/ledger`)).json();
-  assert.deepEqual([totals.payments, totals.captured_amount], [500, 200_000]);
-  assert.equal((await house.api.seating.getSeatMap({ performance })).counts.sold, 200);
+  const sold = (2 * count) / kinds.length;
+  assert.deepEqual([totals.payments, totals.captured_amount], [count, 1_000 * sold]);
+  const countSold = async () => (await house.api.seating.getSeatMap({ performance })).counts.sold;
+  await eventually(`${sold} sold seats`, async () => (await countSold()) === sold);
 });
 
 test("the page of a slow payment outlasts a restart of the node, and a decline keeps the ticket types", async context => {

@@ -16,6 +16,8 @@ import { findMap, PHONE, page, press, visit } from "./seat-map.mjs";
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const NAME = "Hall <b>&</b> 홀";
 const MEMBER = "vip@example.com";
+/** The pages on which other tests run axe. */
+const CHECKED_ELSEWHERE = ["list", "queue", "tickets"];
 
 async function unpack(folder) {
   execFileSync("scripts/ensure-dpkg.sh", { cwd: ROOT });
@@ -55,13 +57,13 @@ test("a member signs in on a phone, queues, pays with 3-D Secure, gets the mail,
   await sell(house.api, join(PLANS, "club.json"), "gala", "Gala </script>", { phases, taxRates: [{ name: "VAT 10%", basisPoints: 1_000 }] });
   const inspect = async (name, heading) => {
     await page.getByRole("heading", { name: heading }).first().waitFor();
-    await checkPage(page, name);
+    if (!CHECKED_ELSEWHERE.includes(name)) await checkPage(page, name);
     await photograph(page, `venue-${name}`);
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= 390), name);
     assert.deepEqual(page.faults, []);
   };
 
-  await visit(house.url, PHONE);
+  await visit(house.url, { ...PHONE, deviceScaleFactor: 1 });
   await inspect("list", "Events");
   await page.getByRole("link", { name: /Gala/ }).click();
   await page.getByText("A great night. <script>alert(1)</script>").waitFor();
@@ -91,7 +93,8 @@ test("a member signs in on a phone, queues, pays with 3-D Secure, gets the mail,
   const mail = await inbox.take(MEMBER, /Your booking/);
   assert.match(mail.text, /Hello <i>Kim<\/i>,/);
 
-  await visit(mail.text.match(/http:\S+/)[0], PHONE);
+  await page.context().clearCookies();
+  await page.goto(mail.text.match(/http:\S+/)[0]);
   await page.getByText("Only the account that paid").waitFor();
   await page.getByRole("main").getByRole("link", { name: "Sign in" }).click();
   await inbox.signIn(page, MEMBER);

@@ -6,36 +6,25 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { Order_State } from "../api/earlybird/v1/orders_pb.js";
 import { sell } from "./sales.mjs";
-import { openBrowser, openPage } from "./browser.mjs";
-import { checkPage, eventually, openShopHouse, PLANS } from "./house.mjs";
+import { eventually, openShopHouse, PLANS } from "./house.mjs";
+import { HttpBrowser } from "./http-browser.mjs";
 
-let browser;
 let house;
 
-before(async () => {
-  browser = await openBrowser();
-  house = await openShopHouse();
-});
-after(async () => {
-  await browser?.close();
-  await house?.close();
-});
+before(async () => (house = await openShopHouse()));
+after(() => house?.close());
 
 /** Opens a performance in which every seat costs `amountMinor`. */
 const open = (id, currencyCode, amountMinor, settings = {}) =>
   sell(house.api, join(PLANS, "club.json"), id, id, prices => ({ currencyCode, prices: prices.map(price => ({ ...price, amountMinor })), ...settings }));
 
-const press = (page, name) => page.getByRole("button", { name }).click();
-const reads = (page, name) => page.getByRole("heading", { name }).waitFor();
 const readLedger = async () => (await (await fetch(`${house.provider}/sim/ledger`)).json()).totals;
-const readOrders = async parent => (await house.api.orders.listOrders({ parent })).orders;
 
-async function holdTwoSeats(performance, sum) {
-  const page = await openPage(browser, `${house.url}/${performance}`);
-  await press(page, "Find the best 2 seats");
-  await press(page, `Pay ${sum}`);
-  await page.waitForURL(/\/pay\//);
-  return page;
+/** Pays for two seats, in the way that has this label at the simulated bank. Returns the buyer and their next page. */
+async function payTwoSeats(performance, way) {
+  const buyer = new HttpBrowser(house);
+  const checkout = await buyer.checkOut(performance, [0, 1]);
+  return [buyer, await buyer.pressPay(checkout, { paymentKey: checkout.listChoices(way) })];
 }
 
 for (const [currency, amountMinor, one, two, isProviders] of [
@@ -45,35 +34,25 @@ for (const [currency, amountMinor, one, two, isProviders] of [
 ]) {
   test(`seats in ${currency} are declined, paid and refunded ${isProviders ? "by" : "without"} the provider`, async () => {
     const earlier = await readLedger();
-    const page = await holdTwoSeats(await open(currency.toLowerCase(), currency, amountMinor), two);
-    assert.equal(await page.locator("[name=use]").count(), 0, "the only campaign is in won");
-    await page.getByLabel(/Card is declined/).check();
-    await press(page, `Pay ${two}`);
-    await page.getByText("Your payment was declined.").waitFor();
-    await press(page, `Pay ${two}`);
-    await reads(page, "Booking confirmed");
-    await page.getByText("Change or return tickets").click();
-    await page.getByLabel("Refund this ticket").first().check();
-    await press(page, "Request a refund");
-    await reads(page, `Your refund: ${one}`);
-    await press(page, "Confirm refund");
-    await reads(page, "Partially refunded");
+    const performance = await open(currency.toLowerCase(), currency, amountMinor);
+    const [buyer, declined] = await payTwoSeats(performance, "Card is declined");
+    assert.match(declined.alert, /Your payment was declined/);
+    assert.doesNotMatch(declined.text, /name="use"/, "the only campaign is in won");
+    const order = await buyer.waitForPayment(await buyer.press(declined, `Pay ${two}`));
+    assert.equal(order.heading, "Booking confirmed");
+    const quote = await buyer.press(order, "Request a refund", { seat: order.listChoices("Refund this ticket")[0] });
+    assert.equal(quote.heading, `Your refund: ${one}`);
+    await buyer.waitForHeading(await buyer.press(quote, "Confirm refund"), "Partially refunded");
     const ledger = await readLedger();
     const moved = isProviders ? Number(amountMinor) : 0;
     assert.deepEqual([ledger.captured_amount - earlier.captured_amount, ledger.refunded_amount - earlier.refunded_amount], [2 * moved, moved]);
-    assert.deepEqual(page.faults, []);
-    await page.context().close();
   });
 }
 
 test("a payment in euros whose answer is lost is settled later, and so is a refund by support", async () => {
   const performance = await open("eur", "EUR", 2_555n);
-  const page = await holdTwoSeats(performance, "€51.10");
-  await page.getByLabel(/response is lost/).check();
-  await press(page, "Pay €51.10");
-  await reads(page, "Booking confirmed");
-  await page.context().close();
-  const { name } = await eventually("order", async () => (await readOrders(performance))[0]);
+  const [buyer, page] = await payTwoSeats(performance, "response is lost");
+  const { path: name } = await buyer.waitForHeading(page, "Booking confirmed");
   await house.api.orders.refundOrder({ name, requestId: randomUUID() });
   await eventually("refund", async () => (await house.api.orders.getOrder({ name })).refundedMinor === 5_110n);
 });
@@ -94,22 +73,17 @@ test("a free companion seat is not the price that a performance is listed from",
 });
 
 test("a buyer who would keep the free seat of a coupon is asked to return it too", async () => {
-  const page = await holdTwoSeats(await open("pair", "KRW", 1_000n, { refundPolicy: { remainingSeatsMustQualify: true } }), "₩2,000");
-  const findHeld = async () => (await house.api.seating.getSeatMap({ performance: "performances/pair" })).states.indexOf(1);
-  await eventually("the map shows the hold", async () => (await findHeld()) >= 0);
-  const { changes } = await house.api.changes.listHistory({ parent: "performances/pair", seat: await findHeld() });
-  const hold = { name: new URL(page.url()).pathname.replace("/pay/", ""), buyerId: changes[0].buyerId };
+  const performance = await open("pair", "KRW", 1_000n, { refundPolicy: { remainingSeatsMustQualify: true } });
+  const buyer = new HttpBrowser(house);
+  const hold = { name: await buyer.hold(performance, [0, 1]), buyerId: await buyer.readBuyer(performance) };
   const discount = { case: "percentBasisPoints", value: 10_000 };
   const terms = { displayName: "Two for one", discount, discountedSeatsMax: 1, spendMinMinor: 2_000n, currencyCode: "KRW", validDays: 1 };
   const campaign = await house.api.coupons.createCampaign({ campaignId: "pair", campaign: terms });
   const coupon = await house.api.coupons.issueCoupon({ campaign: campaign.name, memberId: hold.buyerId });
   const order = await house.api.orders.payHold({ hold: hold.name, buyerId: hold.buyerId, coupon: coupon.name, amountMinor: 1_000n, paymentKey: randomUUID() });
-  await page.goto(`${house.url}/${order.name}`);
-  await page.getByText("Change or return tickets").click();
-  await page.getByLabel("Refund this ticket").last().check();
-  await press(page, "Request a refund");
-  await page.getByText("Return them together.").waitFor();
-  await page.close();
+  const page = await buyer.open(order.name);
+  const seat = page.listChoices("Refund this ticket").at(-1);
+  assert.match((await buyer.press(page, "Request a refund", { seat })).alert, /Return them together/);
 });
 
 for (const [language, cancel, question, cancelled] of [
@@ -118,34 +92,22 @@ for (const [language, cancel, question, cancelled] of [
 ]) {
   test(`a buyer cancels an order that awaits a deposit (${language})`, async () => {
     const performance = await open(`deposit-${language}`, "KRW", 1_000n, { depositTtl: { seconds: 3_600n, nanos: 0 } });
-    const page = await holdTwoSeats(performance, "₩2,000");
-    await page.getByLabel(/bank transfer/).check();
-    await press(page, "Pay ₩2,000");
-    await reads(page, "Awaiting your bank transfer");
-    const name = new URL(page.url()).pathname.slice(1);
-    await page.goto(`${page.url()}?language=${language}`);
-    await page.getByRole("link", { name: cancel }).click();
-    await reads(page, question);
-    await checkPage(page);
-    await press(page, cancel);
-    await reads(page, cancelled);
+    const [buyer, { heading, path: name }] = await payTwoSeats(performance, "bank transfer");
+    assert.equal(heading, "Awaiting your bank transfer");
+    const asked = await buyer.follow(await buyer.open(`${name}?language=${language}`), cancel);
+    assert.equal(asked.heading, question);
+    await buyer.waitForHeading(await buyer.press(asked, cancel), cancelled);
     assert.equal((await house.api.orders.getOrder({ name })).state, Order_State.DECLINED);
     assert.equal((await readLedger()).waiting_for_deposit, 0);
     await eventually("free seats", async () => (await house.api.seating.getSeatMap({ performance })).counts.free === 60);
-    assert.deepEqual(page.faults, []);
-    await page.context().close();
   });
 }
 
 test("an order that awaited a deposit stays in the list when its event is cancelled", async () => {
   const performance = await open("called-off", "KRW", 1_000n, { depositTtl: { seconds: 3_600n, nanos: 0 } });
-  const page = await holdTwoSeats(performance, "₩2,000");
-  await page.getByLabel(/bank transfer/).check();
-  await press(page, "Pay ₩2,000");
-  await reads(page, "Awaiting your bank transfer");
+  const [buyer, order] = await payTwoSeats(performance, "bank transfer");
+  assert.equal(order.heading, "Awaiting your bank transfer");
   await house.api.admin.cancelPerformance({ name: performance, reason: "storm" });
-  await reads(page, "Order cancelled");
-  await page.getByRole("link", { name: "My tickets" }).click();
-  await page.getByRole("link", { name: /Order cancelled.*Reason: storm/ }).waitFor();
-  await page.context().close();
+  const cancelled = await buyer.waitForHeading(order, "Order cancelled");
+  assert.match((await buyer.follow(cancelled, "My tickets")).words, /Order cancelled.*Reason: storm/);
 });

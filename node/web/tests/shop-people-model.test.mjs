@@ -12,8 +12,9 @@ import { findLink, HttpBrowser, openMailingShop } from "./http-browser.mjs";
 import { PeopleModel } from "./people-model.mjs";
 import { STEPS } from "./people-steps.mjs";
 import { sell } from "./sales.mjs";
+import { chooseSize } from "./sizes.mjs";
 
-const [FIRST, SEEDS] = [Number(process.env.PEOPLE_FIRST ?? 1), Number(process.env.PEOPLE_SEEDS ?? 4)];
+const SEEDS = Number(process.env.PEOPLE_SEEDS ?? chooseSize(1, 4));
 const STEPS_PER_SEED = 24;
 /** A seed mostly waits for mail. */
 const SEEDS_AT_ONCE = 4;
@@ -65,15 +66,19 @@ async function playSeed(house, seed) {
   }
 }
 
-async function playSeeds(context, store) {
+async function playSeeds(context, defaultFirst, store) {
+  const first = Number(process.env.PEOPLE_FIRST ?? defaultFirst);
   const house = await openMailingShop({ store });
-  const seeds = Array.from({ length: SEEDS }, (_, index) => FIRST + index);
+  const seeds = Array.from({ length: SEEDS }, (_, index) => first + index);
   await Promise.all(seeds.map(seed => context.test(`seed ${seed}`, () => playSeed(house, seed)))).finally(house.close);
 }
 
-test("orders and mail reach the right people on SQLite", { concurrency: SEEDS_AT_ONCE }, context => playSeeds(context));
+test("orders and mail reach the right people on SQLite", { concurrency: SEEDS_AT_ONCE }, async context => {
+  await playSeeds(context, 1);
+});
 
 test("orders and mail reach the right people on PostgreSQL", { concurrency: SEEDS_AT_ONCE, skip }, async context => {
   const postgres = await startPostgres();
-  await playSeeds(context, postgres.url).finally(postgres.stop);
+  // The small case plays another seed on each store.
+  await playSeeds(context, chooseSize(2, 1), postgres.url).finally(postgres.stop);
 });

@@ -1,4 +1,4 @@
-// The shop in a real browser, with a node and a payment provider: from the list of performances to the refund.
+// The shop with a node and a payment provider: from the list of performances to the refund.
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
@@ -7,117 +7,138 @@ import { after, before, test } from "node:test";
 import { sell } from "./sales.mjs";
 import { openBrowser, openPage } from "./browser.mjs";
 import { checkPage, eventually, openShopHouse, PLANS } from "./house.mjs";
+import { HttpBrowser } from "./http-browser.mjs";
+
+const LATE_SET = "performances/late-set";
+const TIME_ZONE = "Pacific/Auckland";
 
 let browser;
 let house;
+let page;
+/** The start of the late set by the clocks of its venue. */
+let localStart;
 
 before(async () => {
-  browser = await openBrowser();
-  house = await openShopHouse();
+  [browser, house] = await Promise.all([openBrowser(), openShopHouse()]);
+  const { catalog } = house.api;
+  const venue = { name: "venues/club", timeZone: TIME_ZONE };
+  await catalog.updateVenue({ venue, updateMask: { paths: ["time_zone"] } });
+  const start = new Date(Number((await catalog.getPerformance({ name: LATE_SET })).startTime.seconds) * 1000);
+  const time = start.toLocaleString("en-GB", { dateStyle: "full", timeStyle: "short", timeZone: TIME_ZONE });
+  // Browsers write a comma behind the day of the week, or none.
+  localStart = time.split(/day,? /).at(-1);
+  page = await openPage(browser, "about:blank");
 });
 after(async () => {
   await browser?.close();
   await house?.close();
 });
 
-/** Goes from the list of performances to the page on which two seats are paid for. */
-async function holdTwoSeats(page) {
-  await page.getByRole("link", { name: /Late set/ }).click();
-  await page.getByText("Prices include a booking fee of ₩2,000").waitFor();
-  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
-  await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.waitForURL(/\/pay\//);
+const click = name => page.getByRole("button", { name }).click();
+
+/** Holds the best two seats of the late set that are still free, and returns the path of their checkout. */
+async function holdTwoSeats(buyerId) {
+  return `pay/${(await house.api.seating.holdBestAvailable({ performance: LATE_SET, buyerId, count: 2 })).name}`;
+}
+
+async function openCheckoutInBrowser() {
+  await page.context().clearCookies();
+  const { buyer } = await (await page.request.get(`${house.url}/session/${LATE_SET}`)).json();
+  await page.goto(`${house.url}/${await holdTwoSeats(buyer)}`);
 }
 
 test("two seats are bought with a coupon, after a declined card, and one is given back", async () => {
-  const page = await openPage(browser, house.url);
+  await page.goto(house.url);
   await checkPage(page);
-  await holdTwoSeats(page);
-  await checkPage(page);
-  await page.getByRole("button", { name: "Apply Welcome: 10% off" }).click();
+  await page.getByRole("link", { name: /Late set/ }).click();
+  await page.getByText("Prices include a booking fee of ₩2,000").waitFor();
+  await page.getByText(localStart).first().waitFor();
+  const isScrolling = await page.evaluate(() => document.documentElement.scrollHeight > innerHeight);
+  assert.equal(isScrolling, false, "the page of the map does not scroll");
+  await click("Find the best 2 seats");
+  await page.getByText("left to pay").first().waitFor();
+  const [readPrices, prices] = [() => page.locator(".ticket p b").allTextContents(), ["₩200,000", "₩200,000"]];
+  assert.deepEqual(await readPrices(), prices);
+  await click(/^Pay ₩/);
+  await page.getByText("Prices include ₩4,000 in booking fees.").waitFor();
+  assert.deepEqual(await readPrices(), prices, "the checkout has the prices of the seat map");
+  await click("Apply Welcome: 10% off");
   await page.getByText("discount of ₩39,600").waitFor();
   await page.getByLabel(/Card is declined/).check();
-  await page.getByRole("button", { name: "Pay ₩360,400" }).click();
+  await click("Pay ₩360,400");
   await page.getByText("Your payment was declined.").waitFor();
-  await page.getByRole("button", { name: "Pay ₩360,400" }).click();
+  await click("Pay ₩360,400");
   await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
-  await checkPage(page);
   await page.getByText("Change or return tickets").click();
-  await page.getByRole("button", { name: "Request a refund" }).click();
+  await click("Request a refund");
   await page.getByRole("alert").getByText("Select the tickets").waitFor();
   await page.getByLabel("Refund this ticket").first().check();
-  await page.getByRole("button", { name: "Request a refund" }).click();
+  await click("Request a refund");
   await page.getByRole("heading", { name: "Your refund: ₩180,200" }).waitFor();
   await page.getByText("discount of ₩19,800").waitFor();
   await checkPage(page);
-  await page.getByRole("button", { name: "Confirm refund" }).click();
+  await click("Confirm refund");
   await page.getByRole("heading", { name: "Partially refunded" }).waitFor();
   await page.getByRole("link", { name: "My tickets" }).click();
   await page.getByRole("link", { name: /Late set.*1 seat / }).waitFor();
-  await checkPage(page);
   assert.deepEqual(page.faults, []);
-  await page.context().close();
 });
 
 // Its prices are those of VIP seats, so it runs before other tests hold the best of them.
 test("a child's ticket is chosen after the seats, and costs half", async () => {
-  const page = await openPage(browser, house.url);
-  await holdTwoSeats(page);
-  await page.getByLabel("Ticket").first().selectOption("Child: ₩101,000");
-  await page.getByRole("button", { name: "Pay ₩301,000" }).waitFor();
-  await page.getByText("₩101,000", { exact: true }).waitFor();
-  await page.getByText("Cancellation fees").click();
-  await page.getByText("Until 7 days before").waitFor();
-  await checkPage(page);
-  await page.getByRole("button", { name: "Pay ₩301,000" }).click();
-  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
-  await page.getByText(/, Child$/).waitFor();
-  assert.deepEqual(page.faults, []);
-  await page.context().close();
+  const buyer = new HttpBrowser(house);
+  const checkout = await buyer.open(await holdTwoSeats(await buyer.readBuyer(LATE_SET)));
+  assert.match(checkout.words, /Cancellation fees.*Until 7 days before/);
+  const [first, second] = checkout.list("select");
+  const ticket = [first.find("option", "Child: ₩101,000"), second.find("option", "Standard: ₩200,000")];
+  const chosen = await buyer.press(checkout, /^Apply$/, { ticket: ticket.map(option => option.attributes.value) });
+  assert.match(chosen.words, /, Child ₩101,000.*Pay ₩301,000/);
+  assert.match((await buyer.pressPay(chosen)).words, /Booking confirmed.*, Child ₩101,000/);
 });
 
-test("the pages may call no other host than the node, and axe finds nothing on them in the dark", async () => {
-  const page = await openPage(browser, house.url, { colorScheme: "dark" });
-  await checkPage(page);
-  await holdTwoSeats(page);
-  await checkPage(page);
-  for (const url of [house.url, page.url()]) {
-    const policy = (await page.request.get(url)).headers()["content-security-policy"];
+test("the pages may call no other host than the node", async () => {
+  const buyer = new HttpBrowser(house);
+  for (const path of ["/", await holdTwoSeats(await buyer.readBuyer(LATE_SET))]) {
+    const policy = (await buyer.open(path)).headers.get("content-security-policy");
     assert.match(policy, /^default-src 'none';/);
     assert.doesNotMatch(policy.replace(/connect-src 'self' http:\/\/127\.0\.0\.1:\d+/, ""), /http|\*|unsafe/);
   }
-  await page.context().close();
+});
+
+test("axe finds nothing on the list and the checkout in the dark", async context => {
+  await page.emulateMedia({ colorScheme: "dark" });
+  context.after(() => page.emulateMedia({ colorScheme: "light" }));
+  await page.goto(house.url);
+  await checkPage(page);
+  await openCheckoutInBrowser();
+  await checkPage(page);
 });
 
 test("another site can neither act for a buyer nor replace their cookie", async () => {
-  const page = await openPage(browser, house.url);
-  await holdTwoSeats(page);
+  await openCheckoutInBrowser();
   const paying = page.url();
   const amount = await page.locator("[name=amount]").inputValue();
   const cookies = await page.context().cookies();
   await page.goto(`data:text/html,<form method="post" action="${paying.replace("/pay/", "/choice/")}"><button>Win</button></form>`);
   const [posted] = await Promise.all([page.waitForResponse(/choice/), page.getByRole("button").click()]);
   assert.equal(posted.status(), 403);
+  await page.waitForURL(/^http:/);
   assert.deepEqual(await page.context().cookies(), cookies);
   const paid = await page.request.get(`${paying.replace("/pay/", "/paid/")}?paymentKey=forged&amount=${amount}`);
   assert.equal(paid.status(), 403);
   assert.equal((await fetch(paying)).status, 404, "the hold is nobody else's business");
-  await page.context().close();
 });
 
 test("Pay applies a coupon first, also behind a proxy that forbids referrers", async () => {
-  const page = await openPage(browser, house.url);
-  await holdTwoSeats(page);
-  await page.route(page.url(), async route => {
+  await page.route("**/pay/performances/**", async route => {
     const response = await route.fetch();
     await route.fulfill({ response, headers: { ...response.headers(), "referrer-policy": "no-referrer" } });
   }, { times: 1 });
-  await page.reload();
+  await openCheckoutInBrowser();
   // As a browser restores it: without an event.
   await page.locator("[name=coupon]").evaluate(list => list.add(new Option("", document.querySelector("[name=use]").value, false, true)));
-  await page.getByRole("button", { name: /^Pay ₩/ }).click();
+  await click(/^Pay ₩/);
   await page.getByText(/discount of ₩/).waitFor();
-  await page.context().close();
 });
 
 test("no coupon is taken without a hold", async () => {
@@ -130,36 +151,19 @@ test("no coupon is taken without a hold", async () => {
 });
 
 test("each page tells the date by the clocks of the venue", async () => {
-  const { catalog } = house.api;
-  const [timeZone, requestId] = ["Pacific/Auckland", randomUUID()];
-  await catalog.updateVenue({ venue: { name: "venues/club", timeZone }, updateMask: { paths: ["time_zone"] }, requestId });
-  const { startTime } = await catalog.getPerformance({ name: "performances/late-set" });
-  const time = new Date(Number(startTime.seconds) * 1000).toLocaleString("en-GB", { dateStyle: "full", timeStyle: "short", timeZone });
-  const page = await openPage(browser, house.url);
-  // Browsers write a comma behind the day of the week, or none.
-  const tellsTime = () => page.getByText(time.split(/day,? /).at(-1)).first().waitFor();
-  await tellsTime();
-  await page.getByRole("link", { name: /Late set/ }).click();
-  await tellsTime();
-  assert.ok(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight), "the page of the map does not scroll");
-  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
-  await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.waitForURL(/\/pay\//);
-  await tellsTime();
-  await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
-  await tellsTime();
-  await page.context().close();
+  const buyer = new HttpBrowser(house);
+  const checkout = await buyer.open(await holdTwoSeats(await buyer.readBuyer(LATE_SET)));
+  const pages = [await buyer.open("/"), await buyer.open("events/late-set"), checkout, await buyer.pressPay(checkout)];
+  for (const { words } of pages) assert.ok(words.includes(localStart), words);
 });
 
-test("a payment whose answer is lost is found again", async () => {
-  const page = await openPage(browser, house.url);
-  await holdTwoSeats(page);
-  await page.getByLabel(/response is lost/).check();
-  await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.getByRole("heading", { name: /Booking confirmed|My tickets/ }).waitFor();
-  await page.getByText("Booking confirmed").first().waitFor();
-  await page.context().close();
+test("a payment whose answer is lost is found again", async context => {
+  const shop = await openShopHouse({ nodeSettings: () => ({ EARLYBIRD_PAYMENTS__TOSS__READ_TIMEOUT: "1s" }) });
+  context.after(() => shop.close());
+  const buyer = new HttpBrowser(shop);
+  const checkout = await buyer.checkOut(LATE_SET, [0]);
+  const { url } = await buyer.pressPay(checkout, { paymentKey: checkout.listChoices("response is lost") });
+  await eventually("confirmation", async () => (await buyer.open(url)).words.includes("Booking confirmed"));
 });
 
 test("a performance without a date is listed last, and can be bought", async () => {
@@ -174,19 +178,17 @@ test("a performance without a date is listed last, and can be bought", async () 
   });
   await create("carmen", "Carmen", "2036-01-01");
   await create("aida", "Aida", "2020-01-02");
-  const page = await openPage(browser, house.url);
-  assert.deepEqual(await page.locator(".shows h2").allTextContents(), ["Late set at the club", "Carmen"]);
-  await checkPage(page);
-  await page.getByRole("link", { name: /Carmen/ }).click();
-  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
-  await page.getByRole("button", { name: /^Pay ₩/ }).click();
+  const buyer = new HttpBrowser(house);
+  const list = await buyer.open("/");
+  assert.deepEqual(list.listWords("h2"), ["Late set at the club", "Carmen"]);
+  await buyer.follow(list, "Carmen");
+  await buyer.showIn(page, "performances/carmen");
+  await click("Find the best 2 seats");
+  await click(/^Pay ₩/);
   await page.waitForURL(/\/pay\//);
-  await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
-  await page.getByRole("link", { name: "My tickets" }).click();
-  await page.getByRole("link", { name: /Carmen.*2 seats/ }).waitFor();
-  assert.deepEqual(page.faults, []);
-  await page.context().close();
+  const order = await buyer.pressPay(await buyer.open(page.url()));
+  assert.equal(order.heading, "Booking confirmed");
+  assert.match((await buyer.follow(order, "My tickets")).words, /Carmen.*2 seats/);
 });
 
 test("the dates of a show stand together", async () => {
@@ -199,16 +201,13 @@ test("the dates of a show stand together", async () => {
   }));
   const show = { title: "Tosca", artist: "Ensemble", genre: "Opera", runningTime: { seconds: 9_000n, nanos: 0 }, ageMin: 12, dates };
   await shows.createShow({ showId: "tosca", show, requestId: randomUUID() });
-  const page = await openPage(browser, house.url);
+  const guest = new HttpBrowser(house);
   // Other nodes, and the search, are some seconds behind.
-  const listed = page.locator(".show", { hasText: "Ensemble · Opera · 150 minutes · Ages 12+" });
-  await eventually("show", async () => (await listed.count()) || page.reload().then(() => false));
-  assert.equal(await listed.getByRole("link").count(), 2);
-  await checkPage(page);
-  await listed.getByRole("link").last().click();
-  await page.getByRole("heading", { name: "Tosca, night 2" }).first().waitFor();
-  assert.deepEqual(page.faults, []);
-  await page.context().close();
+  const listed = await eventually("show", async () => (await guest.open("/")).list("div", "dates")[0]);
+  assert.match((await guest.open("/")).words, /Tosca Ensemble · Opera · 150 minutes · Ages 12\+/);
+  const links = listed.list("a");
+  assert.equal(links.length, 2);
+  assert.equal((await guest.open(links[1].attributes.href)).heading, "Tosca, night 2");
 });
 
 test("what is long is sent packed", async () => {
@@ -226,19 +225,26 @@ test("what is no page is not found", async () => {
 });
 
 test("an order is shown to nobody else", async () => {
-  const page = await openPage(browser, house.url);
-  const answer = await page.goto(`${house.url}/performances/late-set/orders/1`);
-  assert.equal(answer.status(), 404);
-  await page.context().close();
+  const order = await new HttpBrowser(house).buy(LATE_SET, [59], "ann@example.com");
+  assert.equal((await new HttpBrowser(house).open(order)).status, 404);
 });
 
-test("the shop speaks Korean", async () => {
-  const page = await openPage(browser, house.url);
-  await page.getByRole("link", { name: "한국어" }).click();
-  await page.getByRole("heading", { name: "공연 목록" }).waitFor();
-  await page.getByRole("link", { name: /Late set/ }).click();
+test("the shop and its seat map speak Korean", async () => {
+  const buyer = new HttpBrowser(house);
+  assert.equal((await buyer.follow(await buyer.open("/"), "한국어")).heading, "공연 목록");
+  await buyer.showIn(page, LATE_SET);
   await page.getByRole("button", { name: "2석 자동 배정" }).waitFor();
-  await page.context().close();
+});
+
+test("axe finds nothing on the page that cancels an order", async () => {
+  const terms = { depositTtl: { seconds: 3_600n } };
+  const performance = await sell(house.api, join(PLANS, "club.json"), "deposit", "Deposit", terms);
+  const buyer = new HttpBrowser(house);
+  const checkout = await buyer.checkOut(performance, [0]);
+  const order = await buyer.pressPay(checkout, { paymentKey: checkout.listChoices("bank transfer") });
+  await buyer.showIn(page, `cancel/${order.path}`);
+  await page.getByRole("heading", { name: "Cancel this order?" }).waitFor();
+  await checkPage(page);
 });
 
 test("seats that a coupon pays for are taken for nothing", async () => {
@@ -247,11 +253,8 @@ test("seats that a coupon pays for are taken for nothing", async () => {
     campaign: { displayName: "Guest list", discount: { case: "percentBasisPoints", value: 10_000 }, currencyCode: "KRW", perMemberMax: 1, validDays: 1, claimable: true, performances: ["performances/free"] },
   });
   await sell(house.api, join(PLANS, "club.json"), "free", "For friends");
-  const page = await openPage(browser, `${house.url}/performances/free`);
-  await page.getByRole("button", { name: "Find the best 2 seats" }).click();
-  await page.getByRole("button", { name: /^Pay ₩/ }).click();
-  await page.getByRole("button", { name: "Apply Guest list" }).click();
-  await page.getByRole("button", { name: "Confirm free booking" }).click();
-  await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
-  await page.context().close();
+  const buyer = new HttpBrowser(house);
+  const checkout = await buyer.press(await buyer.checkOut("performances/free", [0, 1]), "Apply Guest list");
+  const order = await buyer.waitForPayment(await buyer.press(checkout, "Confirm free booking"));
+  assert.equal(order.heading, "Booking confirmed");
 });

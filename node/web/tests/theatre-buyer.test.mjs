@@ -10,13 +10,15 @@ import { PDFiumLibrary } from "@hyzyla/pdfium";
 import ICAL from "ical.js";
 import { openBrowser } from "./browser.mjs";
 import { checkPage, eventually } from "./house.mjs";
-import { findLink, HttpBrowser } from "./http-browser.mjs";
+import { findLink, HttpBrowser, Markup, readField } from "./http-browser.mjs";
 import { openTheatre, SELLER } from "./theatre.mjs";
 
 let house;
 let browser;
+let pdfium;
 before(async () => {
   [house, browser] = await Promise.all([openTheatre({ stripe: {} }), openBrowser()]);
+  pdfium = await PDFiumLibrary.init();
   await house.setProfile();
 });
 after(() => Promise.all([house?.close(), browser?.close()]));
@@ -26,9 +28,7 @@ const findFile = (mail, ending) => Buffer.from(Object.entries(mail.files).find((
 const readEntry = file => new ICAL.Event(new ICAL.Component(ICAL.parse(String(file))).getFirstSubcomponent("vevent"));
 
 async function readPdf(file) {
-  const pdfium = await PDFiumLibrary.init();
   const pages = [...(await pdfium.loadDocument(file)).pages()].map(page => page.getText());
-  pdfium.destroy();
   return pages.join(" ");
 }
 
@@ -39,75 +39,87 @@ async function buy(date, seats, email) {
   return [buyer, (await buyer.waitForPayment(page)).path];
 }
 
+function checkFacts(what, text, ...facts) {
+  for (const fact of facts) assert.match(text.replace(/\s+/g, " "), new RegExp(fact), what);
+}
+
+const keep = (name, content) => process.env.SCREENSHOTS && writeFile(join(process.env.SCREENSHOTS, name), content);
+
 for (const [locale, first, second] of [["en", /21 March 2099(,| at) 19:30/, /4 April 2099(,| at) 19:30/], ["ko", /3월 21일.{3,5} 오후 7:30/, /4월 4일.{3,5} 오후 7:30/]]) {
   test(`an order with a fee, a coupon, tax and a postponement reads the same everywhere (${locale})`, async () => {
     const [date, email] = [await house.stage(`play-${locale}`), `${locale}@example.com`];
-    const page = await browser.newPage({ locale, viewport: { width: 390, height: 844 }, baseURL: house.url });
-    const has = (what, text, ...facts) => {
-      for (const fact of facts) assert.match(text.replace(/\s+/g, " "), new RegExp(fact), what);
-    };
-    const keep = (what, content) => process.env.SCREENSHOTS && writeFile(join(process.env.SCREENSHOTS, `${locale}-${what}`), content);
-    const look = async (what, ...facts) => {
-      has(what, `${await page.locator("body").innerText()} ${await page.locator(".panel").allInnerTexts()}`, SELLER, ...facts);
-      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390, what);
-      if (process.env.SCREENSHOTS) await keep(`${what}.png`, await page.screenshot({ fullPage: true }));
-    };
+    const buyer = new HttpBrowser(house).prefer(locale);
+    const look = (what, page, ...facts) => checkFacts(what, page.words, SELLER, ...facts);
     const [ticket, receipt] = [["Lower 106", "£30\\.30"], ["1 Quay Street, Bristol", "GB123", "VAT", "£5\\.05", "£1\\.50", "£3\\.20"]];
-    await page.goto("/");
-    await look("list", first);
-    await page.locator(`a[href$="play-${locale}-1"]`).click();
-    await look("event", first, "£33\\.50", "Senior £25\\.50", "an <b>island</b> and \\*one\\* spell");
-    assert.deepEqual(await page.locator("img").evaluateAll(all => Promise.all(all.map(each => each.decode().then(() => each.naturalWidth)))), [96, 200]);
-    await page.goto(date);
-    await page.locator(".access summary").click();
-    await page.locator("[name=code]").fill(`PLAY-${locale}10`);
-    await house.api.seating.holdSeats({ performance: date, buyerId: await page.locator("earlybird-seat-map").getAttribute("buyer"), seats: [4] });
-    await page.keyboard.press("Enter");
-    await page.locator(".access .status").waitFor();
-    assert.equal(await page.locator(".hold .main").evaluate(button => getComputedStyle(button).backgroundColor), "rgb(122, 31, 61)");
-    await look("map", "Lower 106", "£33\\.50", "Senior.*£25\\.50");
-    await page.locator(".hold .main").click();
-    for (const [name, value] of Object.entries({ buyerName: "Ann", email })) await page.locator(`[name=${name}]`).fill(value);
-    await look("checkout", first, ...ticket);
-    await checkPage(page);
-    await page.locator("[name=terms]").check();
-    await page.locator("button.main").click();
-    await page.waitForURL(/orders\/\d+$/);
-    const [order, confirmation] = [new URL(page.url()).pathname, await house.inbox.take(email, /Tempest/)];
+    look("list", await buyer.open("/"), first);
+    const description = "an <b>island</b> and \\*one\\* spell";
+    look("event", await buyer.open(`events/play-${locale}-1`), first, "£33\\.50", "Senior £25\\.50", description);
+    await buyer.open(date);
+    const map = await buyer.open(`code/${date}`, { code: `PLAY-${locale}10` });
+    assert.equal(map.list("p", "status").length, 1, "the seat page keeps a promo code for the checkout");
+    const checkout = await buyer.checkOut(date, [4]);
+    look("checkout", checkout, first, ...ticket);
+    const typed = { buyerName: "Ann", email, terms: readField(checkout, "terms") };
+    const bought = await buyer.waitForPayment(await buyer.press(checkout, /£30\.30/, typed));
+    const [order, confirmation] = [bought.url.pathname, await house.inbox.take(email, /Tempest/)];
     const { bookingReference } = await house.api.orders.getOrder({ name: order.slice(1) });
     ticket.push(bookingReference);
-    await look("order", first, ...ticket, ...receipt);
-    assert.equal(await page.locator("main button:visible, main input:visible").count(), 0);
-    const download = async kind => (await page.request.get(`/${kind}${order}`, { headers: { "accept-language": locale } })).body();
+    look("order", bought, first, ...ticket, ...receipt);
+    const download = async kind => (await buyer.open(kind + order)).bytes;
     const saved = readEntry(await download("calendar"));
 
     await house.ctl("postpone", date, "--to", "2099-04-04 19:30", "--reason", "A storm");
     const news = await house.inbox.take(email, /Tempest/);
-    has("deadline", news.text, /(23|11):59/);
+    checkFacts("deadline", news.text, /(23|11):59/);
     for (const [what, address] of [["moved", findLink(news)], ["tickets", `/tickets${order}`]]) {
-      await page.goto(address);
-      await look(what, second, ...ticket);
-      await checkPage(page);
+      look(what, await buyer.open(address), second, ...ticket);
     }
     for (const [file, time] of [[findFile(confirmation, ".pdf"), first], [findFile(news, ".pdf"), second], [await download("pdf"), second]]) {
       // A machine without a Korean font prints boxes.
-      has("PDF", await readPdf(file), SELLER, "GB123", locale === "en" ? time : "7:30", ...ticket);
-      await keep("ticket.pdf", file);
+      checkFacts("PDF", await readPdf(file), SELLER, "GB123", locale === "en" ? time : "7:30", ...ticket);
+      await keep(`${locale}-ticket.pdf`, file);
     }
     for (const entry of [findFile(news, ".ics"), await download("calendar")].map(readEntry)) {
       assert.deepEqual([entry.uid, entry.sequence > saved.sequence, `${entry.startDate} ${entry.endDate}`], [saved.uid, true, "2099-04-04T18:30:00Z 2099-04-04T20:30:00Z"]);
-      has("calendar", `${entry.location} ${entry.description}`, `Main House, ${SELLER}, 1 Quay`, "one interval", ...ticket);
+      const text = `${entry.location} ${entry.description}`;
+      checkFacts("calendar", text, `Main House, ${SELLER}, 1 Quay`, "one interval", ...ticket);
     }
-    await page.goto("about:blank");
     for (const [what, mail, facts] of [["mail", confirmation, [first, ...receipt]], ["news", news, [second]]]) {
-      has(what, mail.text, SELLER, ...ticket, ...facts);
+      checkFacts(what, mail.text, SELLER, ...ticket, ...facts);
       assert.equal(Object.keys(mail.pictures).length, 2);
-      await page.setContent(mail.html.replace(/cid:([^"]+)/g, (_, id) => `data:image/jpeg;base64,${mail.pictures[`<${id}>`]}`));
-      await look(what, ...ticket, ...facts);
+      look(what, new Markup(mail.html), ...ticket, ...facts);
     }
-    await page.close();
   });
 }
+
+test("on a phone, the pages and the mail have the seller's pictures, colour and prices, and fit", async () => {
+  const [date, email, buyer] = [await house.stage("phone-face"), "face@example.com", new HttpBrowser(house)];
+  const page = await browser.newPage({ viewport: { width: 390, height: 844 }, reducedMotion: "reduce" });
+  const checkWidth = async what => {
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390, what);
+    if (process.env.SCREENSHOTS) await keep(`${what}.png`, await page.screenshot({ fullPage: true }));
+  };
+  await buyer.showIn(page, "events/phone-face-1");
+  await checkWidth("event");
+  const readWidths = all => Promise.all(all.map(each => each.decode().then(() => each.naturalWidth)));
+  assert.deepEqual(await page.locator("img").evaluateAll(readWidths), [96, 200]);
+  const hold = await buyer.hold(date, [4]);
+  await buyer.showIn(page, date);
+  const colour = await page.locator(".hold .main").evaluate(button => getComputedStyle(button).backgroundColor);
+  assert.equal(colour, "rgb(122, 31, 61)");
+  checkFacts("map", String(await page.locator(".panel").allInnerTexts()), "Lower 106", "£33\\.50", "Senior.*£25\\.50");
+  await checkWidth("map");
+  const form = { ...(await buyer.fillCheckout(hold, email)), paymentKey: `ctoken_sim.card.${randomUUID()}` };
+  await buyer.showIn(page, (await buyer.waitForPayment(await buyer.open(`pay/${hold}`, form))).url);
+  assert.equal(await page.locator("main button:visible, main input:visible").count(), 0);
+  await checkWidth("order");
+  await checkPage(page);
+  const { html, pictures } = await house.inbox.take(email, /Tempest/);
+  await page.goto("about:blank");
+  await page.setContent(html.replace(/cid:([^"]+)/g, (_, id) => `data:image/jpeg;base64,${pictures[`<${id}>`]}`));
+  await checkWidth("mail");
+  await page.close();
+});
 
 test("an order offers the refund that it was promised, and gives the reason against a resale", async () => {
   const date = await house.stage("terms");
@@ -195,7 +207,8 @@ test("the list leads with posters, wraps long titles, and counts only the last s
   const performance = await house.stage("kana", { title: "きゃりーぱみゅぱみゅわーるどつあーふぁいなるこうえん" });
   await house.api.admin.blockSeats({ performance, seats: [...Array(189).keys()] });
   const page = await browser.newPage({ viewport: { width: 360, height: 640 } });
-  await eventually("the count", async () => (await page.goto(house.url)) && page.getByText("3 seats left").count());
+  await eventually("the count", async () => (await new HttpBrowser(house).open("/")).words.includes("3 seats left"));
+  await page.goto(house.url);
   assert.deepEqual([await page.getByText(/ left/).count(), await page.locator(".shows ~ .search").count(), await page.evaluate(() => document.documentElement.scrollWidth)], [1, 1, 360]);
   await page.getByRole("banner").getByRole("link", { name: "Sign in" }).click();
   await page.close();
@@ -219,7 +232,7 @@ test("an organiser has its own profile, the venue's files win, and its texts rea
   assert.match((await guest.open("terms?organiser=blue")).text, /Blue terms/);
   await house.write("pl.toml", '[seat_map]\nfind_best = "Jedno miejsce|{count} <miejsca>|{count} miejsc"\n[queue]\nscenes_not_open = "Jeszcze nie"');
   await house.killAndRestartShop();
-  const page = await browser.newPage({ locale: "pl" });
+  const page = await browser.newPage({ locale: "pl", reducedMotion: "reduce" });
   await page.goto(`${house.url}/${date}`);
   await page.getByRole("button", { name: "2 <miejsca>" }).waitFor();
   await house.stage("crowd", { terms: 'waiting_room = "crowd"', more: '[[waiting_rooms]]\nid = "crowd"\nopen_time = 2099-01-01 10:00\ndraw_time = "none"' });
