@@ -7,7 +7,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . scripts/lib/packages.sh
 
 VERSION=0.13.2
-export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-$PWD/target/fuzz}
+CARGO_TARGET_DIR=$(realpath -m "${CARGO_TARGET_DIR:-target/fuzz}")
+export CARGO_TARGET_DIR
 folder=$CARGO_TARGET_DIR/cargo-fuzz-$VERSION
 program=$folder/bin/cargo-fuzz
 
@@ -32,9 +33,11 @@ if [ ! -x "$program" ]; then
   cargo install --locked --debug --version "$VERSION" --root "$folder" cargo-fuzz
 fi
 
+# The folder's .cargo/config.toml has the profile.
+cd node/fuzz
 for target in "${targets[@]}"; do
   say "Fuzzing $target for $minutes min."
   # Sanitizers need a nightly compiler. An input that takes a minute counts as a failure.
-  "$program" run --fuzz-dir node/fuzz --dev --sanitizer none "$target" -- \
+  "$program" run --fuzz-dir . --features libfuzzer --dev --sanitizer none "$target" -- \
     -max_total_time=$((minutes * 60)) -timeout=60 -print_final_stats=1
 done

@@ -106,7 +106,7 @@ pub use journal::batch::{
     AppendBatch, JournalRecord, JournalRow, ReservationChange, SeatGuardChange, SnapshotRow,
 };
 pub use journal::coupon_changes::{CouponChange, CouponStep};
-#[cfg(any(test, fuzzing))]
+#[cfg(any(test, feature = "fuzzing"))]
 pub use journal::fuzz::{check_stored_row, check_written_row};
 pub use journal::hashes::{Hash, StateHash};
 pub use journal::names::new_alias;

@@ -2,6 +2,27 @@
 
 use std::path::PathBuf;
 
+/// Defines a fuzz target by its first inputs and its check, which panics on a fault.
+///
+/// With the feature `libfuzzer` the target is a program. Otherwise it is a test that checks the first inputs.
+#[macro_export]
+macro_rules! target {
+    ($seeds:expr, |$input:ident| $check:expr) => {
+        fn check_input($input: &[u8]) {
+            $check
+        }
+
+        #[cfg(feature = "libfuzzer")]
+        libfuzzer_sys::fuzz_target!(init: $crate::seed_corpus($seeds), |input: &[u8]| check_input(input));
+
+        #[test]
+        fn first_inputs_pass() {
+            let checked = $seeds.into_iter().map(|seed| check_input(seed.as_ref())).count();
+            assert!(checked > 0, "the target has no first inputs");
+        }
+    };
+}
+
 /// Writes the first inputs into the corpus, which is the first folder on the command line. libFuzzer reads it after a
 /// target's `init`. A run that replays single files has no corpus.
 ///

@@ -1,8 +1,8 @@
 //! Fields of contacts, searches, typed numbers, booking references, the settings of mail, and the refusals of a mail server.
 
-#![no_main]
+#![cfg_attr(feature = "libfuzzer", no_main)]
 
-// Its crate would bring the PDF writer into every target.
+// The module is private in its crate.
 #[path = "../../mail/src/refusal.rs"]
 mod refusal;
 
@@ -28,7 +28,7 @@ const SEEDS: [&str; 9] = [
     "smtp://box%40hall:secret@mail.example:587?tls=required",
 ];
 
-libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(SEEDS), |input: &[u8]| {
+earlybird_fuzz::target!(SEEDS, |input| {
     let typed = String::from_utf8_lossy(input);
     earlybird_text::contacts::check_typed_field(&typed);
     assert!(BuyerSearch::new(&typed).finds_contact(&list_contact_keys(&typed, "", &typed)));
@@ -38,11 +38,19 @@ libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(SEEDS), |input: &[
             assert_eq!(parse_amount(&format_amount(minor, currency), currency), Ok(minor));
         }
     }
-    assert!(earlybird_text::toml_faults::explain_toml_error(&typed, Some(input.len() / 2..0), &typed).starts_with("line "));
+    assert!(
+        earlybird_text::toml_faults::explain_toml_error(&typed, Some(input.len() / 2..0), &typed)
+            .starts_with("line ")
+    );
     if let Some((letters, order)) = parse_booking_reference(&typed) {
-        assert_eq!(parse_booking_reference(&write_booking_reference(&letters, order)), Some((letters, order)));
+        assert_eq!(
+            parse_booking_reference(&write_booking_reference(&letters, order)),
+            Some((letters, order))
+        );
     }
-    assert!(parse_mailbox(&typed).is_none_or(|(name, address)| !(name + &address).contains(char::is_control)));
+    assert!(
+        parse_mailbox(&typed).is_none_or(|(name, address)| !(name + &address).contains(char::is_control))
+    );
     assert!(!SmtpServer::parse(&typed).is_ok_and(|server| server.host.is_empty()));
     for step in [SmtpStep::Sender, SmtpStep::Recipient, SmtpStep::Content] {
         assert_ne!(classify_refusal(step, Some(450), &typed), SmtpOutcome::Refused);

@@ -1,7 +1,7 @@
 //! Cursors of the change feed, ids of changes, and page tokens. The checks are in `node/core/src/changes/fuzz.rs` and
 //! `node/src/api/wire/fuzz.rs`.
 
-#![no_main]
+#![cfg_attr(feature = "libfuzzer", no_main)]
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -15,7 +15,7 @@ const SEEDS: [&[u8]; 4] = [
     b"AQUBAA",
 ];
 
-libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(SEEDS), |input: &[u8]| {
+earlybird_fuzz::target!(SEEDS, |input| {
     // The input is also tried as the bytes inside the Base64, where the fuzzer can change one field at a time.
     for text in [&*String::from_utf8_lossy(input), &URL_SAFE_NO_PAD.encode(input)] {
         check_cursor(text);

@@ -2,7 +2,7 @@
 //!
 //! The first byte of an input chooses the performance that a snapshot is restored for.
 
-#![no_main]
+#![cfg_attr(feature = "libfuzzer", no_main)]
 #![allow(dead_code, reason = "the seeds need only a part of the engine's test code")]
 
 use std::sync::{Arc, LazyLock};
@@ -58,7 +58,7 @@ static PERFORMANCES: LazyLock<Vec<Performance>> = LazyLock::new(|| {
     (0..16).map(performance).collect()
 });
 
-libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(seeds()), |input: &[u8]| {
+earlybird_fuzz::target!(seeds(), |input| {
     let Some((&number, bytes)) = input.split_first() else { return };
     if let Ok(entry) = decode_entry(bytes) {
         let written = encode_entry(&entry);

@@ -2,14 +2,14 @@
 //!
 //! The first byte of an input is the number of entries in a stored row, and the format of a row to write.
 
-#![no_main]
+#![cfg_attr(feature = "libfuzzer", no_main)]
 
 use earlybird_persistence::{check_stored_row, check_written_row};
 
 /// The time, the buyers and the rest of each entry.
 type Entries<'a> = Vec<(u64, Vec<&'a str>, &'a [u8])>;
 
-libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(seeds()), |input: &[u8]| {
+earlybird_fuzz::target!(seeds(), |input| {
     let Some((&number, bytes)) = input.split_first() else { return };
     check_stored_row(number, bytes);
     if let Ok(entries) = postcard::from_bytes::<Entries>(bytes) {

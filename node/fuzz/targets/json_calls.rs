@@ -1,12 +1,12 @@
 //! Requests and responses of calls with JSON. The checks are in `proto/src/json/fuzz.rs`.
 
-#![no_main]
+#![cfg_attr(feature = "libfuzzer", no_main)]
 
 use earlybird_proto::json::{MethodShape, fuzz};
 use earlybird_proto::methods::METHODS;
 
 // The first byte chooses the method.
-libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(seeds()), |input: &[u8]| {
+earlybird_fuzz::target!(seeds(), |input| {
     let Some((&method, body)) = input.split_first() else { return };
     let Some(shape) = METHODS.get(usize::from(method)).and_then(MethodShape::of_method) else { return };
     fuzz::check_reading(shape.request, body);

@@ -1,11 +1,8 @@
 //! Uploaded logos and posters, and a seller's colour.
 
-#![no_main]
+#![cfg_attr(feature = "libfuzzer", no_main)]
 
-// Its crate would bring the PDF writer into every target.
-#[path = "../../print/src/picture.rs"]
-mod picture;
-
+use earlybird_print::prepare_picture;
 use earlybird_text::colours::parse_colour;
 use image::{ImageFormat, RgbImage};
 
@@ -17,12 +14,17 @@ fn draw_seed(format: ImageFormat) -> Vec<u8> {
 
 const FORMATS: [ImageFormat; 3] = [ImageFormat::Jpeg, ImageFormat::Png, ImageFormat::WebP];
 
-libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(FORMATS.map(draw_seed).into_iter().chain(["#7a1f3d".into()])), |input: &[u8]| {
+fn seeds() -> impl Iterator<Item = Vec<u8>> {
+    FORMATS.map(draw_seed).into_iter().chain(["#7a1f3d".into()])
+}
+
+earlybird_fuzz::target!(seeds(), |input| {
     if let Some([red, green, blue]) = parse_colour(&String::from_utf8_lossy(input)) {
         assert!(format!("#{red:02x}{green:02x}{blue:02x}").as_bytes().eq_ignore_ascii_case(input));
     }
-    if let Ok(prepared) = picture::prepare_picture(input) {
-        assert_eq!(image::guess_format(&prepared.content).unwrap().to_mime_type(), prepared.media_type);
-        assert!(picture::prepare_picture(&prepared.thumbnail).is_ok());
+    if let Ok(prepared) = prepare_picture(input) {
+        let format = image::guess_format(&prepared.content).expect("a prepared picture has a format");
+        assert_eq!(format.to_mime_type(), prepared.media_type);
+        assert!(prepare_picture(&prepared.thumbnail).is_ok());
     }
 });

@@ -1,6 +1,6 @@
 //! Seating plans as JSON, and seat lists as CSV and xlsx.
 
-#![no_main]
+#![cfg_attr(feature = "libfuzzer", no_main)]
 
 use std::io::{Cursor, Write as _};
 
@@ -9,7 +9,7 @@ use earlybird_plans::{SeatingHints, Venue, import_plan};
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
 
-libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(SEEDS), |file: &[u8]| {
+earlybird_fuzz::target!(SEEDS, |file| {
     // A changed zip file fails its checksum, so the fuzzer changes the sheet and the workbook is packed here.
     if file.starts_with(b"<sheetData>") {
         check_import(&pack_workbook(file, b"000"));

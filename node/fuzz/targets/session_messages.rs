@@ -1,13 +1,13 @@
 //! Commands, batches and replies of sessions. The checks are in `node/src/api/session/fuzz.rs`.
 
-#![no_main]
+#![cfg_attr(feature = "libfuzzer", no_main)]
 
 use earlybird_proto::v1;
 use earlybird_proto::v1::session_request::Command;
 use earlybird_proto::v1::session_response::Result as Reply;
 use prost::Message as _;
 
-libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(seeds()), |message: &[u8]| {
+earlybird_fuzz::target!(seeds(), |message| {
     earlybird::api::check_session_message(message);
 });
 

@@ -1,6 +1,6 @@
 //! Forms, cookies, forwarding headers, signed values and ID tokens that reach the shop.
 
-#![no_main]
+#![cfg_attr(feature = "libfuzzer", no_main)]
 
 const SEEDS: [&str; 5] = [
     "next=%2Forders&seat=1+2&ticket=10:child",
@@ -10,4 +10,4 @@ const SEEDS: [&str; 5] = [
     "e30.eyJpc3MiOiJpc3N1ZXIifQ.x",
 ];
 
-libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(SEEDS), |input: &[u8]| earlybird_shop::fuzz::check_request(input));
+earlybird_fuzz::target!(SEEDS, |input| earlybird_shop::fuzz::check_request(input));

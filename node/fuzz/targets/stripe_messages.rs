@@ -1,10 +1,10 @@
 //! Stripe's webhooks and objects. The checks are in `node/core/src/payments/provider/stripe/fuzz.rs`.
 
-#![no_main]
+#![cfg_attr(feature = "libfuzzer", no_main)]
 
 use serde_json::json;
 
-libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(seeds()), |input: &[u8]| {
+earlybird_fuzz::target!(seeds(), |input| {
     earlybird_core::payments::fuzz::check_stripe_message(input);
 });
 

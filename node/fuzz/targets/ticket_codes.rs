@@ -1,10 +1,10 @@
 //! Codes of tickets. The checks are in `node/core/src/tickets/fuzz.rs`.
 
-#![no_main]
+#![cfg_attr(feature = "libfuzzer", no_main)]
 
 use serde_json::Value;
 
-libfuzzer_sys::fuzz_target!(init: earlybird_fuzz::seed_corpus(seeds()), |input: &[u8]| {
+earlybird_fuzz::target!(seeds(), |input| {
     earlybird_core::tickets::fuzz::check_ticket_code(&String::from_utf8_lossy(input));
 });
 

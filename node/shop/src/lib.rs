@@ -38,7 +38,7 @@ mod typed;
 mod values;
 mod visit;
 
-#[cfg(any(test, fuzzing))]
+#[cfg(any(test, feature = "fuzzing"))]
 pub mod fuzz;
 #[cfg(test)]
 mod tests;

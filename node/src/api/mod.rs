@@ -53,7 +53,7 @@ use tokio_util::sync::CancellationToken;
 use audits::Audits;
 use earlybird_engine::Form;
 use metrics::Meters;
-#[cfg(any(test, fuzzing))]
+#[cfg(any(test, feature = "fuzzing"))]
 pub use session::fuzz::check_session_message;
 
 /// The state that all services share.

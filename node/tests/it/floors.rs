@@ -138,6 +138,29 @@ fn a_type_name_has_one_meaning() {
     assert!(repeated.is_empty(), "types of one name:\n{}", repeated.join("\n"));
 }
 
+/// The tests are built with every feature, so their build accepts code that `make demo` cannot compile.
+#[test]
+fn programs_of_the_demo_use_nothing_that_needs_a_feature() {
+    const OF_TESTS: [&str; 5] = ["_for_tests::", "::testing::", "fuzz::", "clock.advance(", "time::pause("];
+    const OF_MAIL: [&str; 3] = ["earlybird_mail::", "earlybird_print::", "feature = \"mail\""];
+    let mut found = Vec::new();
+    let modules = ["src", "core/src", "../benches/rush/src"].map(|folder| Sources::read(folder).modules);
+    for (name, Module { file, .. }) in modules.into_iter().flatten() {
+        let is_mailer = name.iter().any(|part| part == "mailer");
+        let banned = [&OF_TESTS[..], if is_mailer { &[] } else { &OF_MAIL }].concat();
+        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(&file);
+        let text = std::fs::read_to_string(path).expect("a source");
+        let lines: Vec<&str> = text.lines().take_while(|line| !line.ends_with("mod tests {")).collect();
+        for (number, pair) in (2..).zip(lines.windows(2)) {
+            let is_only_for_tests = pair[0].trim_start().starts_with("#[cfg(any(test");
+            if !is_only_for_tests && banned.iter().any(|text| pair[1].contains(text)) {
+                found.push(format!("{}:{number}: {}", file.display(), pair[1].trim()));
+            }
+        }
+    }
+    assert!(found.is_empty(), "code that needs a feature:\n{}", found.join("\n"));
+}
+
 #[test]
 fn imports_behind_the_name_of_a_test_file_are_seen() {
     for path in ["", "#[path = \"check_tests.rs\"]\n"] {

@@ -149,7 +149,7 @@ pub fn parse_language(typed: &str) -> Result<String, &'static str> {
 }
 
 /// Panics if a parser accepts a text that could leave its line, or changes its own result.
-#[cfg(any(test, fuzzing))]
+#[cfg(any(test, feature = "fuzzing"))]
 pub fn check_typed_field(typed: &str) {
     for parse in [parse_name, parse_email, parse_phone, parse_language] {
         if let Ok(stored) = parse(typed) {

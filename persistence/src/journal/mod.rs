@@ -3,7 +3,7 @@
 pub(crate) mod batch;
 pub(crate) mod bodies;
 pub(crate) mod coupon_changes;
-#[cfg(any(test, fuzzing))]
+#[cfg(any(test, feature = "fuzzing"))]
 pub(crate) mod fuzz;
 pub(crate) mod hashes;
 pub(crate) mod names;

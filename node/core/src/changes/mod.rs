@@ -16,7 +16,7 @@
 mod change;
 mod cursor;
 mod filter;
-#[cfg(any(test, fuzzing))]
+#[cfg(any(test, feature = "fuzzing"))]
 pub mod fuzz;
 mod history;
 mod order_fields;

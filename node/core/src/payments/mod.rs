@@ -91,7 +91,7 @@ pub use provider::open::open_gateway;
 pub use provider::probe::{KeyProbe, probe_keys};
 pub(crate) use provider::rate_queue::RateQueue;
 pub use provider::stripe::STRIPE_VERSION;
-#[cfg(any(test, fuzzing))]
+#[cfg(any(test, feature = "fuzzing"))]
 pub use provider::stripe::fuzz;
 pub use provider::toss::TossGateway;
 pub use provider::toss::merchant_accounts::MerchantAccounts;

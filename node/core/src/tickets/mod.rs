@@ -1,7 +1,7 @@
 //! The codes of tickets, the keys that sign them, and the tokens of scanners. `proto/earlybird/v1/tickets.proto` has the bytes of a code.
 
 mod code;
-#[cfg(any(test, fuzzing))]
+#[cfg(any(test, feature = "fuzzing"))]
 pub mod fuzz;
 mod key_ring;
 mod keys;

@@ -5,7 +5,7 @@ use rand::Rng;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 
-use crate::model::{Hold, Model, Seat};
+use super::model::{Hold, Model, Seat};
 
 /// When the first phase opens.
 pub(crate) const OPENS: u64 = 1_000_000;
@@ -245,7 +245,7 @@ fn terms(random: &mut StdRng, model: &Model) -> Terms {
         settings.extension.get_or_insert_default().exchanges_max = random.random_range(1..=3);
     }
     if model.form >= Form::V9 && random.random_bool(0.15) {
-        crate::model_admissions::add_rooms(random, &mut settings);
+        super::model_admissions::add_rooms(random, &mut settings);
     }
     let revision = model.revision + u64::from(random.random_bool(0.95));
     let start_time = random.random_bool(0.3).then(|| Timestamp(OPENS + random.random_range(1_000..15_000)));
@@ -274,11 +274,11 @@ pub(crate) fn action(random: &mut StdRng, model: &Model, buyers: &[BuyerId]) -> 
         return Action::ChangeTerms { terms: Box::new(terms(random, model)) };
     }
     if random.random_bool(if model.settings.has_waiting_room() { 0.1 } else { 0.001 }) {
-        return crate::model_admissions::admit(random, buyers);
+        return super::model_admissions::admit(random, buyers);
     }
     let buyer = buyers.choose(random).expect("there are buyers").clone();
     if random.random_bool(0.04) {
-        return crate::generate_box_office::action(random, model, buyer);
+        return super::generate_box_office::action(random, model, buyer);
     }
     let grade = match random.random_range(0..4) {
         0 => Some(Grade("vip".into())),
@@ -530,7 +530,7 @@ pub(crate) fn some_order(random: &mut StdRng, model: &Model, state: OrderStateNa
 
 /// Mostly a refund that is pending.
 fn some_refund(random: &mut StdRng, model: &Model) -> RefundId {
-    let is_pending = |refund: &crate::model::Refund| refund.state == RefundState::Pending;
+    let is_pending = |refund: &super::model::Refund| refund.state == RefundState::Pending;
     let pending: Vec<u64> =
         (1..).zip(&model.refunds).filter(|(_, refund)| is_pending(refund)).map(|(id, _)| id).collect();
     match pending.choose(random) {

@@ -5,8 +5,8 @@ use rand::Rng;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 
-use crate::generate::{some_hold, some_order, some_seats};
-use crate::model::{Model, Seat};
+use super::generate::{some_hold, some_order, some_seats};
+use super::model::{Model, Seat};
 
 /// Its seats have a valid shape: `exchange_seats_tests.rs` has the other cases.
 pub(crate) fn action(random: &mut StdRng, model: &Model, buyer: BuyerId) -> Action {

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use earlybird_engine::*;
 
-use crate::model_admissions::Turn;
-use crate::model_over_time::TrackRecord;
-use crate::model_returns::Luck;
-use crate::model_standing::seats_of_waitlist;
+use super::model_admissions::Turn;
+use super::model_over_time::TrackRecord;
+use super::model_returns::Luck;
+use super::model_standing::seats_of_waitlist;
 
 /// How many outdated requests an entry forgets at most.
 const FORGOTTEN_PER_ENTRY_MAX: usize = 8;

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use earlybird_engine::*;
 
-use crate::model::{Hold, Model, Seat};
-use crate::model_best;
-use crate::model_standing::seats_of_waitlist;
+use super::model::{Hold, Model, Seat};
+use super::model_best;
+use super::model_standing::seats_of_waitlist;
 
 /// The answer to an extension, when the time of holds has stood still for `waited`.
 fn extended(hold: &Hold, form: Form, waited: Millis) -> Answer {

@@ -5,7 +5,7 @@ use rand::Rng;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 
-use crate::model::Model;
+use super::model::Model;
 
 const ROOMS: [&str; 2] = ["fans", "public"];
 

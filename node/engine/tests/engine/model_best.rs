@@ -39,7 +39,7 @@ pub(crate) fn choose(
     is_free: impl Fn(SeatIndex) -> bool,
     fits: impl Fn(SeatIndex) -> bool,
 ) -> (Seats, bool) {
-    if let Some(choice) = crate::model_standing::choose(layout, count, &fits) {
+    if let Some(choice) = super::model_standing::choose(layout, count, &fits) {
         return choice;
     }
     let all = |count: usize, chosen: &[SeatIndex]| {

@@ -2,7 +2,7 @@
 
 use earlybird_engine::*;
 
-use crate::model::{Model, Order, Seat};
+use super::model::{Model, Order, Seat};
 
 impl Model {
     /// The answer to a request that an order remembers for good.

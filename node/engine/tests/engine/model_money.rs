@@ -2,8 +2,8 @@
 
 use earlybird_engine::*;
 
-use crate::model::{Hold, Model, Order, Seat};
-use crate::model_pricing::check_chooser;
+use super::model::{Hold, Model, Order, Seat};
+use super::model_pricing::check_chooser;
 
 impl Model {
     /// A payment of the business's own service ends by the start, but not before its hold.

@@ -2,8 +2,8 @@
 
 use earlybird_engine::*;
 
-use crate::model::{Model, Order, Seat};
-use crate::model_standing::seats_of_waitlist;
+use super::model::{Model, Order, Seat};
+use super::model_standing::seats_of_waitlist;
 
 const MINUTE: Millis = Millis(60_000);
 const DAY: Millis = Millis(24 * 3_600_000);

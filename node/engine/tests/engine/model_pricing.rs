@@ -2,7 +2,7 @@
 
 use earlybird_engine::*;
 
-use crate::model::Model;
+use super::model::Model;
 
 /// The name and the rules of the ticket type that was chosen for a seat, if it has rules.
 fn find_rules<'t>(

@@ -2,7 +2,7 @@
 
 use earlybird_engine::*;
 
-use crate::model::{Model, Order, Refund};
+use super::model::{Model, Order, Refund};
 
 impl Model {
     pub(crate) fn begin_refund(

@@ -2,7 +2,7 @@
 
 use earlybird_engine::*;
 
-use crate::model::Model;
+use super::model::Model;
 
 #[derive(Default)]
 pub(crate) struct Luck {

@@ -19,7 +19,7 @@ mod commands;
 mod deadlines;
 mod decode;
 mod forward;
-#[cfg(any(test, fuzzing))]
+#[cfg(any(test, feature = "fuzzing"))]
 pub(super) mod fuzz;
 mod in_flight;
 mod peer_links;

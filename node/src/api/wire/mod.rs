@@ -2,7 +2,7 @@
 
 pub(crate) mod deadline;
 pub(crate) mod fingerprint;
-#[cfg(any(test, fuzzing))]
+#[cfg(any(test, feature = "fuzzing"))]
 pub mod fuzz;
 pub mod names;
 pub(crate) mod page;

@@ -2,6 +2,7 @@
 
 use data_encoding::HEXLOWER;
 use earlybird_core::catalog::{PICTURES, read_picture_id};
+use earlybird_core::mail::MailError;
 use earlybird_persistence::PictureRow;
 use earlybird_proto::v1;
 use ring::digest::{SHA256, digest};
@@ -10,6 +11,7 @@ use super::CatalogService;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::violations::Violations;
+use crate::clients::mailer::{PictureRefusal, convert_picture};
 
 const UNKNOWN: &str = "must be the name of an uploaded picture";
 
@@ -64,15 +66,9 @@ pub(super) fn wire_picture(row: &PictureRow) -> v1::Picture {
     }
 }
 
-#[cfg(feature = "mail")]
 fn convert_file(picture_id: String, file: &[u8]) -> Result<PictureRow, Problem> {
-    let earlybird_print::PreparedPicture { media_type, content, thumbnail } =
-        earlybird_print::prepare_picture(file)
-            .map_err(|error| Problem::invalid_field("content", error.to_string()))?;
-    Ok(PictureRow { picture_id, media_type: media_type.to_owned(), content, thumbnail })
-}
-
-#[cfg(not(feature = "mail"))]
-fn convert_file(_: String, _: &[u8]) -> Result<PictureRow, Problem> {
-    Err(earlybird_core::mail::MailError::NotBuilt.into())
+    convert_picture(picture_id, file).map_err(|refusal| match refusal {
+        PictureRefusal::NotBuilt => MailError::NotBuilt.into(),
+        PictureRefusal::Invalid(cause) => Problem::invalid_field("content", cause),
+    })
 }

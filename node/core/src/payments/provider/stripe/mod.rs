@@ -9,7 +9,7 @@
 
 mod amount;
 mod client;
-#[cfg(any(test, fuzzing))]
+#[cfg(any(test, feature = "fuzzing"))]
 pub mod fuzz;
 mod lookup;
 mod permissions;
