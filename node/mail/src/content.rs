@@ -160,8 +160,15 @@ pub(crate) fn find_faults(language: &Language) -> std::collections::BTreeSet<Str
             .err()
             .or_else(|| write_ticket_pages(language, &letter).err())
     };
-    let errors = (1..).map_while(|number| Kind::try_from(number).ok()).filter_map(try_kind);
-    errors.map(|error| format!("{}: {error}", language.tag)).collect()
+    let mut faults = std::collections::BTreeSet::new();
+    for error in (1..).map_while(|number| Kind::try_from(number).ok()).filter_map(try_kind) {
+        faults.insert(format!("{}: {error}", language.tag));
+        // An endless loop in the layout would use up the fuel again for each kind.
+        if error.kind() == ErrorKind::OutOfFuel {
+            break;
+        }
+    }
+    faults
 }
 
 impl<'l> LetterWriter<'l> {
