@@ -82,6 +82,11 @@ pub(crate) async fn assert_read_in_session(channel: Channel, hold: HoldSeatsRequ
 /// Longest wait for something that must come.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
 
+/// The small case for `make test`, or the large one for `make soak`, which sets `SOAK=1`.
+pub(crate) fn choose_size<T>(small: T, large: T) -> T {
+    if std::env::var_os("SOAK").is_some_and(|value| value == "1") { large } else { small }
+}
+
 /// Where a program of the workspace is: in the folder `PROGRAMS`, or else where this test was built.
 pub(crate) fn path_of_program(name: &str) -> PathBuf {
     match std::env::var_os("PROGRAMS") {

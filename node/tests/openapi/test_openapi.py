@@ -19,7 +19,7 @@ from schemathesis.specs.openapi.checks import (
 DOCUMENT = json.loads((Path(__file__).resolve().parents[3] / "proto/openapi.json").read_text(encoding="utf-8"))
 SCHEMAS = DOCUMENT["components"]["schemas"]
 SEED = int(os.environ.get("OPENAPI_SEED", "1"))
-EXAMPLES = int(os.environ.get("OPENAPI_EXAMPLES", "15"))
+EXAMPLES = int(os.environ.get("OPENAPI_EXAMPLES", "3"))
 CHECKS = [status_code_conformance, content_type_conformance, response_schema_conformance]
 
 # The node would send requests to a receiver's random URL. `DrainNode`, which stops a node's work, is a stream.

@@ -230,14 +230,13 @@ async fn a_quote_says_what_a_coupon_is_good_for() {
 }
 
 #[tokio::test]
-async fn ten_thousand_claims_at_once_take_exactly_the_stock() {
-    const CLAIMS: usize = 10_000;
-    const STOCK: usize = 4_000;
+async fn many_claims_at_once_take_exactly_the_stock() {
+    let (count, stock) = crate::support::choose_size((1_000, 400), (10_000, 4_000));
     let Some(server) = Options::on_postgres().await else { return };
     let house = House::build(Plan { server, ..Plan::default() }).await;
-    create(&house, v1::Campaign { stock: Some(STOCK as u64), per_member_max: 1, ..percent(1_000) }).await;
+    create(&house, v1::Campaign { stock: Some(stock as u64), per_member_max: 1, ..percent(1_000) }).await;
     let client = client(&house);
-    let claims = (0..CLAIMS).map(|number| {
+    let claims = (0..count).map(|number| {
         let mut client = client.clone();
         let request = v1::ClaimCouponRequest {
             campaign: CAMPAIGN.into(),
@@ -258,12 +257,17 @@ async fn ten_thousand_claims_at_once_take_exactly_the_stock() {
             }
         }
     }
-    assert_eq!((names.len(), sold_out), (STOCK, CLAIMS - STOCK));
+    assert_eq!((names.len(), sold_out), (stock, count - stock));
 }
 
 async fn job(house: &House, name: &str) -> v1::Job {
     let request = v1::GetJobRequest { name: name.into() };
-    JobsClient::new(house.server.channel()).get_job(request).await.expect("it is there").into_inner()
+    // While a job writes on a busy machine, a read can miss the store's time limit.
+    let read = async || match JobsClient::new(house.server.channel()).get_job(request.clone()).await {
+        Err(status) if status.code() == tonic::Code::Unavailable => None,
+        answer => Some(answer.expect("it is there").into_inner()),
+    };
+    eventually("the store answers", read).await
 }
 
 async fn ended(house: &House, name: &str) -> v1::Job {

@@ -8,14 +8,15 @@ use rush::ballot::{self, BallotOptions};
 
 use super::house::connect;
 use super::server::Site;
+use crate::support::choose_size;
 
 async fn play_with_kill(site: Site) {
     let server = site.start().await;
     let options = BallotOptions {
         endpoint: site.endpoint(),
         token: None,
-        applications: 6_000,
-        seats: 4_000,
+        applications: choose_size(1_500, 6_000),
+        seats: choose_size(1_000, 4_000),
         dates: 4,
         rounds: 2,
         pay_within_s: 4,

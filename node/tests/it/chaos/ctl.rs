@@ -60,7 +60,7 @@ async fn operators_direct_a_cluster() {
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let cluster = Cluster::of(NODES).await.with("CLUSTER__REBALANCE", "manual");
+    let cluster = Cluster::of(NODES).await.manual();
     let mut servers = cluster.start_uneven().await;
     let any = cluster.sites[0].endpoint();
 
@@ -92,7 +92,7 @@ async fn the_commands_of_the_operators_page_work() {
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let cluster = Cluster::of(NODES).await.with("CLUSTER__REBALANCE", "manual");
+    let cluster = Cluster::of(NODES).await.manual();
     let servers = cluster.start_uneven().await;
     // The order matters: `administration` creates the performances that later pages use.
     let names = ["deploy", "payment-provider", "administration", "cluster", "audit", "load-tests", "backup"];

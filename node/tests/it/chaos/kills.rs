@@ -8,9 +8,8 @@ use rand::rngs::StdRng;
 use super::sale::{self, Marks};
 use super::server::{ChaosServer, Site};
 use super::{chance, crowd, eventually, house};
+use crate::support::choose_size;
 
-/// Kills that have answers both before and after them.
-const KILLS: u64 = 12;
 /// Answers that an on-sale has at least between two kills: enough to show that the node served again.
 const ANSWERS_BETWEEN_MIN: u64 = 100;
 /// The on-sale tells how far it is in steps of so long; the moment within a step is chance.
@@ -32,12 +31,14 @@ async fn check(test: &str, site: Site, seed: u64) {
     let mut rng = chance(test, seed);
     // Small snapshots, so that restarts begin with one as well as without.
     let provider = sale::provider().await;
-    let site = site.with("SHARD__SNAPSHOT_EVERY_ENTRIES", "1500").paying_through(&provider);
+    let site = site.with("SHARD__SNAPSHOT_EVERY_ENTRIES", "500").paying_through(&provider);
     let mut server = site.start().await;
-    let (mut left, mut retried) = (KILLS, 0);
+    // Only kills with answers both before and after them count.
+    let (mut left, seconds) = choose_size((6, 8), (12, 16));
+    let mut retried = 0;
     // An on-sale has a fixed length, so a machine that restarts slowly needs several.
     let last = loop {
-        let options = sale::options(&site, &provider, 5.0, Duration::from_secs(16), seed);
+        let options = sale::options(&site, &provider, 5.0, Duration::from_secs(seconds), seed);
         let meddle = async |marks| kill_again_and_again(&site, server, marks, left, &mut rng).await;
         let (outcome, (restarted, kills)) = sale::run(options, meddle).await;
         server = restarted;

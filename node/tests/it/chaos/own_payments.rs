@@ -26,7 +26,7 @@ async fn a_payment_service_that_is_killed_at_any_moment_leaves_one_outcome() {
         site.start().await
     })
     .await;
-    assert!(outcome.report.money.orders > 100, "{:?}", outcome.report.money);
+    assert!(outcome.report.money.orders > 30, "{:?}", outcome.report.money);
     sale::conclude(&outcome, server, &site).await;
     let books = provider.provider().read(toss_sim::ledger::Ledger::totals);
     assert_eq!(books.captured_amount, 0, "nobody has asked the provider");

@@ -70,7 +70,7 @@ async fn check(point: &str) {
 #[tokio::test(flavor = "multi_thread")]
 async fn panics_in_the_middle_of_an_on_sale_lose_nothing() {
     const PANICS: usize = 4;
-    let points = format!("{};{}", panic_every(POINTS[0], 700, PANICS), panic_every(POINTS[1], 350, PANICS));
+    let points = format!("{};{}", panic_every(POINTS[0], 300, PANICS), panic_every(POINTS[1], 150, PANICS));
     let provider = sale::provider().await;
     let site = Site::on_sqlite().with_variable("FAILPOINTS", &points).paying_through(&provider);
     let server = site.start().await;

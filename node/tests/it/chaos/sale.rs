@@ -9,10 +9,12 @@ use toss_sim::{Behaviour, Shares, Simulator};
 
 use super::house::{self, plan_json};
 use super::server::{ChaosServer, Site};
-use crate::support::provider_that;
+use crate::support::{choose_size, provider_that};
 
-/// Rows of the hall that is sold.
-const ROWS: u32 = 30;
+/// The buyers of an on-sale. Its hall has a row of 50 seats for every 200 of them.
+pub(super) fn count_buyers() -> u32 {
+    choose_size(1_600, 6_000)
+}
 
 /// How far an on-sale is.
 #[derive(Clone, Copy, Default)]
@@ -41,7 +43,7 @@ pub(super) async fn provider() -> Simulator {
     provider_that(Behaviour { latency_median_ms: 20.0, shares, ..Behaviour::default() }).await
 }
 
-/// An on-sale at `site`, which pays through `provider`: 1,500 seats, 6,000 buyers, `tries` of each, over `duration`.
+/// An on-sale at `site`, which pays through `provider`, with `tries` of each buyer over `duration`.
 pub(super) fn options(
     site: &Site,
     provider: &Simulator,
@@ -50,9 +52,9 @@ pub(super) fn options(
     seed: u64,
 ) -> OnsaleOptions {
     let plan = site.folder().join("hall.json");
-    std::fs::write(&plan, plan_json(ROWS)).expect("the plan is written");
+    std::fs::write(&plan, plan_json(count_buyers() / 200)).expect("the plan is written");
     OnsaleOptions {
-        buyers: Some(6_000),
+        buyers: Some(count_buyers()),
         tries,
         duration,
         burst: duration / 8,

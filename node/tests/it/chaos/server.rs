@@ -3,22 +3,20 @@
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
-use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::{Duration, Instant};
 
 use earlybird_persistence::Form;
 use earlybird_persistence::testing::{TempPostgres, skips_postgres};
 use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process, waitid};
 use tempfile::TempDir;
+use tokio::net::TcpSocket;
 use tokio::process::Child;
 use toss_sim::Simulator;
 
 use super::eventually;
+use crate::ports::reserve_port;
 use crate::support::{exchange, held_program, old_program, paying_through, program, program_in};
 
-/// Below the ports that the system gives to outgoing connections: a client that dials a server which is just away could
-/// otherwise be given the server's own port, meet itself, and keep the server from coming back.
-const PORTS: std::ops::Range<u16> = 20_000..32_000;
 /// Lines of a server's log that are shown when a test fails.
 const LOG_LINES_SHOWN: usize = 60;
 
@@ -49,20 +47,23 @@ pub(crate) struct Site {
     grpc: SocketAddr,
     http: SocketAddr,
     environment: Vec<(String, String)>,
+    _ports: [TcpSocket; 2],
 }
 
 impl Site {
     /// A node on a database of this address.
     pub(crate) fn on(store: &str) -> Self {
         let folder = tempfile::Builder::new().prefix("earlybird-chaos-").tempdir();
+        let [(first, grpc), (second, http)] = [(); 2].map(|()| reserve_port());
         Self {
             folder: folder.expect("a temporary directory"),
             namespace: None,
             release: Release::New,
             store: store.to_owned(),
-            grpc: free_address(),
-            http: free_address(),
+            grpc: grpc.parse().expect("an address"),
+            http: http.parse().expect("an address"),
             environment: Vec::new(),
+            _ports: [first, second],
         }
     }
 
@@ -298,19 +299,4 @@ impl Drop for ChaosServer {
             println!("the end of the node's log:\n{}", shown.join("\n"));
         }
     }
-}
-
-/// A port that nobody listens on, and that no test of this process was given before.
-fn free_address() -> SocketAddr {
-    static NEXT: AtomicU16 = AtomicU16::new(0);
-    let span = PORTS.end - PORTS.start;
-    // Test processes that run at once begin far from each other.
-    let first = u16::try_from(std::process::id().wrapping_mul(97) % u32::from(span)).expect("a small number");
-    let address = |_| {
-        let offset = (u32::from(first) + u32::from(NEXT.fetch_add(1, Ordering::Relaxed))) % u32::from(span);
-        let port = PORTS.start + u16::try_from(offset).expect("a small number");
-        SocketAddr::from((Ipv4Addr::LOCALHOST, port))
-    };
-    let is_free = |address: &SocketAddr| std::net::TcpListener::bind(address).is_ok();
-    (0..span).map(address).find(is_free).expect("a free port")
 }

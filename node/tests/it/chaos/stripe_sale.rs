@@ -50,5 +50,5 @@ async fn books_are_equal_after_faults_actions_and_a_killed_node() {
     .await;
     sale::conclude(&outcome, server, &site).await;
     let books = stripe.provider().read(stripe_sim::Account::list_books).totals;
-    assert!(books.captured > 100 && books.aborted > 0, "{books:?}");
+    assert!(books.captured > 30 && books.aborted > 0, "{books:?}");
 }

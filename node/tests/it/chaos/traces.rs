@@ -28,7 +28,7 @@ async fn what_is_passed_on_is_one_trace() {
         return;
     }
     let receiver = Receiver::start().await;
-    let cluster = Cluster::of(2).await.with("CLUSTER__REBALANCE", "manual");
+    let cluster = Cluster::of(2).await.manual();
     let cluster = cluster.with("TRACES__OTLP_ENDPOINT", &receiver.address).with("TRACES__ONE_CALL_IN", "1");
     let _servers = cluster.start_uneven().await;
     // The first node owns everything.

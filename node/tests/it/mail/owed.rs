@@ -121,8 +121,12 @@ async fn ticket_comes_back_by_mail_if_a_slow_refund_and_then_a_quick_one_fail() 
     theatre.inbox.take(ANN, "Tickets cancelled").await;
     refuse(&slow[0]).await;
     let quick = refund().await;
-    // Meanwhile the node writes the message about the first failure.
-    tokio::time::sleep(std::time::Duration::from_secs(2)).await;
+    eventually("the node has tried the message about the first failure", async || {
+        let listed = theatre.call("Mail/ListMail", json!({"buyer_id": "ann"})).await;
+        let message = listed["messages"].as_array()?.iter().find(|one| one["kind"] == "REFUND_FAILED")?;
+        message["answer"].as_str().is_some_and(|answer| !answer.is_empty()).then_some(())
+    })
+    .await;
     refuse(&quick[1]).await;
     theatre.inbox.take(ANN, "Your tickets are valid again").await;
 }

@@ -34,6 +34,8 @@ pub(super) const HOLD_TTL: Duration = Duration::from_secs(2);
 const ABANDON_SHARE: f64 = 0.25;
 /// Share of the holds that are paid.
 const PAY_SHARE: f64 = 0.65;
+/// How long a node that is killed is missed, about.
+pub(super) const MISSED: Duration = Duration::from_secs(4);
 
 /// An on-sale in the middle of its burst.
 pub(super) struct OnSale<'a> {
@@ -111,6 +113,11 @@ impl OnSale<'_> {
             println!("the on-sale was over before all was well: this machine is slow");
         }
     }
+}
+
+pub(super) async fn kill_owner(sale: &mut OnSale<'_>) {
+    sale.begin(Fault::Kill).await;
+    sale.until_taken_over().await;
 }
 
 /// Sells this performance, and has something happen in the burst that lasts about so long.

@@ -27,6 +27,20 @@ const MOVABLE_CLOCK: &str = "
         EXECUTE format('ALTER DATABASE %I SET search_path = public, pg_catalog', current_database());
     END $$";
 
+impl Cluster {
+    /// Lets a test set the store's clock. The nodes must not have started yet.
+    pub(super) async fn make_clock_movable(&self) {
+        let postgres = TempPostgres::shared().expect("a server");
+        postgres.execute(&self.url, MOVABLE_CLOCK).await.expect("the clock can be set");
+    }
+
+    pub(super) async fn set_clock_ahead(&self, ahead: Duration) {
+        let postgres = TempPostgres::shared().expect("a server");
+        let set = format!("UPDATE public.shift SET ms = {}", ahead.as_millis());
+        postgres.execute(&self.url, &set).await.expect("it is set");
+    }
+}
+
 /// By how much the node's clock is ahead of this process's, as the first line of its log shows.
 fn ahead_s(server: &ChaosServer) -> i64 {
     let log = server.log();
@@ -64,8 +78,8 @@ async fn clocks_five_minutes_apart_do_not_matter() {
         return;
     }
     let Some(library) = library() else { return };
-    let cluster = set_apart(Cluster::of(AHEAD_S.len()).await, library);
-    let mut servers = cluster.start().await;
+    let cluster = set_apart(Cluster::of(AHEAD_S.len()).await, library).manual();
+    let mut servers = cluster.start_dealt().await;
     assert_apart(&servers);
     let crowds = cluster.crowds("", &[0, 1]);
     cluster.client(0).create("short", HOLD_TTL).await;
@@ -101,13 +115,12 @@ async fn a_step_of_the_stores_clock_parts_no_nodes() {
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let cluster = Cluster::of(2).await;
-    let postgres = TempPostgres::shared().expect("a server");
-    postgres.execute(&cluster.url, MOVABLE_CLOCK).await.expect("the clock can be set");
-    let mut servers = cluster.start().await;
+    let cluster = Cluster::of(2).await.manual();
+    cluster.make_clock_movable().await;
+    let mut servers = cluster.start_dealt().await;
     let (status, _) = servers.remove(1).terminate().await;
     assert!(status.success(), "it ends in order: {status}");
-    postgres.execute(&cluster.url, "UPDATE public.shift SET ms = 3600000").await.expect("it is set");
+    cluster.set_clock_ahead(Duration::from_secs(3_600)).await;
     servers.push(cluster.sites[1].start().await);
     for to in [1, 0] {
         // The other node reads the store's clock every ten seconds.

@@ -19,8 +19,8 @@ async fn an_outage_of_the_database_that_outlasts_the_leases_ends_no_node() {
         return;
     }
     let postgres = TempPostgres::start_new().expect("a server");
-    let cluster = Cluster::on(&postgres, 3).await;
-    let mut servers = cluster.start().await;
+    let cluster = Cluster::on(&postgres, 3).await.manual();
+    let mut servers = cluster.start_dealt().await;
     let crowds = cluster.crowds("", &[0, 1, 2]);
     until_acknowledged(&crowds, 10).await;
     tokio::task::block_in_place(|| postgres.stop());
@@ -41,8 +41,8 @@ async fn a_crash_of_the_database_and_cut_connections_end_no_node() {
         return;
     }
     let postgres = TempPostgres::start_new().expect("a server");
-    let cluster = Cluster::on(&postgres, 3).await;
-    let mut servers = cluster.start().await;
+    let cluster = Cluster::on(&postgres, 3).await.manual();
+    let mut servers = cluster.start_dealt().await;
     let crowds = cluster.crowds("", &[0, 1, 2]);
     let mut cut = Vec::new();
     for _ in 0..CUTS {

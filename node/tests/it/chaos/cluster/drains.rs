@@ -107,15 +107,15 @@ async fn nobody_notices_that_a_node_is_drained_and_stopped() {
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let cluster = Cluster::of(3).await;
-    let mut servers = cluster.start().await;
+    let cluster = Cluster::of(3).await.manual();
+    let mut servers = cluster.start_dealt().await;
     let mut session = BusySession::over(cluster.session(0).await);
     let crowds = cluster.crowds("", &[0, 2]);
     session.until(until_acknowledged(&crowds, 5)).await;
     session.until(cluster.drain("nodes/node-1")).await.expect("others take what it has");
     let undrain = UndrainNodeRequest { name: "nodes/node-1".into() };
     session.until(cluster.operator(0).undrain_node(undrain)).await.expect("it is there");
-    session.until(cluster.shared_out(&servers)).await;
+    session.until(cluster.deal()).await;
     let (status, took) = session.until(servers.remove(1).terminate()).await;
     assert!(status.success(), "it is stopped in order");
     println!("{} commands, refused {:?}; stopped in {took:?}", session.sent, session.answers.refused);

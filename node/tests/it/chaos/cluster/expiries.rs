@@ -14,7 +14,7 @@ use crate::chaos::eventually;
 const HELD: u32 = 240;
 /// One seat of so many is given back and held again, so that holds are not stored in the order of their deadlines.
 const HELD_AGAIN_EVERY: u32 = 3;
-const HOLD_TTL: Duration = Duration::from_secs(10);
+const HOLD_TTL: Duration = Duration::from_secs(600);
 const TIMEOUT: Duration = Duration::from_secs(20);
 /// Calls at a time.
 const CALLS: usize = 16;
@@ -56,18 +56,6 @@ async fn journal(cluster: &Cluster) -> Vec<Entry> {
     entries
 }
 
-/// Waits until the last hold is past its deadline, by the clock that counts: the store's.
-async fn outlast_holds(cluster: &Cluster, entries: &[Entry]) {
-    let deadline =
-        |event: &Event| if let Event::Held { deadline, .. } = event { Some(*deadline) } else { None };
-    let last = entries.iter().flat_map(|entry| &entry.events).filter_map(deadline).max();
-    let last = last.expect("seats are held");
-    let store = store::open(&cluster.url).await.expect("the store opens");
-    let is_over = async || (store.now().await.expect("the store answers").0 > last.0).then_some(());
-    eventually("every hold is past its deadline", is_over).await;
-    store.close().await;
-}
-
 /// When each hold that has expired was due, in the order of the journal; and each freed seat went to the first of its line.
 fn expiries(entries: &[Entry]) -> Vec<Timestamp> {
     let (mut held, mut due) = (HashMap::<HoldId, (Timestamp, u32)>::new(), Vec::new());
@@ -96,7 +84,8 @@ async fn holds_that_lapsed_during_an_outage_expire_in_the_order_in_which_they_we
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let cluster = Cluster::of(2).await.with("CLUSTER__REBALANCE", "manual");
+    let cluster = Cluster::of(2).await.manual();
+    cluster.make_clock_movable().await;
     let servers = cluster.start_uneven().await;
     cluster.client(0).create("late", HOLD_TTL).await;
     cluster.move_to(0, "late", 1).await.expect("it is brought there");
@@ -106,7 +95,7 @@ async fn holds_that_lapsed_during_an_outage_expire_in_the_order_in_which_they_we
     }
     let before = journal(&cluster).await;
     assert!(expiries(&before).is_empty(), "the holds outlast their making");
-    outlast_holds(&cluster, &before).await;
+    cluster.set_clock_ahead(HOLD_TTL).await;
     let began = Instant::now();
     // Its owner does not come back.
     let server = cluster.sites[0].start().await;

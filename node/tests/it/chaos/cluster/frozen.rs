@@ -62,8 +62,8 @@ async fn a_node_that_was_frozen_says_and_writes_nothing_of_its_own() {
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let cluster = Cluster::of(3).await;
-    let mut servers = cluster.start().await;
+    let cluster = Cluster::of(3).await.manual();
+    let mut servers = cluster.start_dealt().await;
     let (at_zombie, elsewhere) = (cluster.client(1), cluster.client(2));
     for (performance, ack) in PERFORMANCES.into_iter().zip([HoldAck::Durable, HoldAck::Memory]) {
         elsewhere.create_with(performance, Duration::from_secs(600), ack).await;
@@ -124,7 +124,7 @@ async fn a_session_answers_for_a_frozen_owner_at_the_deadline() {
         return;
     }
     // Nobody takes over.
-    let cluster = Cluster::of(2).await.with("CLUSTER__REBALANCE", "manual").with("CLUSTER__LEASE", "60s");
+    let cluster = Cluster::of(2).await.manual().with("CLUSTER__LEASE", "60s");
     let servers = cluster.start_uneven().await;
     cluster.move_to(0, "aida", 1).await.expect("it is brought there");
     let mut session = cluster.session(0).await;

@@ -8,14 +8,18 @@ use earlybird_proto::v1::orders_client::OrdersClient;
 use earlybird_proto::v1::{ImportMembersRequest, ListOrdersRequest, Member, MemberContact, Order, order};
 
 use super::Cluster;
-use super::burst::check_shared;
+use super::burst::{HOLD_TTL, MISSED, check, kill_owner};
 use super::faults::Victim;
-use super::onsales::{MISSED, kill_owner};
 use crate::chaos::eventually;
 use crate::chaos::house::connect;
+use crate::chaos::sale::count_buyers;
 use crate::mail::smtp_server::Inbox;
+use crate::support::choose_size;
 
-const BUYERS: u32 = 6_000;
+/// The mail server of the tests is slow, so in the small case only some buyers have an address.
+fn has_address(buyer_number: u32) -> bool {
+    buyer_number.is_multiple_of(choose_size(8, 1))
+}
 
 async fn list_paid_orders(cluster: &Cluster) -> Vec<Order> {
     let mut client = OrdersClient::new(connect(&cluster.sites[0].endpoint()));
@@ -46,7 +50,8 @@ async fn add_contacts(cluster: &Cluster) {
         contact: Some(MemberContact { email: format!("{run}-{number}@example.com"), ..Default::default() }),
         ..Default::default()
     };
-    let messages = tokio_stream::once(ImportMembersRequest { members: (0..=BUYERS).map(member).collect() });
+    let members = (0..=count_buyers()).filter(|number| has_address(*number)).map(member).collect();
+    let messages = tokio_stream::once(ImportMembersRequest { members });
     let imported = MembersClient::new(connect(&cluster.sites[0].endpoint())).import_members(messages).await;
     imported.expect("it is taken").into_inner().message().await.expect("it is stored");
 }
@@ -59,18 +64,23 @@ async fn every_paid_order_is_confirmed_although_its_owner_is_killed() {
     let Some(mut inbox) = Inbox::reserve() else { return };
     inbox.start(&[]).await;
     let mut victim = Victim::on_one_network().await.with(|cluster| {
-        let cluster = cluster.with("MAIL__SMTP_URL", &format!("smtp://{}", inbox.address));
+        let cluster = cluster.manual().with("MAIL__SMTP_URL", &format!("smtp://{}", inbox.address));
         cluster.with("MAIL__FROM", "tickets@hall.example").with("MAIL__TIMEOUT", "5s")
     });
-    victim.start().await;
-    check_shared(&mut victim, "mailed", MISSED, async |sale| {
+    victim.start_uneven().await;
+    victim.cluster.client(0).create("mailed", HOLD_TTL).await;
+    check(&mut victim, "mailed", MISSED, async |sale| {
         add_contacts(sale.cluster()).await;
         eventually("mail flows", async || (!inbox.unread.lock().is_empty()).then_some(())).await;
         kill_owner(sale).await;
     })
     .await;
 
-    let orders = list_paid_orders(&victim.cluster).await;
+    let mut orders = list_paid_orders(&victim.cluster).await;
+    orders.retain(|order| {
+        let (_, number) = order.buyer_id.split_once('-').expect("a run and a number");
+        has_address(number.parse().expect("a number"))
+    });
     let mut message_ids = BTreeMap::<_, BTreeSet<_>>::new();
     for order in &orders {
         let subject = format!("Your booking {}:", order.booking_reference);

@@ -54,7 +54,7 @@ async fn mistakes_of_operators_are_refused_and_change_nothing() {
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let cluster = Cluster::of(3).await.with("CLUSTER__REBALANCE", "manual");
+    let cluster = Cluster::of(3).await.manual();
     let mut servers = cluster.start_uneven().await;
     let crowds = cluster.crowds("", &[0, 1]);
     until_acknowledged(&crowds, 5).await;
@@ -105,7 +105,7 @@ async fn a_node_that_does_not_answer_is_given_nothing() {
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let cluster = Cluster::of(3).await.with("CLUSTER__REBALANCE", "manual").with("CLUSTER__LEASE", "60s");
+    let cluster = Cluster::of(3).await.manual().with("CLUSTER__LEASE", "60s");
     let servers = cluster.start_uneven().await;
     cluster.client(0).create("quiet", std::time::Duration::from_secs(600)).await;
     let crowds = cluster.crowds("", &[0, 1]);

@@ -8,11 +8,10 @@
 //! ```
 //!
 //! In the end of each test, whatever happened: the audit of every journal is clean, the order of its epochs included (I9). Where
-//! crowds bought, every hold that was acknowledged is there. Where `rush` sold (`onsales`, which meets every fault in turn,
-//! `moves`, and `chance`), its check from outside finds nothing, neither seats nor money.
+//! crowds bought, every hold that was acknowledged is there. Where `rush` sold (`mail`, `moves` and `soak`), its check
+//! from outside finds nothing, neither seats nor money.
 
 mod burst;
-mod chance;
 mod clocks;
 mod database;
 mod drains;
@@ -24,7 +23,6 @@ mod mistakes;
 mod moves;
 mod network;
 mod nodes;
-mod onsales;
 mod partitions;
 mod readers;
 mod scanners;
@@ -130,6 +128,29 @@ impl Cluster {
         self.client(0).import(SEATS / 50).await;
         self.sell("").await;
         servers
+    }
+
+    /// Nodes that move buckets only when an operator asks, or when their owner ends.
+    pub(super) fn manual(self) -> Self {
+        self.with("CLUSTER__REBALANCE", "manual")
+    }
+
+    /// Starts [`manual`](Self::manual) nodes, and deals [`PERFORMANCES`] out to them, beginning with node 1. This moves
+    /// six buckets, where [`start`](Self::start) moves hundreds.
+    async fn start_dealt(&self) -> Vec<ChaosServer> {
+        let servers = self.start_uneven().await;
+        self.deal().await;
+        servers
+    }
+
+    async fn deal(&self) {
+        for (number, id) in (1..).zip(PERFORMANCES) {
+            self.place(id, number % self.sites.len()).await;
+        }
+    }
+
+    async fn place(&self, performance: &str, node: usize) {
+        eventually("the bucket moves", async || self.move_to(0, performance, node).await.ok()).await;
     }
 
     /// Starts all nodes, and waits until every node owns a share.

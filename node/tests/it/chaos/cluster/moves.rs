@@ -99,7 +99,7 @@ async fn an_on_sale_does_not_notice_that_it_is_moved() {
         return;
     }
     let provider = sale::provider().await;
-    let cluster = Cluster::of(3).await.with("CLUSTER__REBALANCE", "manual");
+    let cluster = Cluster::of(3).await.manual();
     let cluster = cluster.map(|site| site.paying_through(&provider));
     let servers = cluster.start_nodes().await;
     let options = sale::options(&cluster.sites[0], &provider, 4.0, Duration::from_secs(10), 41);
@@ -134,7 +134,7 @@ async fn two_coordinators_at_once_do_no_harm() {
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let cluster = Cluster::of(3).await.with("CLUSTER__REBALANCE", "manual");
+    let cluster = Cluster::of(3).await.manual();
     let servers = cluster.start_uneven().await;
     let crowds = cluster.crowds("", &[0, 1, 2]);
     until_acknowledged(&crowds, 5).await;

@@ -14,15 +14,15 @@ use crate::chaos::house::{self, request_id};
 use crate::chaos::time_limit;
 use crate::edge::buyers::{assert_grade_is_not_taken_from_buyers, open_presales};
 use crate::edge::tokens::SECRET;
-use crate::support::assert_read_in_session;
+use crate::support::{assert_read_in_session, choose_size};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn any_node_takes_any_call() {
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let cluster = Cluster::of(3).await;
-    let servers = cluster.start().await;
+    let cluster = Cluster::of(3).await.manual();
+    let servers = cluster.start_dealt().await;
     let crowds = cluster.crowds("", &[0, 1, 2]);
     until_acknowledged(&crowds, 20).await;
     let mut forwarded = 0.0;
@@ -84,7 +84,7 @@ async fn a_rolling_restart_answers_every_call() {
     }
     let cluster = Cluster::of(3).await;
     let mut servers = cluster.start().await;
-    for restarted in 0..3 {
+    for restarted in 0..choose_size(1, 3) {
         let others: Vec<usize> = (0..3).filter(|number| *number != restarted).collect();
         let run = format!("-{restarted}");
         cluster.sell(&run).await;

@@ -73,7 +73,7 @@ async fn cuttable() -> Option<(Network, Cluster)> {
         return None;
     }
     let mut network = Network::of(NODES);
-    let cluster = Cluster::across(&mut network, TempPostgres::shared().expect("a server")).await;
+    let cluster = Cluster::across(&mut network, TempPostgres::shared().expect("a server")).await.manual();
     Some((network, cluster))
 }
 
@@ -90,13 +90,16 @@ async fn crowds_at_owners(cluster: &Cluster) -> Vec<Crowd> {
 #[tokio::test(flavor = "multi_thread")]
 async fn nodes_that_cannot_reach_each_other_go_on_with_what_they_own() {
     let Some((network, cluster)) = cuttable().await else { return };
-    let mut servers = cluster.start().await;
+    let mut servers = cluster.start_dealt().await;
     let crowds = crowds_at_owners(&cluster).await;
     until_acknowledged(&crowds, 10).await;
     let mut wishes = Vec::new();
     for (seat, cut) in (0..).zip([Cut::Both, Cut::Answers, Cut::Requests]) {
         let owner = cluster.owner("aida").await;
         let wish = Wish::new("aida", owner, seat);
+        // Without a connection to the owner nothing would be sent, and the outcome would be known.
+        let asked = cluster.client(wish.asked);
+        eventually("the node reaches the owner", async || asked.seat_map("aida").await.ok()).await;
         network.cut(owner, Others::Nodes, cut);
         wish.ask_in_vain(&cluster).await;
         until_acknowledged(&crowds, 5).await;
@@ -134,9 +137,8 @@ async fn check_cut_off(
     crowds: &[Crowd],
     cut: Cut,
 ) {
-    // Its share of the buckets may have none of the performances.
     let own = PERFORMANCES[0];
-    eventually("it owns a performance", async || cluster.move_to(0, own, 1).await.ok()).await;
+    cluster.place(own, 1).await;
     network.cut(1, Others::Database, cut);
     let began = Instant::now();
     let client = cluster.client(1);
@@ -166,13 +168,12 @@ async fn assert_honest(client: &Client, performance: &str) {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_is_cut_off_from_the_database_is_replaced() {
     let Some((network, cluster)) = cuttable().await else { return };
-    let mut servers = cluster.start().await;
+    let mut servers = cluster.start_dealt().await;
     let crowds = cluster.crowds("", &[0, 2]);
     for cut in [Cut::Both, Cut::Answers] {
         until_acknowledged(&crowds, 5).await;
         check_cut_off(&network, &cluster, &mut servers[1], &crowds, cut).await;
         servers[1] = cluster.sites[1].start().await;
-        cluster.settled(&servers).await;
     }
     cluster.recovers(&crowds).await;
     let done = disperse(crowds).await;

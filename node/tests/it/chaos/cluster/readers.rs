@@ -124,8 +124,8 @@ async fn another_node_goes_on_sending_webhooks() {
     let app = Router::new().fallback(hear).with_state(Arc::clone(&told));
     tokio::spawn(async move { axum::serve(listener, app).await });
 
-    let cluster = Cluster::of(2).await.with("WEBHOOKS__PRIVATE_ADDRESSES", "true");
-    let mut servers = cluster.start().await;
+    let cluster = Cluster::of(2).await.with("WEBHOOKS__PRIVATE_ADDRESSES", "true").manual();
+    let mut servers = cluster.start_dealt().await;
     let receiver = Some(Receiver { name: "receivers/mails".into(), url, ..Default::default() });
     let mut webhooks = WebhooksClient::new(house::connect(&cluster.sites[0].endpoint()));
     webhooks.put_receiver(PutReceiverRequest { receiver, ..Default::default() }).await.expect("a receiver");

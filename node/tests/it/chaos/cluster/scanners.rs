@@ -15,7 +15,7 @@ async fn every_node_knows_the_scanner_and_the_keys() {
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let cluster = Cluster::of(2).await.with("CLUSTER__REBALANCE", "manual");
+    let cluster = Cluster::of(2).await.manual();
     let servers = cluster.start_uneven().await;
     let channel = |node: usize| house::connect(&cluster.sites[node].endpoint());
     let performance = format!("performances/{}", PERFORMANCES[0]);

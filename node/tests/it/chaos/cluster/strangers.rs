@@ -15,8 +15,7 @@ async fn strangers_do_not_keep_a_cluster_apart() {
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let cluster =
-        Cluster::of(2).await.with("CLUSTER__REBALANCE", "manual").with("GRPC__CONNECTIONS_MAX", "20");
+    let cluster = Cluster::of(2).await.manual().with("GRPC__CONNECTIONS_MAX", "20");
     let mut servers = cluster.start_uneven().await;
     // The first node comes back later, and has to connect to the second one anew.
     servers.remove(0).kill().await;

@@ -25,7 +25,7 @@ fn neighbour_of_room() -> String {
 
 impl Cluster {
     async fn of_three_for_a_room() -> Self {
-        Self::of(3).await.with("CLUSTER__REBALANCE", "manual")
+        Self::of(3).await.manual()
     }
 
     /// Starts the nodes, with the room on node 1 and the performance on node 2.
@@ -40,10 +40,6 @@ impl Cluster {
         let crowd = QueueCrowd::new(&self.sites[0].endpoint(), PERFORMANCE);
         crowd.queue.open(room).await;
         (servers.try_into().ok().expect("three nodes"), crowd)
-    }
-
-    async fn place(&self, performance: &str, node: usize) {
-        eventually("the bucket moves", async || self.move_to(0, performance, node).await.ok()).await;
     }
 }
 

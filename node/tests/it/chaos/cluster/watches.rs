@@ -107,7 +107,7 @@ async fn watches_go_on_when_the_owner_changes_and_are_resumed_when_their_node_go
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let cluster = Cluster::of(3).await.with("CLUSTER__REBALANCE", "manual");
+    let cluster = Cluster::of(3).await.manual();
     let mut servers = cluster.start_uneven().await;
     cluster.client(0).create("brief", HOLD_TTL).await;
     let (mut offers, mut map) = (Offers::watch(&cluster, 1, &[]).await, Map::watch(&cluster, 1).await);
@@ -150,7 +150,7 @@ async fn watches_outlast_an_owner_that_is_killed() {
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let cluster = Cluster::of(3).await.with("CLUSTER__REBALANCE", "manual");
+    let cluster = Cluster::of(3).await.manual();
     let mut servers = cluster.start_uneven().await;
     cluster.client(0).create("brief", HOLD_TTL).await;
     cluster.move_to(0, "brief", 2).await.expect("it is moved");

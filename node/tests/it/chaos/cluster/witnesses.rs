@@ -45,8 +45,8 @@ async fn restart(round: u64, postgres: &TempPostgres, pooler: &mut TempPgBouncer
 #[tokio::test(flavor = "multi_thread")]
 async fn restarts_end_no_node_and_a_killed_node_is_replaced_before_its_lease_ends() {
     let Some((postgres, mut pooler)) = start_database().await else { return };
-    let cluster = behind(&pooler, &postgres).await;
-    let mut servers = cluster.start().await;
+    let cluster = behind(&pooler, &postgres).await.manual();
+    let mut servers = cluster.start_dealt().await;
     let crowds = cluster.crowds("", &[0, 2]);
     for round in 0..2 {
         restart(round, &postgres, &mut pooler).await;

@@ -1,14 +1,14 @@
-//! On-sales with faults that the simulation has too. `make soak` runs them, and `make test` only compiles them.
+//! On-sales whose nodes are killed, frozen, restarted or cut off.
 
 use std::time::Duration;
 
 use earlybird_persistence::testing::skips_postgres;
 use earlybird_proto::Reason;
 
-use super::burst::check_shared;
-use super::faults::{Fault, Victim};
-use super::network::{Others, skips_networks};
-use super::onsales::{MISSED, RESTARTS, kill_owner};
+use super::RESTARTS;
+use crate::chaos::cluster::burst::{MISSED, check_shared, kill_owner};
+use crate::chaos::cluster::faults::{Fault, Victim};
+use crate::chaos::cluster::network::{Others, skips_networks};
 use crate::chaos::eventually;
 use crate::chaos::house::reason;
 use crate::chaos::proxy::Cut;

@@ -1,33 +1,25 @@
-//! Faults that the simulation lacks, in the burst of an on-sale, with the check from outside. `soak.rs` has the others.
+//! On-sales that meet a failing database, operators and wrong clocks.
 
 use std::time::Duration;
 
 use earlybird_persistence::testing::skips_postgres;
 use earlybird_proto::v1::{PlanRebalanceRequest, UndrainNodeRequest};
 
-use super::Cluster;
-use super::burst::{HOLD_TTL, OnSale, check, check_shared};
-use super::clocks;
-use super::faults::{Fault, Victim};
-use super::moves::finished;
+use super::RESTARTS;
+use crate::chaos::cluster::Cluster;
+use crate::chaos::cluster::burst::{HOLD_TTL, MISSED, check, check_shared, kill_owner};
+use crate::chaos::cluster::clocks;
+use crate::chaos::cluster::faults::{Fault, Victim};
+use crate::chaos::cluster::moves::finished;
 use crate::chaos::eventually;
 
-/// How long a node that is killed is missed, about.
-pub(super) const MISSED: Duration = Duration::from_secs(4);
 /// How often connections to the database are cut, and definite answers in between.
 const CUTS: u64 = 5;
 const ANSWERS_BETWEEN_CUTS: u64 = 500;
-/// About how long the nodes take to restart one after another, and the database to come back.
-pub(super) const RESTARTS: Duration = Duration::from_secs(10);
 /// About how long a rebalance takes.
 const REBALANCE: Duration = Duration::from_secs(8);
 /// Performances from which one is chosen that a rebalance moves.
 const CANDIDATES: usize = 6;
-
-pub(super) async fn kill_owner(sale: &mut OnSale<'_>) {
-    sale.begin(Fault::Kill).await;
-    sale.until_taken_over().await;
-}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_on_sale_outlives_its_database() {
@@ -73,8 +65,7 @@ async fn an_on_sale_outlives_its_operators() {
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let mut victim =
-        Victim::on_one_network().await.with(|cluster| cluster.with("CLUSTER__REBALANCE", "manual"));
+    let mut victim = Victim::on_one_network().await.with(Cluster::manual);
     victim.start_uneven().await;
     let sold = about_to_move(&victim.cluster).await;
     check(&mut victim, &sold, REBALANCE, async |sale| {

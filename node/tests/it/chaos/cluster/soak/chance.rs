@@ -9,9 +9,9 @@ use earlybird_persistence::testing::skips_postgres;
 use rand::Rng as _;
 use rand::seq::IndexedRandom as _;
 
-use super::faults::{Fault, Victim};
-use super::network::{Others, skips_networks};
 use crate::chaos::chance;
+use crate::chaos::cluster::faults::{Fault, Victim};
+use crate::chaos::cluster::network::{Others, skips_networks};
 use crate::chaos::proxy::Cut;
 use crate::chaos::sale::{self, Marks};
 
