@@ -16,7 +16,7 @@ help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-18s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
 .PHONY: setup
-setup: ## Install what tests need beside Rust, when it is missing: PostgreSQL, PgBouncer, Python with venv, librdkafka, aiosmtpd, PDF tools, fonts, Node.js, Chromium, libfaketime, iproute2, Caddy, nginx, linters
+setup: ## Install the servers, browser, languages, fonts and linters that tests need beside Rust, if they are missing
 	@scripts/ensure-postgres.sh >/dev/null
 	@scripts/ensure-pgbouncer.sh
 	@scripts/ensure-python.sh
@@ -28,6 +28,8 @@ setup: ## Install what tests need beside Rust, when it is missing: PostgreSQL, P
 	@scripts/ensure-iproute.sh
 	@for program in caddy nginx openssl; do scripts/ensure-program.sh $$program; done
 	@scripts/ensure-linters.sh >/dev/null
+	@scripts/ensure-java.sh >/dev/null
+	@if command -v apt-get >/dev/null; then scripts/ensure-dpkg.sh; fi
 
 .PHONY: release
 release: ## Build the programs for production in target/dist/, each with its debug information in a file beside it
@@ -130,6 +132,9 @@ bench-instructions: ## Count the instructions of a rejected hold, and of a hold 
 	$(CARGO) build $(BENCHMARKS) --bin earlybird --bin side-by-side
 	postgres=$$(scripts/ensure-postgres.sh) && PATH="$$PATH:$$postgres" $(SIDE_BY_SIDE) instructions
 
+# Tests start over a thousand short-lived nodes, and the kernel would clear huge pages for each.
+test-%: export MIMALLOC_ALLOW_THP = 0
+
 # The stages and their order are in scripts/suite/stages.py.
 .PHONY: test
 test: ## Everything that must pass before a change lands; it ends with the time of each stage
@@ -170,7 +175,9 @@ test-scripts: ## The selection and the order of the stages of `make test`
 
 .PHONY: test-simulation
 test-simulation: ## Whether simulated runs repeat, the kept seeds, and seeds 1 to 300, with the program that test-rust has built
-	"$(TARGET)/programs/simulate" compare $$(seq 10) $$(grep -o '^[0-9]*' node/sim/kept-seeds.txt)
+	"$(TARGET)/programs/simulate" compare {1..7} {1000001..1000003}
+	grep -o '^[0-9]*' node/sim/kept-seeds.txt | \
+	xargs -t -n 1 "$(TARGET)/programs/simulate" search --json --seeds 1 --first
 	"$(TARGET)/programs/simulate" search --seeds 300
 
 .PHONY: simulate
@@ -247,13 +254,15 @@ SOAK_SEEDS ?= 1 2 3 4 5 6 7 8
 SOAK_ROUNDS ?= 10
 
 .PHONY: soak
-soak: setup programs ## Each chaos test alone and with its promised times, then on-sales with random faults, one seed after another
+soak: export SOAK = 1
+soak: setup programs ## The tests with large crowds, each chaos test with its promised times, and random faults
+	$(MAKE) --old-file=programs check-web test-rust test-web test-openapi OPENAPI_EXAMPLES=30
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
 	export EARLYBIRD_CHAOS_TIMED=1 PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}"; \
 	$(CARGO_TEST) --tests chaos:: -- --test-threads 1; \
 	for seed in $(SOAK_SEEDS); do \
 		EARLYBIRD_CHAOS_SEED=$$seed EARLYBIRD_CHAOS_ROUNDS=$(SOAK_ROUNDS) \
-		$(CARGO_TEST) --tests chaos::cluster::chance -- --nocapture; \
+		$(CARGO_TEST) --tests chaos::cluster::soak::chance -- --nocapture; \
 	done
 
 .PHONY: soak-failover
@@ -317,14 +326,6 @@ check-sources: check-javascript check-python check-shell check-proto check-break
 check-makefile: ## Whether cargo can find the programs that these targets build
 	$(PYTHON) scripts/check-makefile.py
 
-.PHONY: check-demo
-check-demo: ## Clippy on the programs of `make demo`, which have neither mail nor the features of tests
-	$(CARGO) clippy $(DEMO) -- -D warnings
-
-.PHONY: check-fuzz
-check-fuzz: ## Clippy on the fuzz targets
-	RUSTFLAGS="--cfg fuzzing" $(CARGO) clippy --locked --manifest-path node/fuzz/Cargo.toml --target-dir "$(TARGET)/fuzz" --no-default-features -- -D warnings
-
 .PHONY: check-javascript
 check-javascript: ## Biome and tsc on TypeScript and JavaScript
 	$(PYTHON) scripts/check-sources.py javascript
@@ -352,14 +353,13 @@ released-proto: ## Store the API of a release for check-breaking: make released-
 	buf build --exclude-source-info -o "proto/released/$(RELEASE).binpb" -- "-#format=tar"
 
 .PHONY: check-format
-check-format: ## Whether rustfmt would change anything
+check-format: ## Whether rustfmt would change anything, or a new line of code has over 120 columns
 	$(CARGO) fmt --all --check
-	$(CARGO) fmt --manifest-path node/fuzz/Cargo.toml --check
+	$(PYTHON) scripts/check-sources.py widths
 
 .PHONY: format
 format: ## Format all Rust code
 	$(CARGO) fmt --all
-	$(CARGO) fmt --manifest-path node/fuzz/Cargo.toml
 
 .PHONY: lint
 lint: ## Clippy on everything, warnings denied

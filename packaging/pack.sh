@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Packs built programs into a tarball and a Debian package. It compiles nothing, and the programs must run on this machine.
-# GZIP_LEVEL=1 packs faster.
+# GZIP_LEVEL=1 packs faster. ONLY_DEBIAN=1 leaves out the tarball, and then GZIP_LEVEL=0 is possible too.
 set -euo pipefail
 umask 022
 
@@ -98,5 +98,5 @@ for program in earlybird earlybird-shop earlybirdctl rush stripe-sim toss-sim; d
   chmod 755 "$work/stripped/$program"
 done
 packaging/notices.py "$work/notices"
-pack_tarball
+[[ ${ONLY_DEBIAN:-} == 1 ]] || pack_tarball
 pack_debian

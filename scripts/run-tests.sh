@@ -8,14 +8,15 @@ set -uo pipefail
 cores=$(getconf _NPROCESSORS_ONLN)
 logs=("$1/tests-of-clusters.log" "$1/tests-on-postgres.log" "$1/tests.log")
 cargo_test=("${@:2}")
-run() { "${cargo_test[@]}" --no-fail-fast "$@" 2>&1; }
+# `--tests` leaves out examples in comments. There are none, and rustdoc would read every crate to look for them.
+run() { "${cargo_test[@]}" --no-fail-fast --tests -- --skip ::soak:: "$@" 2>&1; }
 
 status=0
-run --tests -- cluster:: --skip ::soak:: --test-threads "$cores" | tee "${logs[0]}" || status=$?
+run cluster:: --test-threads "$cores" | tee "${logs[0]}" || status=$?
 
-run --tests -- postgres:: --skip cluster:: --test-threads "$cores" >"${logs[1]}" &
+run postgres:: --skip cluster:: --test-threads "$cores" >"${logs[1]}" &
 on_postgres=$!
-run -- --skip cluster:: --skip postgres:: --test-threads $((cores + 1)) | tee "${logs[2]}" || status=$?
+run --skip cluster:: --skip postgres:: --test-threads $((2 * cores)) | tee "${logs[2]}" || status=$?
 echo "Waiting for the tests on PostgreSQL"
 wait "$on_postgres" || status=$?
 cat "${logs[1]}"

@@ -9,5 +9,9 @@ case " $* " in
   *" --test "* | *" --cfg test "* | *" node/examples/"*) set -- "$@" -C opt-level=0 ;;
 esac
 
+# Debug assertions also make the standard library check its own unsafe code, in every copy of a generic function. That
+# slows the build and the programs. These flags keep only our assertions and the overflow checks.
+set -- "$@" -C debug-assertions=off -C overflow-checks=on --cfg debug_assertions -A explicit_builtin_cfgs_in_flags
+
 # Clippy lints the crate while it compiles it. `cargo clippy` would first check all dependencies a second time.
 exec clippy-driver "$@"

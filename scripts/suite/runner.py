@@ -1,5 +1,6 @@
-"""Runs lanes of stages beside each other, and reports the time of each stage."""
+"""Runs lanes of stages beside each other, and reports the time and the CPU time of each stage."""
 
+import os
 import subprocess
 import threading
 import time
@@ -17,6 +18,8 @@ class Result:
     has_passed: bool
     start_s: float
     duration_s: float
+    # Of the processes whose parents have waited for them.
+    cpu_s: float
 
 
 class Runner:
@@ -64,20 +67,24 @@ class Runner:
         command += ["make", "--no-print-directory", *(f"--old-file={name}" for name in stage.needs), stage.name]
         began = time.monotonic()
         with log.open("wb") as file:
-            code = subprocess.call(command, cwd=self.checkout, stdin=subprocess.DEVNULL, stdout=file, stderr=file)
+            process = subprocess.Popen(command, cwd=self.checkout, stdin=subprocess.DEVNULL, stdout=file, stderr=file)
+            _, status, usage = os.wait4(process.pid, 0)
+            code = process.returncode = os.waitstatus_to_exitcode(status)
         output = self.read_log(stage.name)
         print(f"{output}== {stage.name} has {'FAILED' if code else 'passed'}\n", end="", flush=True)
-        return Result(code == 0, began - self.began, time.monotonic() - began)
+        return Result(code == 0, began - self.began, time.monotonic() - began, usage.ru_utime + usage.ru_stime)
 
     def print_times(self) -> None:
-        print(f"\n{'stage':<22}{'start':>8}{'time':>8}  result")
+        print(f"\n{'stage':<22}{'start':>8}{'time':>8}{'CPU':>8}  result")
         for name, result in sorted(self.results.items(), key=lambda item: item[1].start_s):
             outcome = "passed" if result.has_passed else f"FAILED, see {self.logs / name}.log"
-            print(f"{name:<22}{format_time(result.start_s):>8}{format_time(result.duration_s):>8}  {outcome}")
+            times = "".join(f"{format_time(each):>8}" for each in (result.start_s, result.duration_s, result.cpu_s))
+            print(f"{name:<22}{times}  {outcome}")
         for name in self.ended:
             if name not in self.results:
-                print(f"{name:<38}  not run")
-        print(f"{'total':<30}{format_time(time.monotonic() - self.began):>8}")
+                print(f"{name:<46}  not run")
+        cpu_s = sum(result.cpu_s for result in self.results.values())
+        print(f"{'total':<30}{format_time(time.monotonic() - self.began):>8}{format_time(cpu_s):>8}")
 
     def print_failures(self) -> None:
         """Later stages print thousands of lines, and a CI service may keep only the end of the output."""

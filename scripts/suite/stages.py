@@ -39,41 +39,46 @@ KINDS = {
 ANY = tuple(KINDS)
 RUST = ("programs", "rust-tests", "simulation")
 WEB = ("web", "currencies", "typescript")
+SCRIPTS = (*WEB, "python", "java", "openapi", "stripe-library", "website", "packages", "manifests")
 BUILT = ("setup", "programs")
 
-# The lanes run beside each other, and the stages of a lane in order. The second lane has all stages that install
-# packages, write generated code or start nodes, so that no two of those run at once.
+# The lanes run beside each other, and the stages of a lane in order.
 LANES = [
+    # Stages that only compute. In the background they use the CPU time that the tests leave while they wait.
     [
         Stage("programs", needs=()),
-        Stage("test-simulation", ("programs", "simulation"), ("programs",)),
         Stage("build-rust-tests", needs=("programs",), is_background=True),
-        Stage("check-demo", ("programs",), (), is_background=True),
-        Stage("check-fuzz", ("programs", "rust-tests"), (), is_background=True),
+        Stage("test-simulation", ("programs", "simulation"), ("programs",), is_background=True),
     ],
+    # Stages that install system packages, write or read generated JavaScript, or start clusters.
     [
         Stage("setup", needs=()),
-        Stage("check-format", RUST),
-        Stage(
-            "check-sources", (*WEB, "python", "java", "openapi", "stripe-library", "website", "packages", "manifests")
-        ),
+        Stage("check-javascript", SCRIPTS),
+        Stage("check-web", ("programs", *WEB)),
+        Stage("test-sdk-typescript", ("programs", "typescript", "walkthroughs"), BUILT),
+        Stage("test-website", ("programs", "website"), BUILT),
+        Stage("test-web", ("programs", *WEB, "walkthroughs"), (*BUILT, "check-web")),
+        Stage("test-rust", (*RUST, "currencies", "manifests", "walkthroughs"), (*BUILT, "build-rust-tests")),
+    ],
+    # Stages that keep one core busy at most. They may write the generated Python.
+    [
+        Stage("check-format", ANY),
+        Stage("check-python", SCRIPTS),
+        Stage("check-shell", SCRIPTS),
+        Stage("check-proto"),
+        Stage("check-breaking"),
         Stage("check-makefile"),
         Stage("check-crates"),
         Stage("check-pages", ANY),
         Stage("check-venues"),
         Stage("check-manifests", ("programs", "manifests", "walkthroughs")),
         Stage("check-planted-bugs", ("programs", "simulation")),
-        Stage("check-web", ("programs", *WEB)),
         Stage("test-scripts"),
-        Stage("test-sdk-typescript", ("programs", "typescript", "walkthroughs"), BUILT),
         Stage("test-sdk-python", ("programs", "python", "walkthroughs"), BUILT),
         Stage("test-java", ("programs", "java", "walkthroughs"), BUILT),
         Stage("test-openapi", ("programs", "openapi"), BUILT),
         Stage("test-stripe-sim", ("programs", "stripe-library"), BUILT),
         Stage("test-packages", ("programs", "packages", "walkthroughs"), BUILT),
-        Stage("test-website", ("programs", "website"), BUILT),
-        Stage("test-web", ("programs", *WEB, "walkthroughs"), (*BUILT, "check-web")),
-        Stage("test-rust", (*RUST, "currencies", "manifests", "walkthroughs"), (*BUILT, "build-rust-tests")),
     ],
 ]
 

@@ -65,7 +65,7 @@ class CheckoutTest(unittest.TestCase):
             self.assertFalse(Runner(lanes, self.folder, self.folder).run())
             self.assertEqual((self.folder / "order").read_text().split(), ["build", "uses-build", "last"])
             self.assertTrue(Runner([[Stage("last", needs=())]], self.folder, self.folder).run())
-        for line in ("the cause", r"broken +\d+:\d\d +\d+:\d\d  FAILED", "uses-broken +not run", "total"):
+        for line in ("the cause", r"broken( +\d+:\d\d){3}  FAILED", "uses-broken +not run", "total"):
             self.assertRegex(output.getvalue(), line)
 
     def test_run_ends_with_the_last_output_of_a_failed_stage(self):

@@ -19,8 +19,9 @@ use crate::world::World;
 const NODE_STEP_CPU_MAX: Duration = Duration::from_secs(2);
 /// The checks run within one step of the clients' host.
 const OUTSIDE_STEP_CPU_MAX: Duration = Duration::from_secs(30);
-/// A deadlock uses no CPU time.
+/// A deadlock uses no CPU time. A run at low priority on a busy machine uses little, but some.
 const STILL_LOOKS_MAX: u32 = 1_200;
+const STILL_CPU_MAX: Duration = Duration::from_millis(10);
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 /// A sample of a task that yields in a loop can hit the scheduler instead.
 const SAMPLES_MAX: usize = 200;
@@ -46,7 +47,8 @@ pub(crate) fn watch_run(
             (last_ms, cpu_at_step, still_looks) = (world.elapsed_ms(), measure_cpu_time(), 0);
         }
         let cpu_max = if is_node_running() { NODE_STEP_CPU_MAX } else { OUTSIDE_STEP_CPU_MAX };
-        if measure_cpu_time() - cpu_at_step > cpu_max || still_looks > STILL_LOOKS_MAX {
+        let cpu_used = measure_cpu_time().saturating_sub(cpu_at_step);
+        if cpu_used > cpu_max || (still_looks > STILL_LOOKS_MAX && cpu_used < STILL_CPU_MAX) {
             return vec![format!(
                 "a busy loop on {} stops the time, in {}",
                 name_running_host(),
@@ -56,9 +58,11 @@ pub(crate) fn watch_run(
     }
 }
 
+/// The CPU time of the process without that of the watchdog's thread.
 #[expect(clippy::disallowed_methods, reason = "the watchdog runs outside any simulated host")]
 fn measure_cpu_time() -> Duration {
-    clock_gettime(ClockId::ProcessCPUTime).try_into().unwrap_or_default()
+    let read = |clock| Duration::try_from(clock_gettime(clock)).unwrap_or_default();
+    read(ClockId::ProcessCPUTime).saturating_sub(read(ClockId::ThreadCPUTime))
 }
 
 /// The product's functions on the thread's stack, from the task inwards.

@@ -16,7 +16,8 @@ test("the page leads from the package to a paid ticket at the door", { skip: !ca
   const folder = await mkdtemp(join(tmpdir(), "earlybird-live-"));
   context.after(() => rm(folder, { recursive: true }));
   await chmod(folder, 0o755);
-  const run = (...command) => execFileSync(command[0], command.slice(1), { cwd: ROOT, env: { ...process.env, GZIP_LEVEL: "1" } });
+  const env = { ...process.env, ONLY_DEBIAN: "1", GZIP_LEVEL: "0" };
+  const run = (...command) => execFileSync(command[0], command.slice(1), { cwd: ROOT, env });
   run("scripts/ensure-dpkg.sh");
   run("scripts/ensure-program.sh", "caddy");
   run("scripts/ensure-venv.sh", "smtp", "node/tests/it/mail/requirements.txt");

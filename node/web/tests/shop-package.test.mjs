@@ -21,8 +21,9 @@ const CHECKED_ELSEWHERE = ["list", "queue", "tickets"];
 
 async function unpack(folder) {
   execFileSync("scripts/ensure-dpkg.sh", { cwd: ROOT });
-  const packed = execFileSync("packaging/pack.sh", [PROGRAMS, folder], { cwd: ROOT, encoding: "utf8", env: { ...process.env, GZIP_LEVEL: "1" } });
-  execFileSync("dpkg-deb", ["--extract", packed.trim().split("\n").at(-1), folder]);
+  const env = { ...process.env, ONLY_DEBIAN: "1", GZIP_LEVEL: "0" };
+  const packed = execFileSync("packaging/pack.sh", [PROGRAMS, folder], { cwd: ROOT, encoding: "utf8", env });
+  execFileSync("dpkg-deb", ["--extract", packed.trim(), folder]);
   assert.match(await readFile(join(folder, "lib/systemd/system/earlybird-shop.service"), "utf8"), /^ExecStart=\/usr\/bin\/earlybird-shop --config \/etc\/earlybird\/shop.toml$/m);
   return readFile(join(folder, "etc/earlybird/shop.toml"), "utf8");
 }
