@@ -355,7 +355,7 @@ released-proto: ## Store the API of a release for check-breaking: make released-
 .PHONY: check-format
 check-format: ## Whether rustfmt would change anything, or a new line of code has over 120 columns
 	$(CARGO) fmt --all --check
-	$(PYTHON) scripts/check-sources.py widths
+	$(PYTHON) scripts/check-widths.py
 
 .PHONY: format
 format: ## Format all Rust code

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""Runs one check of the sources that cargo does not make, after installing the tools when they are missing."""
+"""Runs one check of a language other than Rust, after installing the tools when they are missing."""
 
 import argparse
 import os
 import subprocess
 import sys
 
-from checks import tools, widths
+from checks import tools
 from checks.files import EXEMPT_LIST, ROOT, read_exempt
 
 CHECKS = {
@@ -15,7 +15,6 @@ CHECKS = {
     "shell": tools.check_shell,
     "proto": tools.check_proto,
     "breaking": tools.check_breaking,
-    "widths": widths.check_widths,
 }
 
 

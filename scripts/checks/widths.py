@@ -3,6 +3,7 @@
 rustfmt leaves a statement that it cannot fit as it is, and reports nothing. Most other files have no formatter.
 """
 
+import shutil
 import subprocess
 import sys
 from collections.abc import Iterable
@@ -20,7 +21,8 @@ def check_widths() -> bool:
     """Prints each new line of code over the limit."""
     old_lines = read_wide_lines(ROOT, LAST_UNCHECKED_COMMIT)
     if old_lines is None:
-        print(f"SKIPPED: new lines cannot be told from old ones without commit {LAST_UNCHECKED_COMMIT}.")
+        print(f"SKIPPED: the width of lines. The check needs git, and commit {LAST_UNCHECKED_COMMIT}.")
+        print("In a shallow clone, run: git fetch --unshallow")
         return True
     findings = find_new_wide_lines(ROOT, sorted(filter(is_code, walk_files())), old_lines)
     for finding in findings:
@@ -34,7 +36,9 @@ def is_code(path: Path) -> bool:
 
 
 def read_wide_lines(checkout: Path, commit: str) -> set[str] | None:
-    """The wide lines of a commit, without indentation. None in a source archive or a shallow clone."""
+    """The wide lines of a commit, without indentation. None without git, or without that commit."""
+    if not shutil.which("git"):
+        return None
     pattern = f"^.{{{COLUMNS_MAX + 1}}}"
     command = ["git", "grep", "-h", "-I", "--no-line-number", "--no-column", "--no-color", "-E", pattern, commit, "--"]
     result = subprocess.run(command, cwd=checkout, capture_output=True, encoding="utf-8", errors="replace", check=False)
@@ -49,6 +53,6 @@ def find_new_wide_lines(checkout: Path, paths: Iterable[Path], old_lines: set[st
     return [
         f"{path}:{number}: the line has {len(line)} columns; wrap it at {COLUMNS_MAX}"
         for path in paths
-        for number, line in enumerate((checkout / path).read_text("utf-8", "replace").split("\n"), start=1)
+        for number, line in enumerate((checkout / path).read_text("utf-8-sig", "replace").split("\n"), start=1)
         if len(line) > COLUMNS_MAX and line.strip() not in old_lines
     ]

@@ -1,9 +1,11 @@
 """The limit on the width of new lines, with a real git."""
 
+import os
 import subprocess
 import tempfile
 import unittest
 from pathlib import Path
+from unittest.mock import patch
 
 from checks.widths import find_new_wide_lines, is_code, read_wide_lines
 
@@ -34,6 +36,11 @@ class WidthTest(unittest.TestCase):
 
     def test_missing_commit_is_not_taken_for_one_without_wide_lines(self):
         self.assertIsNone(read_wide_lines(self.folder, "0123456789abcdef"))
+        with patch.dict(os.environ, PATH=""):
+            self.assertIsNone(read_wide_lines(self.folder, "HEAD"))
+
+    def test_byte_order_mark_takes_no_column(self):
+        self.assertEqual(self.check("new.rs", "\ufeff" + "x" * 120), [])
 
     def test_only_code_is_checked(self):
         for name in ("a.rs", "a.test.mjs", "a.proto", "a.sql", "Makefile", ".ci/run"):
