@@ -19,6 +19,12 @@ SETUP = Setup(Path(os.environ["PROGRAMS"]), Path(os.environ["PROGRAMS"]))
 SMALL = "--seats 30 --buyers 120 --tries 5 --vip-share 0.1 --think-time 500ms --burst 0s"
 
 
+def freeze(server):
+    """Waits until the server stands still, because it can answer for a moment after the signal."""
+    server.send_signal(signal.SIGSTOP)
+    os.waitid(os.P_PID, server.pid, os.WSTOPPED)
+
+
 @unittest.skipIf(os.environ.get("EARLYBIRD_SKIP_POSTGRES") == "1", "it needs PostgreSQL")
 class WebsiteTest(unittest.TestCase):
     def send(self, port, path, body=None, **headers):
@@ -36,7 +42,7 @@ class WebsiteTest(unittest.TestCase):
         with open_website(replace(SETUP, nodes=2, shops=2, has_tls=False)) as site, ThreadPoolExecutor(16) as crowd:
             name, front = open_sale(site), site.ports.front
             for server in (site.nodes[1], site.shops[1]):
-                server.send_signal(signal.SIGSTOP)
+                freeze(server)
             targets = [(site.ports.shops[0], f"/{name}"), (front, f"/{name}"), (front, f"/v1/{name}/seats")]
             sent = [self.send(port, path) for port, path in targets * 4]
             json = {"Content-Type": "application/json"}
@@ -87,7 +93,7 @@ class WebsiteTest(unittest.TestCase):
             hold = site.call(
                 "Seating/HoldSeats", performance=name, buyerId=buyer, seats=[0], requestId=str(uuid.uuid4())
             )
-            site.nodes[0].send_signal(signal.SIGSTOP)
+            freeze(site.nodes[0])
             visits = [crowd.submit(self.send(shop, f"/{name}").getresponse) for _ in range(300)]
             checkout = self.send(shop, f"/pay/{hold['name']}", Cookie=cookie)
             wait_until("shed visitor", lambda: any(visit.done() for visit in visits))

@@ -7,7 +7,8 @@ import { join } from "node:path";
 import { after, afterEach, before, test } from "node:test";
 import { PNG } from "pngjs";
 import {
-  download, evening, fill, goTo, IDLE, loseReplies, openAs, openEmptyNode, press, reopen, resetPage, review, ZONE,
+  download, evening, fill, goTo, IDLE, loseReplies, openAs, openEmptyNode, passOnlyFirstCall, press, reopen, resetPage,
+  review, ZONE,
 } from "./console.mjs";
 import { eventually, PLANS, PROGRAMS } from "./house.mjs";
 import { chooseSize } from "./sizes.mjs";
@@ -221,11 +222,10 @@ test("a tab that closes halfway leaves only drafts, which another tab completes 
     await unfold(tab, "Promo codes");
     await press(tab, "Add a promo code");
     await fill(part(tab, "Promo codes"), { "Promo code": title, "Percent off": "10" });
-    let calls = 0;
-    await tab.route("**/CreatePerformance", route => ++calls === 1 && route.continue());
+    const countCalls = await passOnlyFirstCall(tab, "CreatePerformance");
     await press(tab, "Create and put on sale");
     await press(tab, "Put on sale");
-    await eventually("the first date", async () => calls === 2 && (await readDates(title)).length === 1);
+    await eventually("the first date", async () => (await countCalls()) === 2 && (await readDates(title)).length === 1);
     await tab.close();
     assert.deepEqual((await readDates(title)).map(date => date.draft), [true]);
     // Storage reaches the other tabs asynchronously.
@@ -353,14 +353,12 @@ test("an interrupted edit of a run is repeated, and adds nothing twice", async (
   await unfold(page, "Allotments");
   await press(page, "Add an allotment");
   await fill(part(page, "Allotments"), { Allotment: "Press", Seats: "Stalls B" });
-  let calls = 0;
-  await page.route("**/UpdatePerformance", route => ++calls === 1 && route.continue());
+  const countCalls = await passOnlyFirstCall(page, "UpdatePerformance");
   await press(page, "Review changes");
   await press(page, "Save");
   const countSaved = async () => (await readDates("broken")).filter(date => date.allotments.length).length;
-  await eventually("one saved date", async () => calls === 3 && (await countSaved()) === 1);
+  await eventually("one saved date", async () => (await countCalls()) === 3 && (await countSaved()) === 1);
   await page.reload();
-  await page.unroute("**/UpdatePerformance");
   await press(page, "Review changes");
   await page.getByRole("list", { name: "Changes" }).waitFor();
   assert.equal(await page.getByRole("list", { name: "Not changed" }).count(), 0);

@@ -38,7 +38,9 @@ async function start(program, args, folder, env) {
     if (child.exitCode !== null) throw new Error(`${program} ended with ${child.exitCode}`);
     return readFile(readyFile, "utf8").then(JSON.parse).catch(() => null);
   });
-  return { ...ready, kill: () => kill() && exit, signal: name => child.kill(name) };
+  const isStopped = async () => /^State:\s+T/m.test(await readFile(`/proc/${child.pid}/status`, "utf8"));
+  const freeze = () => child.kill("SIGSTOP") && eventually(`stop of ${program}`, isStopped);
+  return { ...ready, kill: () => kill() && exit, freeze, thaw: () => child.kill("SIGCONT") };
 }
 
 /** `settings` are environment variables of the node. `options` are those of `client`. */
@@ -79,8 +81,9 @@ export async function openNode({ settings = {}, options = {}, payments = true, p
       };
       return (await client.catalog.createPerformance({ performanceId, performance })).name;
     },
-    /** `SIGSTOP` freezes the node, and `SIGCONT` lets it continue. */
-    signal: name => running.signal(name),
+    /** Waits until the node stands still, because it can answer for a moment after the signal. */
+    freeze: () => running.freeze(),
+    thaw: () => running.thaw(),
     /** kill -9, and a restart on the same file and port. */
     async crash() {
       await running.kill();

@@ -16,9 +16,9 @@ before(async () => {
 });
 after(() => Promise.all([node?.close(), frozen?.close()]));
 
-function freeze(t) {
-  frozen.signal("SIGSTOP");
-  t.after(() => frozen.signal("SIGCONT"));
+async function freeze(t) {
+  t.after(frozen.thaw);
+  await frozen.freeze();
 }
 
 function connect(t, endpoints, options) {
@@ -29,7 +29,7 @@ function connect(t, endpoints, options) {
 
 test("a silent first endpoint is left before anything is sent to it", async t => {
   const performance = await node.sell("silent");
-  freeze(t);
+  await freeze(t);
   const errors = [];
   const options = { connectTimeoutMs: 500, onRetry: error => errors.push(error) };
   // This method has no request id, so it moves on only if the first attempt changed nothing.
@@ -44,7 +44,7 @@ test("a ping finds a node that freezes during a call", async t => {
   // With the pings of a single endpoint, the call would time out.
   const client = connect(t, [frozen.url, node.url], { timeoutMs: 9_000 });
   assert.deepEqual((await client.catalog.listVenues({})).venues, []);
-  freeze(t);
+  await freeze(t);
   assert.equal((await client.catalog.listVenues({})).venues.length, 1);
 });
 
@@ -71,7 +71,7 @@ async function closeDuring(url, options, call) {
 }
 
 test("a closed client keeps no process alive", async t => {
-  freeze(t);
+  await freeze(t);
   await closeDuring(frozen.url, "", "client.catalog.listVenues({})");
   await closeDuring(frozen.url.replace("http:", "https:"), "", "client.session.holdSeats({})");
   await closeDuring(node.url, "token: () => new Promise(() => {})", "client.catalog.listVenues({})");
