@@ -473,7 +473,7 @@ test("requests whose replies are lost happen once, also after a reload", async (
   await shows("the result is unknown");
   await restore();
   await page.clock.setSystemTime((await page.evaluate(() => Date.now())) + 26 * 60_000);
-  await press(page, "Try again");
+  await page.reload();
   await shows("too late to repeat it safely");
   await press(page, "I have checked");
   await page.clock.setSystemTime(Date.now());

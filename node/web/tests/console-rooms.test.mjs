@@ -171,6 +171,11 @@ test("an operator watches a queue, pauses and caps it, and admits a buyer", asyn
     await skipToNextPoll();
     return (await forecast("Last number is called in")).startsWith("about");
   });
+  await hold(performance, "vip", [2]);
+  await eventually("forecast of the seats", async () => {
+    await skipToNextPoll();
+    return (await forecast("Available seats run out in")).startsWith("about");
+  });
   await photograph(page, "room-admitting");
   await press("Pause admissions");
   await shows("Admissions are paused.");

@@ -152,6 +152,8 @@ test("a released companion seat is chosen alone", async () => {
 test("an access code opens an allotment, whose seats return to it until it is released", async () => {
   await openInventory({ allotments: [FAN_CLUB] });
   await shows("210 of 222 places left");
+  await click(0);
+  assert.deepEqual(await chosen(), []);
   await createCode("TIDE-FAN");
   await element().evaluate(map => map.setAttribute("access-code", "tide fan"));
   await shows("set aside for: Fan club");

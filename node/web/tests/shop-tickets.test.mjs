@@ -107,6 +107,8 @@ test("a dark phone shows the facts in Korean, and alphanumeric codes in black on
   assert.match(standing, /입장 번호.*Standing, 일반/s);
   const found = await checkScreen(buyer, order);
   await photograph(page, "tickets-phone");
+  const fit = await page.locator("html").evaluate(html => [html.lang, html.scrollWidth <= html.clientWidth]);
+  assert.deepEqual(fit, ["ko", true]);
   assert.deepEqual(found[0].chunks.map(({ type }) => type), ["alphanumeric"]);
   const pixels = await readPixels(page.locator(".ticket-qr").first());
   const modulePx = pixels.width / (17 + 4 * found[0].version + 8);
