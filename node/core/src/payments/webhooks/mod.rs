@@ -180,7 +180,14 @@ impl Webhooks {
             return false;
         }
         if self.payments.tasks.wake_task(&Task::Payment(performance.clone(), order)) {
-            return true;
+            // A task looks for news once, after it has written its outcome. It would miss a later webhook, so the state
+            // is read after the wake-up.
+            let state = shard.read_state(|state| state.order(order).map(|order| order.state));
+            if state == Some(OrderStateName::Paying)
+                || (state == Some(OrderStateName::Paid) && hint == PaymentHint::Captured)
+            {
+                return true;
+            }
         }
         if self.payments.awaits_account(performance, order) {
             return false;
@@ -223,7 +230,7 @@ mod tests {
 
     use super::*;
     use crate::config::Config;
-    use crate::node::node_tests::{House, command, held, hold};
+    use crate::node::node_tests::{House, command, held, hold, pay, provider};
     use crate::payments::order_reference;
 
     /// Money that comes late for a declined payment must not be passed over, since its hold was then paid in another way.
@@ -247,6 +254,26 @@ mod tests {
         let is_settled =
             node.webhooks.is_settled_already(&shard.performance().id, OrderId(1), PaymentHint::Captured);
         assert!(!is_settled, "the order says nothing of the provider's money");
+        node.drain().await;
+    }
+
+    /// A bank can take a deposit back while the task that has booked it still compares the order with the provider.
+    #[tokio::test(flavor = "multi_thread")]
+    async fn change_after_the_outcome_of_a_running_payment_needs_a_review() {
+        let (_simulator, config) = provider().await;
+        let house = House::new();
+        let (node, shard) = house.start(&config).await;
+        let performance = shard.performance().id.clone();
+        let id = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+        let (_, running) = node.payments.tasks.join_or_begin(Task::Payment(performance.clone(), OrderId(1)));
+        shard.submit_and_wait(pay(2, "ann", id, "key"), None).await.expect("the payment begins");
+        assert!(node.webhooks.is_settled_already(&performance, OrderId(1), PaymentHint::Changed));
+
+        let paid = Action::ConfirmPayment { order: OrderId(1), receipt: Receipt::default() };
+        shard.submit_and_wait(command(3, paid), None).await.expect("it is paid");
+        assert!(node.webhooks.is_settled_already(&performance, OrderId(1), PaymentHint::Captured));
+        assert!(!node.webhooks.is_settled_already(&performance, OrderId(1), PaymentHint::Changed));
+        drop(running);
         node.drain().await;
     }
 
