@@ -104,13 +104,9 @@ impl Payments {
             drop(self.review_order(performance, order, true).await);
         }
         // Compare the order with the provider's record once more where the money may still need a decision: the wrong
-        // amount may be the price of another order with the same payment key, and a webhook that came after the last
-        // question may tell of a late capture or of a deposit that the bank took back. A difference that an earlier run
-        // has listed is removed by that, too.
-        if settled.is_wrong_amount
-            || (!settled.is_captured_at_once && guard.has_news())
-            || (asks_first && self.may_have_difference(&settled.payment).await)
-        {
+        // amount may be the price of another order with the same payment key. A difference that an earlier run has
+        // listed is removed by that, too.
+        if settled.is_wrong_amount || (asks_first && self.may_have_difference(&settled.payment).await) {
             drop(self.review_order(performance, order, true).await);
         }
         self.clock.machine().pass_failpoint("pay-noted");

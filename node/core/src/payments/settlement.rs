@@ -23,7 +23,6 @@ pub(super) struct SettledPayment {
     /// Another node owned the performance for a while and declined the order, so the capture is late.
     pub(super) is_late: bool,
     pub(super) is_wrong_amount: bool,
-    pub(super) is_captured_at_once: bool,
 }
 
 pub(super) enum RefundEnd {
@@ -68,6 +67,11 @@ impl Payments {
         // 3. Two answers are definite and do not end the payment: the buyer has an account to pay into, which may take days,
         //    or another amount was captured than the order costs.
         let answer = self.resolve_answer(performance, &bill, first, guard).await?;
+        // A webhook since the last question may tell of a late capture, or of a deposit that the bank took back. It has
+        // been acknowledged, so it must be durable before the outcome is: a restart asks no more about a settled order.
+        if !is_captured_at_once && guard.stop_taking_news() {
+            self.keep_unanswered_webhook(performance, order).await;
+        }
         self.clock.machine().pass_failpoint("pay-answered");
         let is_wrong_amount = matches!(&answer, ChargeAnswer::Declined(reason) if reason == ANOTHER_AMOUNT);
         // 4. Write the outcome to the journal: the seats are sold, or the hold goes on without a payment. Callers who wait
@@ -89,7 +93,7 @@ impl Payments {
             // Step 3 ends with neither. Should it, the order stays as it is, and its next activation settles it.
             ChargeAnswer::AwaitingDeposit(_) | ChargeAnswer::CapturedOtherwise(_) => return None,
         };
-        Some(SettledPayment { payment: bill.charge.payment, is_late, is_wrong_amount, is_captured_at_once })
+        Some(SettledPayment { payment: bill.charge.payment, is_late, is_wrong_amount })
     }
 
     /// Turns the first definite answer into one that ends the payment. Returns none when the payment is no longer this node's

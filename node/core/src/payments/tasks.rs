@@ -71,6 +71,14 @@ pub(super) enum TaskStage {
     Parked,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum WakeOutcome {
+    Woken,
+    /// The task is writing an outcome that the provider told it earlier.
+    TooLate,
+    NoTask,
+}
+
 struct RunningTask {
     stage: watch::Receiver<TaskStage>,
     /// When the stage began.
@@ -82,6 +90,8 @@ struct RunningTask {
     lost: CancellationToken,
     /// Whether the task is to run once more after its end.
     runs_again: bool,
+    /// Whether the task has its last answer from the provider. A wake-up would then make it ask nothing.
+    has_last_answer: bool,
     /// The action that the payment waited for when the provider was last asked.
     action: Option<NextAction>,
 }
@@ -136,6 +146,7 @@ impl RunningTasks {
             began_at: None,
             lost: lost.clone(),
             runs_again: false,
+            has_last_answer: false,
             action: None,
         };
         running.insert(task.clone(), entered);
@@ -168,14 +179,16 @@ impl RunningTasks {
             .is_some_and(|running| !std::mem::replace(&mut running.runs_again, true))
     }
 
-    /// Ends the pause of a task, so that it calls the provider now. Returns whether the task is under way.
-    pub(super) fn wake_task(&self, task: &Task) -> bool {
-        let running = self.running.lock();
-        let found = running.get(task);
-        if let Some(running) = found {
-            running.wake.notify_one();
+    /// Ends the pause of a task, so that it calls the provider now.
+    pub(super) fn wake_task(&self, task: &Task) -> WakeOutcome {
+        match self.running.lock().get(task) {
+            None => WakeOutcome::NoTask,
+            Some(running) if running.has_last_answer => WakeOutcome::TooLate,
+            Some(running) => {
+                running.wake.notify_one();
+                WakeOutcome::Woken
+            }
         }
-        found.is_some()
     }
 
     pub(super) fn read_action(&self, task: &Task) -> Option<NextAction> {
@@ -256,8 +269,11 @@ impl TaskGuard {
         }
     }
 
-    /// Whether a webhook arrived since the last pause.
-    pub(super) fn has_news(&self) -> bool {
+    /// Refuses further wake-ups, and returns whether one arrived since the last pause.
+    pub(super) fn stop_taking_news(&self) -> bool {
+        if let Some(running) = self.tasks.running.lock().get_mut(&self.task) {
+            running.has_last_answer = true;
+        }
         self.wake.notified().now_or_never().is_some()
     }
 
@@ -301,13 +317,13 @@ mod tests {
         );
         guard.set_stage(TaskStage::Parked);
         assert!(
-            under_way.wake_task(&task)
+            under_way.wake_task(&task) == WakeOutcome::Woken
                 && under_way.count_working() == 0
                 && under_way.oldest_age() == Duration::ZERO
         );
         assert_eq!(*stage.borrow(), TaskStage::Parked);
         drop(guard);
-        assert!(stage.has_changed().is_err() && !under_way.wake_task(&task));
+        assert!(stage.has_changed().is_err() && under_way.wake_task(&task) == WakeOutcome::NoTask);
         assert!(under_way.join_or_begin(task).1.is_some());
     }
 }

@@ -8,7 +8,8 @@
 //!
 //! Invariants: nothing is done because of what a webhook says; it only makes this node read the provider's record. So
 //! repeated, late and reordered webhooks do no harm. The answer is 200 only once the webhook cannot be lost: its row is
-//! durable, or a settlement of its order is asking the provider anyway, or the order shows the change already.
+//! durable, or the order shows the change already, or a payment of its order is under way. That payment asks the
+//! provider again, or stores a row before it writes its outcome.
 
 mod worker;
 
@@ -27,7 +28,7 @@ use tokio::time::Instant;
 
 use super::Payments;
 use super::provider::webhook::{PaymentHint, ReadWebhook, WebhookFault, WebhookMessage};
-use super::tasks::Task;
+use super::tasks::{Task, WakeOutcome};
 use crate::config::Gateway;
 use crate::runtime::clock::Clock;
 use crate::runtime::log_limit::LogLimit;
@@ -179,9 +180,8 @@ impl Webhooks {
         {
             return false;
         }
-        if self.payments.tasks.wake_task(&Task::Payment(performance.clone(), order)) {
-            // A task looks for news once, after it has written its outcome. It would miss a later webhook, so the state
-            // is read after the wake-up.
+        if self.payments.tasks.wake_task(&Task::Payment(performance.clone(), order)) == WakeOutcome::Woken {
+            // A payment that is captured at once does not look for news, so the state is read after the wake-up.
             let state = shard.read_state(|state| state.order(order).map(|order| order.state));
             if state == Some(OrderStateName::Paying)
                 || (state == Some(OrderStateName::Paid) && hint == PaymentHint::Captured)
@@ -221,6 +221,19 @@ impl Webhooks {
         let is_kept = self.store.take_webhook(&row).await?;
         self.news.notify_one();
         Ok(if is_kept { WebhookOutcome::Taken } else { WebhookOutcome::Repeated })
+    }
+}
+
+impl Payments {
+    /// Stores a row for the webhooks that woke a payment after its last question to the provider.
+    pub(super) async fn keep_unanswered_webhook(&self, performance: &PerformanceId, order: OrderId) {
+        let row = WebhookRow {
+            transmission_id: format!("unanswered-{performance}-{order}").into(),
+            performance: performance.clone(),
+            order: store::OrderId(order.0),
+            received_at: to_store(self.clock.now()),
+        };
+        self.retry_store(|| self.store.take_webhook(&row)).await;
     }
 }
 
@@ -274,6 +287,30 @@ mod tests {
         assert!(node.webhooks.is_settled_already(&performance, OrderId(1), PaymentHint::Captured));
         assert!(!node.webhooks.is_settled_already(&performance, OrderId(1), PaymentHint::Changed));
         drop(running);
+        node.drain().await;
+    }
+
+    /// After a crash, nothing else would make the node ask about a declined order.
+    #[tokio::test(flavor = "multi_thread")]
+    async fn webhook_that_a_payment_has_not_followed_up_is_stored_with_its_outcome() {
+        let (_simulator, config) = provider().await;
+        let house = House::new();
+        let (node, shard) = house.start(&config).await;
+        let (performance, order) = (shard.performance().id.clone(), OrderId(1));
+        let id = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+        let task = Task::Payment(performance.clone(), order);
+        let running = node.payments.tasks.join_or_begin(task.clone()).1.expect("nobody runs it");
+        let declined = pay(2, "ann", id, "sim.REJECT_CARD_PAYMENT.1");
+        shard.submit_and_wait(declined, None).await.expect("the payment begins");
+        assert!(node.webhooks.is_settled_already(&performance, order, PaymentHint::Captured));
+
+        node.payments.run_payment(&performance, order, false, &running).await.expect("it has an outcome");
+        let rows = node.payments.store.open_webhooks(None, 2).await.unwrap();
+        assert_eq!(rows.iter().map(|row| row.order.0).collect::<Vec<_>>(), [order.0]);
+        assert_eq!(node.payments.tasks.wake_task(&task), WakeOutcome::TooLate);
+        assert!(!node.webhooks.has_settled_order(&rows[0]).await, "the outcome may not be written yet");
+        drop(running);
+        assert!(node.webhooks.has_settled_order(&rows[0]).await);
         node.drain().await;
     }
 

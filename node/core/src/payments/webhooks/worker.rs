@@ -23,7 +23,7 @@ use tokio::time::{Instant, timeout, timeout_at};
 use super::Webhooks;
 use crate::payments::DifferenceKind;
 use crate::payments::review::{REVIEW_MAX, ReviewError, ReviewOutcome};
-use crate::payments::tasks::WEBHOOK_QUESTIONS_EVERY;
+use crate::payments::tasks::{Task, WEBHOOK_QUESTIONS_EVERY, WakeOutcome};
 use crate::runtime::traces::{self, TraceContext};
 
 const PAGE_ROWS: usize = 100;
@@ -114,8 +114,14 @@ impl Webhooks {
     }
 
     /// Reviews the order of a webhook. Returns whether the webhook is settled by that.
-    async fn has_settled_order(&self, row: &WebhookRow) -> bool {
+    pub(super) async fn has_settled_order(&self, row: &WebhookRow) -> bool {
         let order = OrderId(row.order.0);
+        // A payment under way may write an outcome that is older than the webhook, after the review has found no fault.
+        if self.payments.tasks.wake_task(&Task::Payment(row.performance.clone(), order))
+            == WakeOutcome::TooLate
+        {
+            return false;
+        }
         match self.payments.review_order(&row.performance, order, true).await {
             // The owner reads the same store, and finds the webhook there. So does whoever can read the performance again.
             Err(ReviewError::OutOfReach(_)) => return false,
