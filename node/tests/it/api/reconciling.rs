@@ -212,7 +212,6 @@ async fn the_command_line_tells_it_by_its_exit_code() {
     assert!(failed.stdout.is_empty() && !failed.stderr.is_empty());
 }
 
-/// By the calendar: also the runs at which no node was there.
 #[tokio::test]
 async fn a_run_that_is_due_repairs_late_money() {
     let mut shop = Shop::open().await;
@@ -251,7 +250,7 @@ async fn a_run_that_is_due_repairs_late_money() {
     .await;
     assert_eq!(shop.until(1, State::Paid).await.seats_left, [0]);
     assert_eq!(shop.books(), (STALLS_MINOR, 0));
-    assert!(runs().await > 24, "those at which no node was there are made up for");
+    assert!(runs().await <= 3, "no run is made up for the time before the first order");
 }
 
 #[tokio::test]

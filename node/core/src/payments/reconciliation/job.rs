@@ -31,13 +31,17 @@ impl ReconciliationJob {
         Self { reconciliation, since_ms: OnceCell::new() }
     }
 
-    /// A server without orders has nothing to catch up on.
+    /// There is nothing to catch up on from before the first order.
     async fn since_ms(&self, now: Timestamp) -> Result<u64, StoreError> {
         let look = async || {
-            let page =
-                self.reconciliation.payments.store.list_orders(&OrderFilter::default(), None, 1).await?;
-            let since_ms = if page.orders.is_empty() { now.0.saturating_sub(self.every_ms()) } else { 0 };
-            Ok::<_, StoreError>(since_ms)
+            let filter = OrderFilter { oldest_first: true, ..OrderFilter::default() };
+            let page = self.reconciliation.payments.store.list_orders(&filter, None, 1).await?;
+            let first_ms = match page.orders.first() {
+                None => now.0,
+                Some(Ok(first)) => first.created_at.0.min(now.0),
+                Some(Err(_damaged)) => 0,
+            };
+            Ok::<_, StoreError>(first_ms.saturating_sub(self.every_ms()))
         };
         self.since_ms.get_or_try_init(look).await.copied()
     }
@@ -167,6 +171,23 @@ impl From<ReconcileError> for StepError {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::node::node_tests::{House, held, hold, pay, provider};
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn runs_are_made_up_since_the_first_order() {
+        let (_simulator, config) = provider().await;
+        let house = House::new();
+        let (node, shard) = house.start(&config).await;
+        let id = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+        shard.submit_and_wait(pay(2, "ann", id, "key"), None).await.expect("the payment begins");
+
+        let page = node.payments.store.list_orders(&OrderFilter::default(), None, 1).await.unwrap();
+        let job = ReconciliationJob::new(node.reconciliation.clone());
+        let first = page.orders[0].as_ref().expect("it is whole");
+        let restarted_at = Timestamp(first.created_at.0 + 5 * job.every_ms());
+        assert_eq!(job.due_jobs(restarted_at).await.unwrap().len(), 6);
+        node.drain().await;
+    }
 
     /// However long no node ran, what happened meanwhile is compared, up to a bound.
     #[test]
