@@ -16,7 +16,7 @@ run cluster:: --test-threads "$cores" | tee "${logs[0]}" || status=$?
 
 run postgres:: --skip cluster:: --test-threads "$cores" >"${logs[1]}" &
 on_postgres=$!
-run --skip cluster:: --skip postgres:: --test-threads $((2 * cores)) | tee "${logs[2]}" || status=$?
+run --skip cluster:: --skip postgres:: --test-threads $((4 * cores)) | tee "${logs[2]}" || status=$?
 echo "Waiting for the tests on PostgreSQL"
 wait "$on_postgres" || status=$?
 cat "${logs[1]}"
