@@ -25,6 +25,6 @@ pub(crate) type OpenedMailer = (Option<Arc<dyn Mailer>>, Vec<String>, Vec<String
 pub(crate) enum PictureRefusal {
     /// The program was built without the feature `mail`.
     NotBuilt,
-    /// What is wrong with the file.
+    /// The file is no usable picture, for this reason.
     Invalid(String),
 }
