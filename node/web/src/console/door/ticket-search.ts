@@ -86,7 +86,7 @@ async function findOfSeats({ performance }: Door, seats: number[]): Promise<Issu
   const wanted = new Set(seats);
   const last = seats.reduce((a, b) => Math.max(a, b), -1);
   const found: IssuedTicket[] = [];
-  for (let pageToken = "", isDone = !seats.length; !isDone; ) {
+  for (let pageToken = "", isDone = !seats.length; !isDone;) {
     const { tickets, nextPageToken } = await api.tickets.listTickets({
       parent: performance.name,
       pageSize: TICKETS_PAGE,
