@@ -5,10 +5,10 @@
 # The images below are named by tag, so that each build has the latest repairs of the system. Run what comes out by its digest.
 ARG BASE=debian:bookworm-slim
 
-FROM rust:1.95-slim-bookworm AS build
+FROM rust:1.100.1-slim-bookworm AS build
 # The toolchain of the image is the one that rust-toolchain.toml pins; this keeps it from fetching rustfmt and clippy. No protoc
 # is needed: protocol buffers are compiled in Rust.
-ENV RUSTUP_TOOLCHAIN=1.95.0
+ENV RUSTUP_TOOLCHAIN=1.100.1
 # Python writes the third-party notices.
 RUN apt-get update && apt-get install -y --no-install-recommends python3
 WORKDIR /src

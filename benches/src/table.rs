@@ -14,7 +14,7 @@ use crate::row::{Figure, Goal, Row, Unit, Verdict};
 #[must_use]
 pub fn render(rows: &[Row]) -> String {
     let mut table = Table::new();
-    table.load_preset(ASCII_MARKDOWN);
+    table.load_style(ASCII_MARKDOWN);
     table.set_header(["benchmark", "measured", "peer", "ratio", "target", "result"]);
     let mut above = None;
     for row in rows {

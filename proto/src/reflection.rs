@@ -45,7 +45,6 @@ fn write_json(descriptor: MessageDescriptor, message: &[u8]) -> Result<Value, Bo
 
 #[cfg(test)]
 mod tests {
-    use prost::Message as _;
     use prost_reflect::{Kind, Value as Field};
 
     use super::*;

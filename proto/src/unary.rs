@@ -207,7 +207,7 @@ impl http_body::Body for OneMessage {
 mod tests {
     use futures::FutureExt as _;
     use rand::rngs::StdRng;
-    use rand::{Rng as _, SeedableRng as _};
+    use rand::{RngExt as _, SeedableRng as _};
     use tonic::server::Grpc;
     use tonic_prost::ProstCodec;
 

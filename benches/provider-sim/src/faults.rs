@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use rand::Rng;
+use rand::RngExt;
 use rand_distr::{Distribution as _, LogNormal};
 use serde::{Deserialize, Serialize};
 
@@ -73,7 +73,7 @@ impl Shares {
 }
 
 /// A log-normal latency. `sigma` is the deviation of its logarithm.
-pub fn draw_latency(median_ms: f64, sigma: f64, random: &mut impl Rng) -> Duration {
+pub fn draw_latency(median_ms: f64, sigma: f64, random: &mut impl RngExt) -> Duration {
     if median_ms == 0.0 {
         return Duration::ZERO;
     }

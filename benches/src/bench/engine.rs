@@ -132,11 +132,11 @@ pub(crate) fn make_offers(groups: u32, is_drawn: bool, batches: u32) -> anyhow::
         commit(
             &mut state,
             NOW,
-            &Action::Block { seats: Seats::from_slice(&[SeatIndex(seat)]) }.into(),
+            &Action::Block { seats: Seats::from([SeatIndex(seat)]) }.into(),
             &mut changed,
         )?;
     }
-    let seats = Seats::from_slice(&[SeatIndex(0), SeatIndex(1)]);
+    let seats = Seats::from([SeatIndex(0), SeatIndex(1)]);
     commit(&mut state, NOW, &Action::Hold { buyer: buyer(groups), grade: None, seats }.into(), &mut changed)?;
     let join =
         |buyer| Command::from(Action::JoinGroup { buyer, grade: None, category: CategoryIndex(0), count: 2 });
@@ -206,7 +206,7 @@ fn commit(
 }
 
 fn hold(seat: u32, number: u32) -> Command {
-    let seats = Seats::from_slice(&[SeatIndex(seat)]);
+    let seats = Seats::from([SeatIndex(seat)]);
     let request = Some(request(u64::from(number) << 40));
     Command { request, ..Action::Hold { buyer: buyer(number), grade: None, seats }.into() }
 }

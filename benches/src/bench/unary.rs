@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use anyhow::ensure;
 use earlybird_proto::v1::{HoldSeatsRequest, SessionResponse};
-use rand::Rng;
+use rand::RngExt;
 use tonic::Code;
 
 use super::{TURN, beside_older, take_turns};

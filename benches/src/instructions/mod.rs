@@ -32,7 +32,7 @@ const CALLS_DIVISOR: u32 = 8;
 pub async fn print_counts(world: &World, profiles: Option<&Path>) -> anyhow::Result<()> {
     run_program("valgrind", ["--version"]).context("`make bench-instructions` installs valgrind")?;
     let mut table = Table::new();
-    table.load_preset(ASCII_MARKDOWN).set_header([
+    table.load_style(ASCII_MARKDOWN).set_header([
         "instructions",
         "rejected hold",
         "accepted hold and release",

@@ -2,7 +2,7 @@
 
 use earlybird_proto::v1::session_request::Command;
 use earlybird_proto::v1::{Hold, HoldSeatsRequest, PayHoldRequest, ReleaseHoldRequest, SessionRequest};
-use rand::Rng;
+use rand::RngExt;
 
 /// Writes the commands of one session. Each has a buyer and a `request_id` of its own.
 #[derive(Clone, Debug)]

@@ -5,7 +5,7 @@ use std::ops::Range;
 use earlybird_proto::v1::session_request::Command;
 use earlybird_proto::v1::{SessionRequest, SessionResponse};
 use rand::rngs::SmallRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::commands::{Commands, tagged};
 use super::{Answered, Script, meaning};

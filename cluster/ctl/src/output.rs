@@ -154,7 +154,7 @@ pub(crate) fn table<R: Row>(rows: &[R], none: &str) -> String {
         return none.to_owned();
     }
     let mut table = Table::new();
-    table.load_preset(UTF8_FULL_CONDENSED).set_header(R::HEADER.iter().map(|name| name.trim_start()));
+    table.load_style(UTF8_FULL_CONDENSED).set_header(R::HEADER.iter().map(|name| name.trim_start()));
     for row in rows {
         table.add_row(R::HEADER.iter().zip(row.cells()).map(|(name, text)| {
             let alignment = if name.starts_with(' ') { CellAlignment::Right } else { CellAlignment::Left };

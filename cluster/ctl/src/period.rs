@@ -58,7 +58,7 @@ impl Period {
 
 /// When a day begins. Where clocks change, days have 23 or 25 hours.
 fn begin(day: Date, zone: &TimeZone) -> Option<Timestamp> {
-    let seconds = day.to_zoned(zone.clone()).ok()?.timestamp().as_second();
+    let seconds = day.to_zoned_datetime(zone.clone()).ok()?.timestamp().as_second();
     Some(Timestamp { seconds, nanos: 0 })
 }
 

@@ -18,7 +18,7 @@ pub(crate) fn draw_plan(venue: &Venue, ranked: &[SeatIndex]) -> String {
     let outlines: Vec<Vec<(i32, i32)>> = venue
         .standing_areas()
         .iter()
-        .map(|area| area.corners_hundredths.chunks_exact(2).map(|xy| (xy[0], xy[1])).collect())
+        .map(|area| area.corners_hundredths.as_chunks::<2>().0.iter().map(|xy| (xy[0], xy[1])).collect())
         .collect();
     let points: Vec<(i32, i32)> = seats
         .chain(texts)

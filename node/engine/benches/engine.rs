@@ -102,7 +102,7 @@ fn hold_and_release(criterion: &mut Criterion) {
                 let buyer = buyers[(round.wrapping_mul(2_654_435_761) % BUYERS) as usize].clone();
                 let seat = SeatIndex((round.wrapping_mul(7_919) % 10_000) as u32);
                 let request = |part| if with_requests { request(2 * round + part) } else { None };
-                let seats = Seats::from_slice(&[seat]);
+                let seats = Seats::from([seat]);
                 let action = Action::Hold { buyer: buyer.clone(), grade: None, seats };
                 let held =
                     commit(&mut state, now, &Command { request: request(0), ..action.into() }, &mut changed);
@@ -122,8 +122,7 @@ fn rejections(criterion: &mut Criterion) {
     let mut changed = Vec::new();
     let hold = |seat: u32, number: u64| Command {
         request: request(number),
-        ..Action::Hold { buyer: buyer(number), grade: None, seats: Seats::from_slice(&[SeatIndex(seat)]) }
-            .into()
+        ..Action::Hold { buyer: buyer(number), grade: None, seats: Seats::from([SeatIndex(seat)]) }.into()
     };
     for seat in 0..10_000 {
         commit(&mut state, NOW, &hold(seat, u64::from(seat)), &mut changed);
@@ -177,7 +176,7 @@ fn waitlist(criterion: &mut Criterion) {
     let mut state = state(1_000);
     let mut changed = Vec::new();
     let seat = SeatIndex(0);
-    let take = Action::Hold { buyer: buyer(0), grade: None, seats: Seats::from_slice(&[seat]) };
+    let take = Action::Hold { buyer: buyer(0), grade: None, seats: Seats::from([seat]) };
     commit(&mut state, NOW, &Command::from(take), &mut changed);
     let join = |number| Action::JoinWaitlist { buyer: buyer(number), grade: None, seat };
     for number in 1..=10_000 {
@@ -203,7 +202,7 @@ fn recovery(criterion: &mut Criterion) {
     let mut state = state(10_000);
     let mut entries = Vec::new();
     for number in 0..8_000_u64 {
-        let seats = Seats::from_slice(&[SeatIndex(number as u32)]);
+        let seats = Seats::from([SeatIndex(number as u32)]);
         let action = Action::Hold { buyer: buyer(number), grade: None, seats };
         let Ok(Decision::Commit(entry)) =
             decide(&state, NOW, &Command { request: request(number), ..action.into() })

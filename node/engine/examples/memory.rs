@@ -86,7 +86,7 @@ fn main() {
         let free = per_seat(live());
         let mut changed = Vec::with_capacity(8);
         for seat in 0..capacity {
-            let seats = Seats::from_slice(&[SeatIndex(seat)]);
+            let seats = Seats::from([SeatIndex(seat)]);
             let action = Action::Hold { buyer: buyer(seat.into()), grade: None, seats };
             commit(&mut state, seat.into(), action, &mut changed);
         }

@@ -72,7 +72,7 @@ impl Allotment {
     /// Its seats, ascending.
     pub fn seats(&self) -> impl Iterator<Item = SeatIndex> {
         let mut end = 0_u32;
-        self.runs.chunks_exact(2).flat_map(move |run| {
+        self.runs.as_chunks::<2>().0.iter().flat_map(move |run| {
             let start = end.saturating_add(run[0]);
             end = start.saturating_add(run[1]);
             (start..end).map(SeatIndex)
@@ -82,7 +82,7 @@ impl Allotment {
     /// The number of its seats.
     #[must_use]
     pub fn capacity(&self) -> u32 {
-        self.runs.chunks_exact(2).map(|run| run[1]).fold(0, u32::saturating_add)
+        self.runs.as_chunks::<2>().0.iter().map(|run| run[1]).fold(0, u32::saturating_add)
     }
 
     #[must_use]

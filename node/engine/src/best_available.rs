@@ -94,7 +94,7 @@ pub(crate) fn choose_in(state: &State, map: &FreeMap, wish: &Wish, avoided: &[Se
         return search.lowest_entry_numbers();
     }
     if let Some(place) = search.best_place(wish.count, &[]) {
-        let seats = Seats::from_slice(search.seats_of(&place));
+        let seats = Seats::from(search.seats_of(&place));
         return Some(Choice { seats, together: true });
     }
     search.split().map(|seats| Choice { seats, together: false })
@@ -109,10 +109,10 @@ struct Search<'s> {
     avoided: &'s [SeatIndex],
 }
 
-type SeatGroups = SmallVec<[SeatGroup; 8]>;
+type SeatGroups = SmallVec<SeatGroup, 8>;
 
 /// Bits of a block: enough for every block that is not a whole stand.
-type Words = SmallVec<[u64; 4]>;
+type Words = SmallVec<u64, 4>;
 
 /// Seats side by side that could be chosen, with all that they are judged by; the smaller is the better.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -255,7 +255,7 @@ impl Search<'_> {
             return free;
         }
         scratch.clear();
-        scratch.extend_from_slice(free);
+        scratch.extend(free);
         let mut exclude = |offset: u32| scratch[offset as usize / 64] &= !(1 << (offset % 64));
         for group in chosen {
             (group.start..group.start + group.count).for_each(&mut exclude);

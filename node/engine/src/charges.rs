@@ -64,7 +64,7 @@ pub fn apply_coupon(
         let place = layout.seats.get(seat.as_usize());
         place.is_some_and(|place| coupon.categories.contains(&place.category))
     };
-    let mut is_for: SmallVec<[bool; 8]> = seats.iter().map(is_for).collect();
+    let mut is_for: SmallVec<bool, 8> = seats.iter().map(is_for).collect();
     if coupon.seats_max > 0 {
         let mut ranked: Vec<_> = charges.iter().zip(&mut is_for).filter(|(_, is_for)| **is_for).collect();
         ranked.sort_by_key(|(charge, _)| Reverse((charge.price_minor, charge.fee_minor)));

@@ -2,6 +2,9 @@
 
 mod door;
 
+use std::convert::Infallible;
+
+use postcard::{DeserializerError, UnexpectedEnd};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -31,8 +34,8 @@ pub enum CodecError {
     #[error("form {0} is unknown; a newer earlybird may know it")]
     UnknownForm(u8),
     /// The bytes are damaged.
-    #[error("malformed: {0}")]
-    Malformed(postcard::Error),
+    #[error("malformed: {0:?}")]
+    Malformed(DeserializerError<UnexpectedEnd, Infallible>),
     /// There are more bytes than were needed.
     #[error("{0} bytes too many")]
     TrailingBytes(usize),
@@ -195,8 +198,9 @@ fn encode<T: Serialize>(value: &T) -> Vec<u8> {
 }
 
 fn encode_with_room<T: Serialize>(value: &T, bytes: usize) -> Vec<u8> {
-    postcard::to_extend(value, Vec::with_capacity(bytes))
-        .expect("postcard writes every type that this crate derives")
+    let mut written = Vec::with_capacity(bytes);
+    postcard::to_extend(value, &mut written).expect("postcard writes every type that this crate derives");
+    written
 }
 
 fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, CodecError> {

@@ -82,7 +82,7 @@ impl<'s> Candidates<'s> {
         for &(place, companion) in &self.pairs {
             let added: &[_] = if seats.contains(&place) { &[companion] } else { &[place, companion] };
             if seats.len() + added.len() <= count && !added.iter().any(|seat| avoided.contains(seat)) {
-                seats.extend_from_slice(added);
+                seats.extend(added);
             }
         }
         if seats.len() < count {

@@ -95,7 +95,7 @@ pub fn caller_name(role: &str, name: &str) -> Box<str> {
 }
 
 /// What one decision changes, in order.
-pub(crate) type Events = SmallVec<[Event; 1]>;
+pub(crate) type Events = SmallVec<Event, 1>;
 
 /// One fact. The buyers that it names are written apart from it, see `written.rs`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]

@@ -101,7 +101,7 @@ impl Application<'_> {
                 self.create_hold(*hold, buyer, seats, *deadline, false);
                 Answer::Held {
                     hold: *hold,
-                    seats: Seats::from_slice(seats),
+                    seats: Seats::from(&seats[..]),
                     deadline: *deadline,
                     together: *together,
                 }
@@ -267,7 +267,7 @@ impl Application<'_> {
             id,
             buyer,
             extensions,
-            seats: Seats::from_slice(seats),
+            seats: Seats::from(seats),
             deadline,
             created_at,
             paying,

@@ -6,7 +6,7 @@ use compact_str::CompactString;
 use serde::{Deserialize, Serialize};
 
 /// Seats of an event.
-pub type Seats = smallvec::SmallVec<[SeatIndex; 4]>;
+pub type Seats = smallvec::SmallVec<SeatIndex, 4>;
 
 macro_rules! number_id {
     ($(#[$doc:meta])* $name:ident($inner:ty)) => {

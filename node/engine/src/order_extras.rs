@@ -126,7 +126,7 @@ fn encode_stamp(stamp: RequestStamp) -> Vec<u8> {
 
 /// The seats that an order was sold with, given its present seats. Each has the position of the seat that replaces it.
 #[must_use]
-pub fn seats_before_exchanges(seats: &[SeatIndex], exchanges: &[Exchange]) -> SmallVec<[SeatIndex; 4]> {
+pub fn seats_before_exchanges(seats: &[SeatIndex], exchanges: &[Exchange]) -> SmallVec<SeatIndex, 4> {
     let undo = |seat: u32, exchange: &Exchange| {
         let mut pairs = exchange.new_seats.iter().zip(&exchange.old_seats);
         pairs.find(|(new, _)| **new == seat).map_or(seat, |(_, old)| *old)

@@ -27,7 +27,6 @@ mod groups;
 
 use foldhash::fast::FixedState;
 use hashbrown::{HashMap, HashSet};
-use smallvec::smallvec;
 
 use self::groups::GroupRound;
 use crate::event::Events;
@@ -52,7 +51,7 @@ pub(crate) fn give_back(
 ) -> Events {
     let lets_rest = lets_rest(state, seats);
     if !lets_rest && state.count_waiters() == 0 && state.handovers.is_none() {
-        return Events::from_buf([cause]);
+        return Events::from([cause]);
     }
     pass_on(Promotion::new(state, now, chance, cause, state.settings()), seats, former, lets_rest)
 }
@@ -170,7 +169,7 @@ fn pass_on(mut promotion: Promotion<'_>, seats: &[SeatIndex], former: BuyerSlot,
     for seat in free {
         if state.layout.companion_of(seat).is_some() {
             // The release time of companion seats can have made other waiters eligible without an entry.
-            promotion.offer_in_order(smallvec![seat]);
+            promotion.offer_in_order([seat].into());
         } else if promotion.is_public(seat) && promotion.is_eligible(former) {
             promotion.offer(seat, former, None);
         }
@@ -278,7 +277,7 @@ impl<'s> Promotion<'s> {
             unsold: Seats::new(),
             offered: HashMap::with_hasher(FixedState::with_seed(0)),
             remaining: HashMap::with_hasher(FixedState::with_seed(0)),
-            events: smallvec![cause],
+            events: [cause].into(),
         }
     }
 
@@ -296,7 +295,7 @@ impl<'s> Promotion<'s> {
         let lengths = rest_ms_max.0.saturating_sub(rest_ms_min.0).saturating_add(1);
         let rest = Millis(rest_ms_min.0 + self.chance.next_below(lengths));
         let (hold, deadline) = (self.next_hold(), self.state.hold_time(self.now).plus(rest));
-        self.events.push(Event::Rested { hold, seats: Seats::from_slice(seats), deadline });
+        self.events.push(Event::Rested { hold, seats: Seats::from(seats), deadline });
     }
 
     /// Offers seats that are free from now on, as the performance says.
@@ -305,7 +304,7 @@ impl<'s> Promotion<'s> {
         if self.state.waitlists.waiters() == 0 {
             return;
         }
-        let mut seats = Seats::from_slice(seats);
+        let mut seats = Seats::from(seats);
         if !self.state.settings().returns.is_drawn || self.state.next_form() < Form::V4 {
             return self.offer_in_order(seats);
         }

@@ -6,7 +6,7 @@ use smallvec::SmallVec;
 use crate::{BuyerId, Millis, OrderId, SeatIndex, Timestamp};
 
 /// Seats named in a rejection: inline up to eight, so that rejecting allocates nothing.
-pub type SeatList = SmallVec<[SeatIndex; 8]>;
+pub type SeatList = SmallVec<SeatIndex, 8>;
 
 /// Why a command was turned down. Nothing changed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

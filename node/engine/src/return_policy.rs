@@ -28,7 +28,6 @@ impl ReturnPolicy {
 
 #[cfg(test)]
 mod tests {
-    use smallvec::smallvec;
 
     use crate::testing::{Stage, hold, join, layout, offers, refund_all, seats, settings};
     use crate::*;
@@ -63,7 +62,7 @@ mod tests {
         let length = stage.state.hold(rest).map_or(Millis(0), |hold| hold.deadline.since(stage.now));
         assert!((RESTS.rest_ms_min..=RESTS.rest_ms_max).contains(&length), "{length:?}");
         assert_eq!(stage.state.counts().held, 2, "it is shown as taken");
-        assert_eq!(stage.act(hold("ben", &[1])), Err(Rejection::SeatTaken(smallvec![SeatIndex(1)])));
+        assert_eq!(stage.act(hold("ben", &[1])), Err(Rejection::SeatTaken([SeatIndex(1)].into())));
         stage.wait("ben", 2);
         assert_eq!(stage.act(Action::ExpireHold { hold: rest }), Err(Rejection::NotDue));
         assert_eq!(stage.act(release("", rest)), Err(Rejection::NotHolder));
@@ -99,8 +98,7 @@ mod tests {
         let mut stage = stage(RESTS, Limits::default());
         let id = stage.hold("ann", &[1]);
         let rest = rest_of(&stage.must(release("ann", id)));
-        let given_back =
-            |wait| Rejection::SeatGivenBack { seats: smallvec![SeatIndex(1)], wait: Millis(wait) };
+        let given_back = |wait| Rejection::SeatGivenBack { seats: [SeatIndex(1)].into(), wait: Millis(wait) };
         assert_eq!(stage.act(join("ann", 1)), Err(given_back(8_000)));
         stage.pass(RESTS.rest_ms_max);
         stage.must(Action::ExpireHold { hold: rest });

@@ -1,6 +1,6 @@
 use earlybird_text::money::all_currencies;
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 
 use crate::testing::{Stage, coupon, layout, settings};
 use crate::*;
@@ -141,7 +141,7 @@ fn tax_of_lines_refunds_and_kept_fees_adds_up_in_every_currency() {
         let pairs = vec![(SeatIndex(1), SeatIndex(9))];
         stage.must(Action::ExchangeSeats(Box::new(SeatSwap { buyer: None, grade: None, order, pairs })));
         while let left @ [_, ..] = stage.state.order(order).unwrap().lines.sold_seats() {
-            let seats = Seats::from_slice(&left[random.random_range(0..left.len())..]);
+            let seats = Seats::from(&left[random.random_range(0..left.len())..]);
             let paid_minor = stage
                 .state
                 .quote_refund(stage.now, &RefundBy::Admin { fee_minor: 0 }, order, &seats)

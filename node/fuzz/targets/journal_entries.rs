@@ -9,7 +9,7 @@ use std::sync::{Arc, LazyLock};
 
 use earlybird_engine::*;
 use rand::rngs::StdRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 
 // The random histories of the engine's tests give the seeds.
 #[path = "../../engine/tests/engine/generate.rs"]

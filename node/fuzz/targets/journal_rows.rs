@@ -24,7 +24,7 @@ fn seeds() -> Vec<Vec<u8>> {
         (4..=earlybird_persistence::Form::NEWEST.0).zip(bodies.chunks(4)).map(|(form, bodies): (u8, _)| {
             let entries: Entries =
                 (1_000..).zip(bodies).map(|(at_ms, body)| (at_ms, vec!["ann"], *body)).collect();
-            postcard::to_stdvec(&(form, entries)).expect("a vector takes numbers and texts")
+            postcard::to_vec(&(form, entries)).expect("a vector takes numbers and texts")
         });
     let packed_row = b"\x02\x07\x04\x08\x01ab\x00\x08c".to_vec();
     let seeded_names = [&[0, 0][..], &[7; 16], b"\x02\x03ann\x03ben"].concat();

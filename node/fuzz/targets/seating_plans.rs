@@ -28,7 +28,7 @@ fn check_import(file: &[u8]) {
     };
     assert_eq!(venue.layout.0.check(), Ok(()));
     assert!((0..).map(SeatIndex).take(venue.capacity()).all(|seat| venue.seat(seat).is_some()));
-    let stored = postcard::to_stdvec(&venue).expect("a venue can be written");
+    let stored = postcard::to_vec(&venue).expect("a venue can be written");
     let body: Venue = postcard::from_bytes(&stored).expect("a venue can be read");
     let mut read = Venue { areas: venue.areas.clone(), extension: venue.extension.clone(), ..body };
     assert_eq!(read.complete_layout(), Ok(()));

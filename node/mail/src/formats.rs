@@ -1,6 +1,6 @@
 //! Times, amounts and seats as each language writes them. The templates of `[formats]` get the parts.
 
-use earlybird_templates::{fill_in, split_money, split_time, to_zoned};
+use earlybird_templates::{fill_in, split_money, split_time, to_zoned_datetime};
 
 use minijinja::{Environment, Error, State, Value, context};
 
@@ -28,7 +28,7 @@ pub(crate) fn write_time(
     time_zone: &str,
 ) -> Result<String, Error> {
     let Some(at_ms) = at_ms else { return fill_in(templates, "formats.no_time", context! {}) };
-    fill_in(templates, "formats.time", split_time(&to_zoned(at_ms, time_zone)))
+    fill_in(templates, "formats.time", split_time(&to_zoned_datetime(at_ms, time_zone)))
 }
 
 pub(crate) fn write_money(templates: &Environment<'_>, minor: i64, currency: &str) -> Result<String, Error> {

@@ -15,7 +15,8 @@ const TEXT_SIZE: f64 = 20.0;
 /// Adds the stage, and returns words for its place. It is as wide as the hall, so the seats rank as from that side of the plan.
 pub(crate) fn draw_stage(venue: &mut Venue) -> &'static str {
     let seats = venue.seat_labels.iter().map(|seat| (seat.x_hundredths, seat.y_hundredths));
-    let corners = venue.standing_areas().iter().flat_map(|area| area.corners_hundredths.chunks_exact(2));
+    let corners =
+        venue.standing_areas().iter().flat_map(|area| area.corners_hundredths.as_chunks::<2>().0.iter());
     let hall = Rectangle::around(seats.chain(corners.map(|xy| (xy[0], xy[1]))).map(Point::from_hundredths));
     let (front, _) = guess_front(venue);
     let is_below = front.height() == 0.0 && front.top > Rectangle::around(venue.points()).centre().y;

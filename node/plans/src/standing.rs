@@ -105,7 +105,8 @@ fn check_named_area(source: String, area: &NewStandingArea) -> Result<AreaDraft,
     if area.corners.len() > 2 * CORNERS_MAX {
         return refuse("corners", &format!("must have at most {CORNERS_MAX} corners"));
     }
-    let corners: Vec<Point> = area.corners.chunks_exact(2).map(|xy| Point { x: xy[0], y: xy[1] }).collect();
+    let corners: Vec<Point> =
+        area.corners.as_chunks::<2>().0.iter().map(|xy| Point { x: xy[0], y: xy[1] }).collect();
     if !corners.iter().all(|corner| is_in_range(*corner)) {
         return refuse("corners", "x and y must be between -1000000 and 1000000");
     }

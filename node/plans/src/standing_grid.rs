@@ -41,7 +41,7 @@ fn find_spans(corners: &[Point], bounds: Rectangle, lines: f64) -> Vec<Rectangle
         let mut xs: Vec<f64> =
             crossed.map(|(from, to)| from.x + (y - from.y) / (to.y - from.y) * (to.x - from.x)).collect();
         xs.sort_by(f64::total_cmp);
-        let inside = xs.chunks_exact(2).filter(|ends| ends[1] - ends[0] > bounds.width() * 1e-9);
+        let inside = xs.as_chunks::<2>().0.iter().filter(|ends| ends[1] - ends[0] > bounds.width() * 1e-9);
         spans.extend(inside.map(|ends| Rectangle { left: ends[0], top: y, right: ends[1], bottom: y }));
     }
     spans

@@ -1,6 +1,6 @@
 //! The functions and filters of the shop's templates.
 
-use earlybird_templates::{fill_in, group_digits, split_money, split_time, to_zoned};
+use earlybird_templates::{fill_in, group_digits, split_money, split_time, to_zoned_datetime};
 use earlybird_text::money::format_amount;
 use minijinja::value::Kwargs;
 use minijinja::{AutoEscape, Environment, Error, Output, State, Value, context};
@@ -45,7 +45,7 @@ fn write_time(
     format: Option<&str>,
 ) -> Result<String, Error> {
     let Some(at_ms) = at_ms else { return Ok(String::new()) };
-    let parts = split_time(&to_zoned(at_ms, &read_text(event, "time_zone")));
+    let parts = split_time(&to_zoned_datetime(at_ms, &read_text(event, "time_zone")));
     fill_in(state.env(), &format!("formats.{}", format.unwrap_or("time")), parts)
 }
 

@@ -117,6 +117,7 @@ impl IdentityProvider {
         let issuer = parse_address("openid.issuer", &settings.issuer)?;
         let is_local = matches!(issuer.host_str(), Some("127.0.0.1" | "localhost" | "[::1]"));
         ensure!(issuer.scheme() == "https" || is_local, "openid.issuer: must begin with https://");
+        #[expect(deprecated, reason = "ring is the one library of cryptography that the programs link")]
         let tls = HttpsConnectorBuilder::new()
             .with_provider_and_native_roots(rustls::crypto::ring::default_provider());
         let tls = tls.context("cannot read the certificates that this machine trusts")?;

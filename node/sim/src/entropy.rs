@@ -7,7 +7,7 @@ use std::cell::RefCell;
 use std::ffi::{c_uint, c_void};
 
 use rand::rngs::SmallRng;
-use rand::{RngCore as _, SeedableRng as _};
+use rand::{Rng as _, SeedableRng as _};
 
 thread_local! {
     static SOURCE: RefCell<Option<SmallRng>> = const { RefCell::new(None) };

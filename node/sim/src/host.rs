@@ -6,7 +6,7 @@
 use std::task::Poll;
 use std::time::Duration;
 
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use tokio::runtime::{Builder, Handle, Runtime};
 

@@ -14,7 +14,7 @@ use earlybird_persistence::MemoryDatabase;
 use http::{Request, Response, StatusCode};
 use http_body_util::BodyExt as _;
 use parking_lot::Mutex;
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use tokio::runtime::Handle;
 use tonic::body::Body;

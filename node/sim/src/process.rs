@@ -11,7 +11,7 @@ use earlybird_core::runtime::transport::Transport;
 use futures::future::BoxFuture;
 use parking_lot::Mutex;
 use rand::rngs::StdRng;
-use rand::{Rng as _, RngCore as _};
+use rand::{Rng as _, RngExt as _};
 use tokio::runtime::Handle;
 use tokio::task::JoinHandle;
 use tokio::time::Instant;

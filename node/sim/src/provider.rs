@@ -7,7 +7,7 @@ use std::time::Duration;
 use earlybird_core::runtime::transport::{Transport, TransportError};
 use http::{Request, Response, StatusCode};
 use provider_sim::{Line, call_in_process};
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::seq::IndexedRandom as _;
 use serde_json::json;
 use tonic::body::Body;

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use earlybird_persistence::MemoryDatabase;
 use earlybird_persistence::UnixMillis;
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::seq::SliceRandom as _;
 use serde::{Deserialize, Serialize};
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use earlybird_persistence::{Delivery, StoreCall, StoreLink};
 use parking_lot::Mutex;
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use tokio::runtime::Handle;
 use tokio::time::sleep;

@@ -10,6 +10,7 @@ use rustls::{ClientConfig, RootCertStore};
 /// # Errors
 /// They cannot be read.
 pub(crate) fn build_connector<T>(is_https: bool, tcp: T) -> anyhow::Result<HttpsConnector<T>> {
+    #[expect(deprecated, reason = "ring is the one library of cryptography that the programs link")]
     let provider = ring::default_provider();
     if is_https {
         let https = HttpsConnectorBuilder::new()

@@ -99,6 +99,7 @@ impl PemFiles {
     /// # Errors
     /// A file has no usable certificate or key, or the authorities of the operating system cannot be read.
     pub(crate) fn rustls_client_config(&self) -> anyhow::Result<ClientConfig> {
+        #[expect(deprecated, reason = "ring is the one library of cryptography that the programs link")]
         let tls = ClientConfig::builder_with_provider(ring::default_provider().into())
             .with_safe_default_protocol_versions()?;
         let tls = match &self.ca {

@@ -95,6 +95,7 @@ fn build_acceptor(
     ca: Option<&PemFile>,
     client_auth: ClientAuth,
 ) -> anyhow::Result<TlsAcceptor> {
+    #[expect(deprecated, reason = "ring is the one library of cryptography that the programs link")]
     let provider = Arc::new(ring::default_provider());
     let builder = ServerConfig::builder_with_provider(Arc::clone(&provider));
     let builder = builder.with_safe_default_protocol_versions()?;
@@ -118,5 +119,5 @@ fn build_acceptor(
 
 fn not_after(certificate: &CertificateDer<'_>) -> anyhow::Result<Duration> {
     let certificate = Certificate::from_der(certificate)?;
-    Ok(certificate.tbs_certificate.validity.not_after.to_unix_duration())
+    Ok(certificate.tbs_certificate().validity().not_after.to_unix_duration())
 }

@@ -2,7 +2,7 @@
 
 use earlybird_text::money::format_amount;
 use jiff::tz::TimeZone;
-use jiff::{Timestamp, Zoned};
+use jiff::{Timestamp, ZonedDateTime};
 use minijinja::{Environment, Error, Value, context};
 
 /// # Errors
@@ -13,13 +13,13 @@ pub fn fill_in(templates: &Environment<'_>, name: &str, values: Value) -> Result
 
 /// In UTC if the time zone is empty or unknown. A time past the calendar's end is its last day.
 #[must_use]
-pub fn to_zoned(at_ms: u64, time_zone: &str) -> Zoned {
+pub fn to_zoned_datetime(at_ms: u64, time_zone: &str) -> ZonedDateTime {
     let at = i64::try_from(at_ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
-    at.unwrap_or(Timestamp::MAX).to_zoned(TimeZone::get(time_zone).unwrap_or(TimeZone::UTC))
+    at.unwrap_or(Timestamp::MAX).to_zoned_datetime(TimeZone::get(time_zone).unwrap_or(TimeZone::UTC))
 }
 
 #[must_use]
-pub fn split_time(at: &Zoned) -> Value {
+pub fn split_time(at: &ZonedDateTime) -> Value {
     context! {
         year => at.year(),
         month => at.month(),

@@ -3,5 +3,5 @@
 mod formats;
 mod texts;
 
-pub use formats::{fill_in, group_digits, split_money, split_time, to_zoned};
+pub use formats::{fill_in, group_digits, split_money, split_time, to_zoned_datetime};
 pub use texts::{BuiltInTexts, Language, Texts};

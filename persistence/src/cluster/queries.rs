@@ -47,7 +47,10 @@ pub(crate) mod postgres {
     ) -> Result<(), StoreError> {
         let sql =
             format!(include_str!("../../sql/postgres/begin_form.sql"), schema = form.schema(), form = form);
-        sqlx::Executor::execute(connection, &*sql).await.map(drop).map_err(StoreError::from)
+        sqlx::Executor::execute(connection, sqlx::AssertSqlSafe(sql))
+            .await
+            .map(drop)
+            .map_err(StoreError::from)
     }
 
     /// Runs a change, which makes the version grow itself. Returns what it changed.
@@ -85,7 +88,7 @@ pub(crate) mod sqlite {
         if old == 0 && schema < form.schema() {
             // A pragma takes no parameters.
             let begin = format!("PRAGMA user_version = {}", form.schema());
-            transaction.execute(&*begin).await?;
+            transaction.execute(sqlx::AssertSqlSafe(begin)).await?;
             let grow = sqlx::query(include_str!("../../sql/sqlite/grow_view.sql"));
             grow.execute(&mut *transaction).await?;
         }
@@ -95,7 +98,7 @@ pub(crate) mod sqlite {
     /// Runs a change; if it changed something, the version grows. Returns what it changed.
     pub(crate) async fn changed<'q, T: for<'r> FromRow<'r, SqliteRow> + Send + Unpin>(
         connection: &mut sqlx::SqliteConnection,
-        change: QueryAs<'q, Sqlite, T, SqliteArguments<'q>>,
+        change: QueryAs<'q, Sqlite, T, SqliteArguments>,
     ) -> Result<Vec<T>, StoreError> {
         let mut transaction = connection.begin().await?;
         let rows = change.fetch_all(&mut *transaction).await?;

@@ -89,7 +89,7 @@ macro_rules! commit_queries {
         /// Commits a statement that changes members or coupons, and says who has caused that. Returns how many it has changed.
         pub(crate) async fn commit_with_cause<'q>(
             connection: &mut $connection,
-            query: sqlx::query::Query<'q, $database, impl sqlx::IntoArguments<'q, $database> + 'q>,
+            query: sqlx::query::Query<'q, $database, impl sqlx::IntoArguments<$database> + 'q>,
             by: &str,
         ) -> Result<u64, StoreError> {
             let mut transaction = sqlx::Connection::begin(connection).await?;
@@ -186,7 +186,7 @@ pub(crate) mod postgres {
     /// As [`commit_with_cause`], in a transaction that has begun.
     pub(crate) async fn execute_with_cause<'q>(
         transaction: &mut sqlx::PgConnection,
-        query: sqlx::query::Query<'q, sqlx::Postgres, impl sqlx::IntoArguments<'q, sqlx::Postgres> + 'q>,
+        query: sqlx::query::Query<'q, sqlx::Postgres, impl sqlx::IntoArguments<sqlx::Postgres> + 'q>,
         by: &str,
     ) -> Result<u64, StoreError> {
         let cause = sqlx::query(include_str!("../../sql/postgres/name_cause.sql")).bind(by);
@@ -204,7 +204,7 @@ pub(crate) mod sqlite {
     /// As [`commit_with_cause`], in a transaction that has begun.
     pub(crate) async fn execute_with_cause<'q>(
         transaction: &mut sqlx::SqliteConnection,
-        query: sqlx::query::Query<'q, sqlx::Sqlite, impl sqlx::IntoArguments<'q, sqlx::Sqlite> + 'q>,
+        query: sqlx::query::Query<'q, sqlx::Sqlite, impl sqlx::IntoArguments<sqlx::Sqlite> + 'q>,
         by: &str,
     ) -> Result<u64, StoreError> {
         let changed = query.execute(&mut *transaction).await?.rows_affected();

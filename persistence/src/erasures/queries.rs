@@ -12,7 +12,7 @@ pub(crate) type NamingColumns = (String, i64, Option<Vec<u8>>, Option<Vec<u8>>, 
 
 /// A name as it is written in an entry, and in what is beside the journal.
 pub(crate) fn written_name(buyer: &BuyerId) -> Vec<u8> {
-    postcard::to_extend(buyer.as_str(), Vec::new()).expect("a vector takes a text")
+    postcard::to_vec(buyer.as_str()).expect("a vector takes a text")
 }
 
 pub(crate) fn naming_rows(buyer: &BuyerId, page: Vec<NamingColumns>) -> Result<NamingRows, StoreError> {

@@ -47,7 +47,7 @@ pub(crate) fn collect_names<'b>(body: &'b [u8], names: &mut Vec<&'b str>) -> Ran
 pub(crate) fn join_names(mut body: Vec<u8>, start: &[u8], names: &[&str], rest: &[u8]) -> Vec<u8> {
     body.extend_from_slice(start);
     for name in names {
-        body = to_extend(&name.len(), body).expect("a vector takes a number");
+        to_extend(&name.len(), &mut body).expect("a vector takes a number");
         body.extend_from_slice(name.as_bytes());
     }
     body.extend_from_slice(rest);

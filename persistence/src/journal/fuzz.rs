@@ -44,7 +44,7 @@ pub fn check_written_row(form: u8, entries: &[(u64, Vec<&str>, &[u8])]) {
     let form = Form(form.clamp(Form::SHARED_ROWS.0, Form::NEWEST.0));
     let performance = PerformanceId::from("aida");
     let entries = (1..).zip(entries).map(|(sequence, (at_ms, names, rest))| {
-        let start = postcard::to_extend(&(form.0, names.len()), Vec::new()).expect("a vector takes numbers");
+        let start = postcard::to_vec(&(form.0, names.len())).expect("a vector takes numbers");
         JournalRow {
             performance: performance.clone(),
             bucket: Bucket::new(0).expect("the first bucket exists"),

@@ -72,9 +72,9 @@ impl StateHash {
     pub fn with_pauses(body: &[u8], made_by: &str, pause: &dyn Fn()) -> Self {
         let (names, rest) = body.split_at(names_in(body).1.end);
         let names = count_names(body).map(|_| Hash::of(&[names]));
-        let mebibytes = rest.chunks_exact(1 << 20);
-        let last = mebibytes.remainder();
-        let hash = Hash::digest_parts(mebibytes.inspect(|_| pause()).chain([last]));
+        let (mebibytes, last) = rest.as_chunks::<{ 1 << 20 }>();
+        let hash =
+            Hash::digest_parts(mebibytes.iter().map(|part| &part[..]).inspect(|_| pause()).chain([last]));
         Self { hash: Hash(hash.to_vec()), names, made_by: made_by.into() }
     }
 

@@ -12,7 +12,7 @@
 //!
 //! Before form 5 the names are in the entries themselves: see `rows.rs`.
 
-use postcard::{take_from_bytes, to_extend};
+use postcard::{take_from_bytes, to_vec};
 use ring::rand::{SecureRandom as _, SystemRandom};
 use serde::{Deserialize, Serialize};
 use siphasher::sip128::SipHasher24;
@@ -79,7 +79,7 @@ pub(crate) fn keep_names(names: &[&str], form: Form) -> Option<(Vec<u8>, Hash)> 
     SystemRandom::new().fill(&mut seed).expect("the system has random numbers");
     let salted = salt_names(&seed, names);
     let kept = match form >= Form::PACKED_ROWS {
-        true => to_extend(&(SEED_MARK, seed, names), Vec::new()).expect("a vector takes texts"),
+        true => to_vec(&(SEED_MARK, seed, names)).expect("a vector takes texts"),
         false => encode_names(&salted),
     };
     Some((kept, hash_names(&salted)))
@@ -110,7 +110,7 @@ pub(crate) fn erase_name(kept: &[u8], name: &str, alias: &str) -> Option<Vec<u8>
 }
 
 fn encode_names(names: &[KeptName<'_>]) -> Vec<u8> {
-    to_extend(names, Vec::new()).expect("a vector takes texts")
+    to_vec(names).expect("a vector takes texts")
 }
 
 fn decode_names(kept: &[u8]) -> Option<Vec<KeptName<'_>>> {

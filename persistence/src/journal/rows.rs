@@ -319,16 +319,16 @@ pub(crate) fn rewrite_row(
 }
 
 /// Adds an entry to the body of a shared row of this form.
-fn write_entry(body: Vec<u8>, form: Form, passed_ms: u64, before: &[u8], entry: &[u8]) -> Vec<u8> {
+fn write_entry(mut body: Vec<u8>, form: Form, passed_ms: u64, before: &[u8], entry: &[u8]) -> Vec<u8> {
     let doubled = u128::from(passed_ms) << 1;
-    let body = if form < Form::LENGTHS_ONCE {
-        postcard::to_extend(&(passed_ms, entry.len()), body)
+    let written = if form < Form::LENGTHS_ONCE {
+        postcard::to_extend(&(passed_ms, entry.len()), &mut body)
     } else if entry.len() == before.len() {
-        postcard::to_extend(&doubled, body)
+        postcard::to_extend(&doubled, &mut body)
     } else {
-        postcard::to_extend(&(doubled | 1, entry.len()), body)
+        postcard::to_extend(&(doubled | 1, entry.len()), &mut body)
     };
-    let mut body = body.expect("a vector takes numbers");
+    written.expect("a vector takes numbers");
     pack_entry(&mut body, if form < Form::PACKED_ROWS { &[] } else { before }, entry);
     body
 }

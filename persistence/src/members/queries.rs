@@ -70,7 +70,7 @@ pub(crate) mod postgres {
         )
     }
 
-    fn bind_columns<'q>(sql: &'q str, rows: &[&'q MemberRow]) -> Query<'q, Postgres, PgArguments> {
+    fn bind_columns<'q>(sql: &'static str, rows: &[&'q MemberRow]) -> Query<'q, Postgres, PgArguments> {
         let births = rows.iter().map(|row| row.birth);
         let (years, days): (Vec<Option<i64>>, Vec<Option<i64>>) = births
             .map(|birth| birth.map(|birth| (i64::from(birth.year), birth.day.column())).unzip())

@@ -1,5 +1,6 @@
 //! Builds the indexes of large tables concurrently. A migration would block appends while it reads the table.
 
+use sqlx::AssertSqlSafe;
 use sqlx::PgConnection;
 
 /// One node at a time builds indexes; the number is this project's choice ("earlybri" in ASCII).
@@ -54,7 +55,7 @@ pub(super) async fn build_indexes(
         // An interrupted build leaves an invalid index, which no query uses and every append updates.
         let drop_invalid = format!("DROP INDEX CONCURRENTLY IF EXISTS {name}");
         for statement in ["SET statement_timeout = 0", &drop_invalid, create] {
-            sqlx::query(statement).execute(&mut *connection).await?;
+            sqlx::query(AssertSqlSafe(statement)).execute(&mut *connection).await?;
         }
     }
     Ok(())

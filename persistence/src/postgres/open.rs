@@ -177,7 +177,7 @@ async fn migrate_locked(connection: &mut PgConnection, known: Form) -> Result<(i
 }
 
 /// Makes an addition, unless it was made before. Each has a transaction of its own, so that nodes which serve wait for one only.
-async fn add(connection: &mut PgConnection, name: &str, sql: &str) -> Result<(), sqlx::Error> {
+async fn add(connection: &mut PgConnection, name: &str, sql: &'static str) -> Result<(), sqlx::Error> {
     let mut transaction = connection.begin().await?;
     sqlx::query("SELECT pg_advisory_xact_lock($1)").bind(MIGRATION_LOCK).execute(&mut *transaction).await?;
     let note = "INSERT INTO earlybird_addition (name) VALUES ($1) ON CONFLICT DO NOTHING";

@@ -55,10 +55,13 @@ impl<'b> SplitBody<'b> {
         let Some(start) = find_start(body) else {
             return Self { start: body, parts: Vec::new(), attempt: None };
         };
-        let whole = body[start.len()..].chunks_exact(PART_BYTES);
-        let last = whole.remainder();
+        let (whole, last) = body[start.len()..].as_chunks::<PART_BYTES>();
         let attempt = uuid::Uuid::new_v4().as_u64_pair().0.cast_signed();
-        Self { start, parts: whole.chain([last]).collect(), attempt: Some(attempt) }
+        Self {
+            start,
+            parts: whole.iter().map(|part| &part[..]).chain([last]).collect(),
+            attempt: Some(attempt),
+        }
     }
 }
 

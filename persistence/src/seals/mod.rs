@@ -56,7 +56,7 @@ impl Seal {
 pub(crate) fn encode_heads(heads: &[JournalHead]) -> Vec<u8> {
     let columns: Vec<(&str, u64, &[u8])> =
         heads.iter().map(|head| (head.performance.as_str(), head.last.0, head.chain.as_bytes())).collect();
-    postcard::to_extend(&columns, Vec::new()).expect("a vector takes texts and numbers")
+    postcard::to_vec(&columns).expect("a vector takes texts and numbers")
 }
 
 /// None for bytes that are damaged.

@@ -31,7 +31,7 @@ pub(crate) mod postgres {
 }
 
 pub(crate) mod sqlite {
-    use sqlx::SqliteConnection;
+    use sqlx::{AssertSqlSafe, SqliteConnection};
 
     use crate::base::json_rows::encode_rows;
     use crate::search::grams::{QuerySyntax, write_grams};
@@ -57,6 +57,11 @@ pub(crate) mod sqlite {
              FROM json_each($1) CROSS JOIN {table} WHERE place = value ->> 0 ORDER BY {table}.id"
         );
         let rows = encode_rows(rows.iter().map(|(place, words)| (place, write_grams(words))));
-        sqlx::query(&sql).bind(rows).bind((!is_added).then_some("delete")).execute(connection).await.map(drop)
+        sqlx::query(AssertSqlSafe(sql))
+            .bind(rows)
+            .bind((!is_added).then_some("delete"))
+            .execute(connection)
+            .await
+            .map(drop)
     }
 }

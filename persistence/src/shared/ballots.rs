@@ -1,6 +1,7 @@
 //! Ballots, their applications and their wins.
 
 use async_trait::async_trait;
+use sqlx::AssertSqlSafe;
 
 use crate::ballots::{ApplicationRow, BallotRow, BallotStore, WinPlace, WinRow};
 use crate::base::columns::{corrupt, page_limit, saturating, unsigned};
@@ -82,7 +83,7 @@ with_own_statements!(
             let sql = format!(
                 "SELECT ballot_id, version, is_open, due_at_ms, body FROM ballot WHERE ballot_id >= $1 AND {condition} ORDER BY ballot_id LIMIT $3"
             );
-            let query = sqlx::query_as(&sql)
+            let query = sqlx::query_as(AssertSqlSafe(sql))
                 .bind(first)
                 .bind(due_by.map_or(0, |at| saturating(at.0)))
                 .bind(page_limit(limit));
@@ -98,7 +99,7 @@ with_own_statements!(
                 (row.receipt, row.buyer.as_ref().map(BuyerId::as_str), row.seats, encode_rows(&row.choices))
             });
             let sql = with_rows(include_str!("../../sql/shared/put_applications.sql"));
-            let query = sqlx::query_as(&sql).bind(encode_rows(rows)).bind(ballot);
+            let query = sqlx::query_as(AssertSqlSafe(sql)).bind(encode_rows(rows)).bind(ballot);
             let read = |(receipt, buyer): (i64, String)| Ok((buyer.into(), narrow(receipt)?));
             run!(self.workers, query.fetch_all)?.into_iter().map(read).collect()
         }
@@ -133,7 +134,7 @@ with_own_statements!(
                 (&win.place.0, win.place.1, win.place.2, win.receipt, win.option, &win.performance)
             });
             let sql = with_rows(include_str!("../../sql/shared/put_wins.sql"));
-            let query = sqlx::query(&sql).bind(encode_rows(rows));
+            let query = sqlx::query(AssertSqlSafe(sql)).bind(encode_rows(rows));
             run!(self.workers, query.execute).map(drop)
         }
 
@@ -148,7 +149,7 @@ with_own_statements!(
             let place = "win.ballot_id, win.round, win.place";
             let sql =
                 format!("{WINS} WHERE {condition} AND ({place}) > ($2, $3, $4) ORDER BY {place} LIMIT $5");
-            let query = sqlx::query_as(&sql)
+            let query = sqlx::query_as(AssertSqlSafe(sql))
                 .bind(performance.unwrap_or_default())
                 .bind(ballot)
                 .bind(i64::from(*round))
@@ -161,7 +162,10 @@ with_own_statements!(
             let sql = format!(
                 "{WINS} WHERE win.ballot_id = $1 AND win.receipt BETWEEN $2 AND $3 ORDER BY win.receipt, win.round"
             );
-            let query = sqlx::query_as(&sql).bind(ballot).bind(saturating(first)).bind(saturating(last));
+            let query = sqlx::query_as(AssertSqlSafe(sql))
+                .bind(ballot)
+                .bind(saturating(first))
+                .bind(saturating(last));
             run!(self.readers, query.fetch_all)?.into_iter().map(read_win).collect()
         }
     }

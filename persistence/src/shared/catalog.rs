@@ -1,7 +1,7 @@
 //! Venues and performances.
 
 use async_trait::async_trait;
-use sqlx::{Connection as _, Row as _};
+use sqlx::{AssertSqlSafe, Connection as _, Row as _};
 
 use crate::admin_changes::queries;
 use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating};
@@ -137,7 +137,7 @@ for_both_stores!(
             ends: &[(PerformanceId, PerformanceEnd)],
         ) -> Result<(), StoreError> {
             let sql = with_rows(include_str!("../../sql/shared/note_performance_ends.sql"));
-            let query = sqlx::query(&sql).bind(encode_rows(
+            let query = sqlx::query(AssertSqlSafe(sql)).bind(encode_rows(
                 ends.iter().map(|(id, end)| (id.as_str(), end.revision, saturating(end.at.0))),
             ));
             run!(self.workers, query.execute).map(drop)

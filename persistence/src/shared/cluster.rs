@@ -186,7 +186,7 @@ for_both_stores!(
 
     async fn end_run(
         connection: &mut SqlConnection,
-        statement: &str,
+        statement: &'static str,
         last: &Renewal,
     ) -> Result<bool, StoreError> {
         let query = sqlx::query_as(statement)

@@ -2,6 +2,7 @@
 
 use async_trait::async_trait;
 use earlybird_text::contacts::email_key;
+use sqlx::AssertSqlSafe;
 
 use crate::base::columns::{page_limit, saturating, unsigned};
 use crate::base::error::StoreError;
@@ -43,7 +44,7 @@ with_own_statements!(
     impl ContactStore for SqlStore {
         async fn put_contacts(&self, contacts: &[ContactRow]) -> Result<(), StoreError> {
             let sql = with_rows(include_str!("../../sql/shared/put_contacts.sql"));
-            let query = sqlx::query(&sql).bind(encode_contacts(contacts));
+            let query = sqlx::query(AssertSqlSafe(sql)).bind(encode_contacts(contacts));
             run!(self.workers, query.execute).map(drop)
         }
 
@@ -61,7 +62,8 @@ with_own_statements!(
                 return run!(self.readers, query.fetch_all)?.into_iter().map(read_contact).collect();
             }
             let sql = with_rows(include_str!("../../sql/shared/contacts_of.sql"));
-            let query = sqlx::query_as(&sql).bind(encode_rows(buyers.iter().map(|buyer| [buyer.as_str()])));
+            let query = sqlx::query_as(AssertSqlSafe(sql))
+                .bind(encode_rows(buyers.iter().map(|buyer| [buyer.as_str()])));
             run!(self.readers, query.fetch_all)?.into_iter().map(read_contact).collect()
         }
 
@@ -74,7 +76,7 @@ with_own_statements!(
             // Two statements, so that each has the plan of its own index.
             let condition = if email_key.is_some() { "email_key = $1" } else { "$1 = ''" };
             let sql = include_str!("../../sql/shared/list_contacts.sql").replace("{email}", condition);
-            let query = sqlx::query_as(&sql)
+            let query = sqlx::query_as(AssertSqlSafe(sql))
                 .bind(email_key.unwrap_or_default())
                 .bind(buyer)
                 .bind(organiser)

@@ -2,6 +2,7 @@
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use sqlx::AssertSqlSafe;
 use sqlx::Connection as _;
 
 use crate::admin_log::rename_in_request;
@@ -91,7 +92,7 @@ for_both_stores!(
         orders.execute(&mut *transaction).await?;
         for table in ["mail", "order_contact", "waitlist_buyer"] {
             let sql = format!("DELETE FROM {table} WHERE buyer_id = $1 AND performance_id = $2");
-            let delete = sqlx::query(&sql).bind(buyer).bind(performance);
+            let delete = sqlx::query(AssertSqlSafe(sql)).bind(buyer).bind(performance);
             delete.execute(&mut *transaction).await?;
         }
         transaction.commit().await?;
@@ -192,7 +193,7 @@ for_both_stores!(
             "waitlist_buyer",
         ] {
             let sql = format!("DELETE FROM {table} WHERE buyer_id = $1");
-            sqlx::query(&sql).bind(person).execute(&mut *transaction).await?;
+            sqlx::query(AssertSqlSafe(sql)).bind(person).execute(&mut *transaction).await?;
         }
         let applications = sqlx::query(include_str!("../../sql/shared/unlink_applications.sql"));
         applications.bind(person).execute(&mut *transaction).await?;

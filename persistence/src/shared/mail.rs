@@ -1,7 +1,7 @@
 //! The queue of mail.
 
 use async_trait::async_trait;
-use sqlx::{Connection as _, Row as _};
+use sqlx::{AssertSqlSafe, Connection as _, Row as _};
 
 use crate::base::columns::{PAGE_ROWS_MAX, page_limit, readable, saturating, state, unsigned};
 use crate::base::error::StoreError;
@@ -76,7 +76,7 @@ with_own_statements!(
                     }
                 }
                 for (sql, rows) in inserts.iter().filter(|(_, rows)| rows != "[]") {
-                    sqlx::query(sql).bind(rows).execute(&mut *transaction).await?;
+                    sqlx::query(AssertSqlSafe(&**sql)).bind(rows).execute(&mut *transaction).await?;
                 }
                 transaction.commit().await.map(|()| true).map_err(StoreError::from)
             })
@@ -112,7 +112,7 @@ with_own_statements!(
                 (id, <&str>::from(new.state), new.tries, &new.answer, new.ready_at.0, new.due_at.0)
             });
             let sql = with_rows(include_str!("../../sql/shared/settle_mail.sql"));
-            let query = sqlx::query(&sql).bind(encode_rows(rows)).bind(saturating(until.0));
+            let query = sqlx::query(AssertSqlSafe(sql)).bind(encode_rows(rows)).bind(saturating(until.0));
             run!(self.workers, query.execute).map(drop)
         }
 
@@ -158,7 +158,7 @@ with_own_statements!(
             // Two statements, so that each has the plan of its own index.
             let condition = if filter.buyer.is_empty() { "$1 = ''" } else { "buyer_id = $1" };
             let sql = include_str!("../../sql/shared/list_mail.sql").replace("{buyer}", condition);
-            let query = sqlx::query(&sql)
+            let query = sqlx::query(AssertSqlSafe(sql))
                 .bind(&filter.buyer)
                 .bind(&filter.performance)
                 .bind(&filter.organiser)

@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 use earlybird_text::contacts::email_key;
-use sqlx::{FromRow, Row as _};
+use sqlx::{AssertSqlSafe, FromRow, Row as _};
 
 use crate::base::columns::{page_limit, saturating};
 use crate::base::error::StoreError;
@@ -100,7 +100,7 @@ with_own_statements!(
 
         async fn order_contacts(&self, filter: OrderContactFilter<'_>, limit: usize) -> Result<Vec<OrderContactRow>, StoreError> {
             let sql = with_rows(choose_statement(filter)).replace("{columns}", COLUMNS);
-            let query = sqlx::query_as(&sql);
+            let query = sqlx::query_as(AssertSqlSafe(sql));
             let query = match filter {
                 OrderContactFilter::Keys([key]) => bind_key!(query, key),
                 OrderContactFilter::Mailbox { payers: [payer], mailbox_key } => query.bind(payer.as_str()).bind(mailbox_key),
@@ -119,7 +119,9 @@ with_own_statements!(
 
         async fn keep_order_contact(&self, row: &OrderContactRow, review_at: Option<UnixMillis>) -> Result<(), StoreError> {
             let sql = format!("UPDATE order_contact SET review_at_ms = $5 WHERE {IS_UNCHANGED}");
-            let query = bind_key!(sqlx::query(&sql), row.key).bind(saturating(row.contact.updated_at.0)).bind(review_at.map(|at| saturating(at.0)));
+            let query = bind_key!(sqlx::query(AssertSqlSafe(sql)), row.key)
+                .bind(saturating(row.contact.updated_at.0))
+                .bind(review_at.map(|at| saturating(at.0)));
             run!(self.workers, query.execute).map(drop)
         }
 
@@ -131,7 +133,7 @@ with_own_statements!(
 
         async fn delete_order_contact(&self, row: &OrderContactRow) -> Result<(), StoreError> {
             let sql = format!("DELETE FROM order_contact WHERE {IS_UNCHANGED}");
-            let query = bind_key!(sqlx::query(&sql), row.key).bind(saturating(row.contact.updated_at.0));
+            let query = bind_key!(sqlx::query(AssertSqlSafe(sql)), row.key).bind(saturating(row.contact.updated_at.0));
             run!(self.workers, query.execute).map(drop)
         }
     }

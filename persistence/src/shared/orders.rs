@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use async_trait::async_trait;
 use serde_json::{Value, json};
-use sqlx::{FromRow as _, Row as _};
+use sqlx::{AssertSqlSafe, FromRow as _, Row as _};
 
 use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating, unsigned};
 use crate::base::error::StoreError;
@@ -87,7 +87,8 @@ with_own_statements!(
         /// The last order that a page of a search looks at, if there are as many.
         async fn find_search_end(&self, list: &OrderList<'_>) -> Result<Option<OrderCursor>, StoreError> {
             let sql = list.end_sql();
-            let query = bind_order_list!(sqlx::query_as(&sql), list, SEARCHED_MAX - 1, list.indexed_texts());
+            let query = sqlx::query_as(AssertSqlSafe(sql));
+            let query = bind_order_list!(query, list, SEARCHED_MAX - 1, list.indexed_texts());
             let found: Option<(i64, String, i64)> = run!(self.readers, query.fetch_optional)?;
             found.map(rows::order_cursor).transpose()
         }
@@ -96,14 +97,14 @@ with_own_statements!(
         async fn read_list(&self, list: &OrderList<'_>, grams: Option<&GramQuery>, count: usize) -> Result<(Vec<SqlRow>, Option<OrderCursor>), StoreError> {
             let Some(grams) = grams else {
                 let sql = list.sql();
-                let query = bind_order_list!(sqlx::query(&sql), list, count, list.texts());
+                let query = bind_order_list!(sqlx::query(AssertSqlSafe(sql)), list, count, list.texts());
                 let found = run!(self.readers, query.fetch_all)?;
                 let last = found.get(count - 1).map(listed_order).transpose()?;
                 return Ok((found, last.as_ref().map(OrderCursor::from)));
             };
             let (places, sql) = (self.find_order_candidates(grams, list, count).await?, list.candidates_sql(&with_rows("{rows}")));
             let keys = encode_rows(places.iter().map(|place| (place.performance.as_str(), place.order.0)));
-            let query = bind_order_list!(sqlx::query(&sql), list, count, list.texts()).bind(keys);
+            let query = bind_order_list!(sqlx::query(AssertSqlSafe(sql)), list, count, list.texts()).bind(keys);
             Ok((run!(self.readers, query.fetch_all)?, places.get(page_limit(count) as usize - 1).cloned()))
         }
     }
@@ -186,7 +187,7 @@ with_own_statements!(
         ) -> Result<Vec<Result<OrderRow, DamagedOrder>>, StoreError> {
             let changed_since = include_str!(concat!("../../sql/", dialect!(), "/changed_since.sql"));
             let sql = format!(include_str!("../../sql/shared/changed_orders.sql"), changed_since = changed_since);
-            let query = sqlx::query(&sql)
+            let query = sqlx::query(AssertSqlSafe(sql))
                 .bind(after.map_or(0, |after| saturating(after.created_at.0)))
                 .bind(after.map_or("", |after| after.performance.as_str()))
                 .bind(after.map_or(0, |after| saturating(after.order.0)))

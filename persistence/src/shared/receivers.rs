@@ -1,6 +1,7 @@
 //! Receivers of webhooks.
 
 use async_trait::async_trait;
+use sqlx::AssertSqlSafe;
 use sqlx::Connection as _;
 
 use crate::base::columns::{self, PAGE_ROWS_MAX, corrupt, page_limit, saturating, unsigned};
@@ -104,7 +105,8 @@ with_own_statements!(
                 if let Some(last) = deliveries.last() {
                     // In one statement: all who follow the journals wait for the end of the transaction.
                     let sql = with_rows(include_str!("../../sql/shared/put_deliveries.sql"));
-                    let put = sqlx::query(&sql).bind(encode_deliveries(deliveries)).bind(id.as_str());
+                    let put =
+                        sqlx::query(AssertSqlSafe(sql)).bind(encode_deliveries(deliveries)).bind(id.as_str());
                     put.execute(&mut *transaction).await?;
                     // Two for each that is new, so that they become fewer whatever is sent.
                     let forget = sqlx::query(include_str!("../../sql/shared/forget_deliveries.sql"))

@@ -2,6 +2,7 @@
 
 use async_trait::async_trait;
 use earlybird_text::search::{BuyerSearch, REFERENCE_LETTERS};
+use sqlx::AssertSqlSafe;
 
 use super::search_index::{CONTACT_TABLE, ORDER_TABLE};
 use crate::base::columns::page_limit;
@@ -91,7 +92,10 @@ for_both_stores!(
                     queries::HAS_GRAMS.replace("{table}", table)
                 ),
             };
-            let read = sqlx::query_scalar(&sql).bind(&range.after).bind(&range.until).bind(page_limit(limit));
+            let read = sqlx::query_scalar(AssertSqlSafe(sql))
+                .bind(&range.after)
+                .bind(&range.until)
+                .bind(page_limit(limit));
             let read = query.list_patterns().fold(read.bind(query.write_text_query(&queries::SYNTAX)), |read, pattern| read.bind(pattern));
             run!(self.readers, read.fetch_all)
         }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use earlybird_text::search::{list_contact_keys, search_key};
-use sqlx::{Connection as _, FromRow as _, Row as _};
+use sqlx::{AssertSqlSafe, Connection as _, FromRow as _, Row as _};
 
 use crate::base::error::StoreError;
 use crate::base::ids::{HoldId, OrderId, UnixMillis};
@@ -105,7 +105,7 @@ for_both_stores!(
         async fn read_index_state(&self) -> Result<IndexState, StoreError> {
             let backlog = format!("SELECT count(*) FROM (SELECT id FROM search_queue ORDER BY id LIMIT {BACKLOG_MAX}) AS queued");
             let sql = format!("SELECT stage, {}, ({backlog}) FROM search_progress", queries::IS_BUILT);
-            let query = sqlx::query_as(&sql);
+            let query = sqlx::query_as(AssertSqlSafe(sql));
             let (stage, is_built, backlog): (i64, bool, i64) = run!(self.readers, query.fetch_one)?;
             Ok(IndexState { has_begun: stage > 0, has_history: stage > HISTORY.len() as i64, is_built, backlog })
         }
@@ -132,9 +132,13 @@ for_both_stores!(
             "DELETE FROM search_queue WHERE id IN (SELECT id FROM search_queue ORDER BY id LIMIT {CHANGES_PER_STEP}) \
              RETURNING buyer_id, scope, number"
         );
-        let keys: Vec<SourceKey> = sqlx::query_as(&sql).fetch_all(&mut *transaction).await?;
+        let keys: Vec<SourceKey> = sqlx::query_as(AssertSqlSafe(sql)).fetch_all(&mut *transaction).await?;
         let sql = with_rows(include_str!("../../sql/shared/queue_orders_of_contacts.sql"));
-        let queued = sqlx::query(&sql).bind(encode_rows(&keys)).execute(&mut *transaction).await?.rows_affected();
+        let queued = sqlx::query(AssertSqlSafe(sql))
+            .bind(encode_rows(&keys))
+            .execute(&mut *transaction)
+            .await?
+            .rows_affected();
         enter_rows(&mut transaction, &keys).await?;
         transaction.commit().await?;
         Ok(queued == 0 && (keys.len() as i64) < CHANGES_PER_STEP)
@@ -145,7 +149,13 @@ for_both_stores!(
         let (stage, (buyer, scope, number)) = lock_progress(&mut transaction).await?;
         let mut keys: Vec<SourceKey> = Vec::new();
         if let Some(sql) = usize::try_from(stage - 1).ok().and_then(|index| HISTORY.get(index)) {
-            keys = sqlx::query_as(sql).bind(buyer).bind(scope).bind(number).bind(HISTORY_PER_STEP).fetch_all(&mut *transaction).await?;
+            keys = sqlx::query_as(*sql)
+                .bind(buyer)
+                .bind(scope)
+                .bind(number)
+                .bind(HISTORY_PER_STEP)
+                .fetch_all(&mut *transaction)
+                .await?;
         } else if let Some(sql) = queries::WAIT_FOR_CONTACTS.filter(|_| stage == 0) {
             sqlx::query(sql).execute(&mut *transaction).await?;
         }
@@ -165,7 +175,7 @@ for_both_stores!(
                 write_text_columns(true)
             ));
             let mut entries = BTreeMap::new();
-            for row in sqlx::query(&sql).bind(encode_rows(orders)).fetch_all(&mut *connection).await? {
+            for row in sqlx::query(AssertSqlSafe(sql)).bind(encode_rows(orders)).fetch_all(&mut *connection).await? {
                 let (place, texts) = SqlStore::read_order_texts(&row)?;
                 entries.insert(encode_order_place(&place), write_words(texts.into_search_keys()));
             }
@@ -173,7 +183,7 @@ for_both_stores!(
         }
         if !contacts.is_empty() {
             let sql = with_rows(include_str!("../../sql/shared/searched_contacts.sql"));
-            let rows = sqlx::query(&sql).bind(encode_rows(&contacts)).fetch_all(&mut *connection).await?;
+            let rows = sqlx::query(AssertSqlSafe(sql)).bind(encode_rows(&contacts)).fetch_all(&mut *connection).await?;
             let mut entries = BTreeMap::from_iter(contacts.into_iter().map(|key| (encode_contact_place(key), String::new())));
             for row in rows {
                 let mut keys = list_contact_keys(row.try_get("name")?, row.try_get("email")?, row.try_get("phone")?);
@@ -189,18 +199,21 @@ for_both_stores!(
     async fn put_entries(connection: &mut SqlConnection, table: &str, mut entries: BTreeMap<String, String>) -> sqlx::Result<()> {
         let sql = with_rows(&format!("SELECT place, words FROM {{rows}} CROSS JOIN {table} WHERE place = value ->> 0"));
         let places = encode_rows(entries.keys().map(|place| [place]));
-        let mut outdated: Vec<(String, String)> = sqlx::query_as(&sql).bind(places).fetch_all(&mut *connection).await?;
+        let mut outdated: Vec<(String, String)> = sqlx::query_as(AssertSqlSafe(sql))
+            .bind(places)
+            .fetch_all(&mut *connection)
+            .await?;
         for (place, _) in Vec::from_iter(outdated.extract_if(.., |(place, words)| entries.get(place) == Some(words))) {
             entries.remove(&place);
         }
         if !outdated.is_empty() {
             queries::change_grams(connection, table, &outdated, false).await?;
             let sql = with_rows(&format!("DELETE FROM {table} WHERE place IN (SELECT value ->> 0 FROM {{rows}})"));
-            sqlx::query(&sql).bind(encode_rows(outdated)).execute(&mut *connection).await?;
+            sqlx::query(AssertSqlSafe(sql)).bind(encode_rows(outdated)).execute(&mut *connection).await?;
         }
         let added = Vec::from_iter(entries.into_iter().filter(|(_, words)| !words.is_empty()));
         let sql = with_rows(&format!("INSERT INTO {table} (place, words) SELECT value ->> 0, value ->> 1 FROM {{rows}}"));
-        sqlx::query(&sql).bind(encode_rows(&added)).execute(&mut *connection).await?;
+        sqlx::query(AssertSqlSafe(sql)).bind(encode_rows(&added)).execute(&mut *connection).await?;
         queries::change_grams(connection, table, &added, true).await
     }
 );

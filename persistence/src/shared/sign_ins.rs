@@ -2,7 +2,7 @@
 
 use async_trait::async_trait;
 use earlybird_text::contacts::email_key;
-use sqlx::{Connection as _, FromRow, Row as _};
+use sqlx::{AssertSqlSafe, Connection as _, FromRow, Row as _};
 
 use crate::base::columns::{corrupt, page_limit, saturating, unsigned};
 use crate::base::error::StoreError;
@@ -89,7 +89,7 @@ with_own_statements!(
             on!(self.workers, |connection| async {
                 let mut transaction = connection.begin().await?;
                 for sql in statements.map(with_rows) {
-                    sqlx::query(&sql).bind(&rows).execute(&mut *transaction).await?;
+                    sqlx::query(AssertSqlSafe(sql)).bind(&rows).execute(&mut *transaction).await?;
                 }
                 transaction.commit().await.map_err(StoreError::from)
             })
@@ -104,7 +104,9 @@ with_own_statements!(
                 return run!(self.readers, query.fetch_all);
             }
             let sql = with_rows(include_str!("../../sql/shared/address_rows.sql"));
-            let query = sqlx::query_as(&sql).bind(encode_rows(ids.iter().map(|id| [id.as_str()]))).bind(email_key);
+            let query = sqlx::query_as(AssertSqlSafe(sql))
+                .bind(encode_rows(ids.iter().map(|id| [id.as_str()])))
+                .bind(email_key);
             run!(self.readers, query.fetch_all)
         }
 

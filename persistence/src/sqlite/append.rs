@@ -143,7 +143,7 @@ async fn insert_journal(
 }
 
 async fn insert_names(connection: &mut SqliteConnection, rows: &[&RowPlan<'_>]) -> Result<(), sqlx::Error> {
-    let mut query = sqlx::query(&INSERTS_OF_NAMES[&rows.len()]);
+    let mut query = sqlx::query(INSERTS_OF_NAMES[&rows.len()].as_str());
     for row in rows {
         query = query
             .bind(row.performance.as_str())
@@ -160,7 +160,7 @@ async fn insert_rows(
     chains: &Chains<'_>,
     commit: i64,
 ) -> Result<(), sqlx::Error> {
-    let mut query = sqlx::query(&INSERTS[&rows.len()]);
+    let mut query = sqlx::query(INSERTS[&rows.len()].as_str());
     for row in rows {
         let before = chains.get(row.performance).map(Vec::as_slice);
         let chain = row.checksum.as_ref().map(|checksum| continue_chain(before, checksum));

@@ -1,10 +1,10 @@
 //! Hands out the file's only connection, and guarantees that a call which reports success has committed.
 //!
-//! sqlx 0.8 hides a failed commit in two ways. Both are closed here, so a query needs no care of its own.
+//! sqlx can hide a failed commit in two ways. Both are closed here, so a query needs no care of its own.
 //!
-//! 1. After a full disk or an I/O error SQLite rolls the transaction back by itself. sqlx's own `ROLLBACK` then fails,
-//!    and sqlx still counts the transaction as open. Later transactions would be savepoints, and their commits would
-//!    write nothing. [`SharedConnection::acquire`] ends such a transaction first.
+//! 1. After a full disk or an I/O error, the `ROLLBACK` of a dropped transaction can fail, and the transaction stays
+//!    open. Later transactions would be savepoints, and their commits would write nothing.
+//!    [`SharedConnection::acquire`] ends such a transaction first.
 //! 2. `fetch_one` and `fetch_optional` reset a statement after its first row, and ignore the result. Outside a
 //!    transaction, that reset is the commit of an `UPDATE … RETURNING`. [`BorrowedConnection::settle`] fails a call
 //!    in which SQLite began a commit and then rolled back.
@@ -12,8 +12,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use sqlx::sqlite::SqliteTransactionManager;
-use sqlx::{Connection, Executor, SqliteConnection, TransactionManager};
+use sqlx::{Connection, Executor, SqliteConnection};
 use tokio::sync::{MappedMutexGuard, Mutex, MutexGuard};
 
 use crate::base::error::Cause;
@@ -122,12 +121,11 @@ impl BorrowedConnection<'_> {
 /// Reopening the file would do the same, but it would release the file's lock and need room on the disk.
 async fn end_transactions(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
     connection.ping().await?;
-    while connection.is_in_transaction() {
-        // sqlx lowers its count only after a rollback that succeeds, so SQLite needs something to roll back. Outside a
-        // transaction, SAVEPOINT begins one. The name is the one that sqlx uses at this depth.
-        let savepoint = SqliteTransactionManager::get_transaction_depth(connection) - 1;
-        connection.execute(&*format!("SAVEPOINT _sqlx_savepoint_{savepoint}")).await?;
-        SqliteTransactionManager::rollback(connection).await?;
+    if connection.is_in_transaction() {
+        // Outside a transaction, SAVEPOINT begins one. So there is always something to roll back.
+        connection.execute("SAVEPOINT ending; ROLLBACK").await?;
+        // sqlx corrects its count when it begins a transaction and finds that SQLite has none.
+        connection.begin().await?.rollback().await?;
     }
     Ok(())
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use rustix::fs::{Access, access};
 use rustix::io::Errno;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqliteLockingMode, SqliteSynchronous};
-use sqlx::{Connection, Executor, SqliteConnection};
+use sqlx::{AssertSqlSafe, Connection, Executor, SqliteConnection};
 
 use crate::base::error::{Cause, OpenError};
 use crate::base::form::SQLITE_ADDITIONS;
@@ -99,7 +99,7 @@ async fn migrate(connection: &mut SqliteConnection, known: Form) -> Result<Form,
     }
     let version = found.max(MIGRATIONS.len() as i64);
     // A pragma takes no parameters.
-    transaction.execute(&*format!("PRAGMA user_version = {version}")).await?;
+    transaction.execute(AssertSqlSafe(format!("PRAGMA user_version = {version}"))).await?;
     transaction.commit().await?;
     Ok(form)
 }

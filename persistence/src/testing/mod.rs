@@ -46,7 +46,10 @@ pub async fn execute_on_file(file: &Path, statements: &str) -> Result<(), Harnes
     let tried = "run statements on a file";
     let options = SqliteConnectOptions::new().filename(file);
     let mut connection = options.connect().await.map_err(HarnessError::of(tried))?;
-    sqlx::raw_sql(statements).execute(&mut connection).await.map_err(HarnessError::of(tried))?;
+    sqlx::raw_sql(sqlx::AssertSqlSafe(statements))
+        .execute(&mut connection)
+        .await
+        .map_err(HarnessError::of(tried))?;
     connection.close().await.map_err(HarnessError::of(tried))
 }
 

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use sqlx::{Connection, Executor, PgConnection};
+use sqlx::{AssertSqlSafe, Connection, Executor, PgConnection};
 use tempfile::TempDir;
 
 use super::HarnessError;
@@ -119,7 +119,7 @@ impl TempPostgres {
         let name = format!("test_{number}");
         let tried = "create a database";
         let mut connection = PgConnection::connect(&self.url()).await.map_err(HarnessError::of(tried))?;
-        let create = connection.execute(&*format!("CREATE DATABASE {name}")).await;
+        let create = connection.execute(AssertSqlSafe(format!("CREATE DATABASE {name}"))).await;
         create.map_err(HarnessError::of(tried))?;
         connection.close().await.map_err(HarnessError::of(tried))?;
         Ok(self.url_of(&name))
@@ -208,7 +208,10 @@ impl TempPostgres {
     pub async fn execute(&self, url: &str, statements: &str) -> Result<(), HarnessError> {
         let tried = "run statements";
         let mut connection = PgConnection::connect(url).await.map_err(HarnessError::of(tried))?;
-        sqlx::raw_sql(statements).execute(&mut connection).await.map_err(HarnessError::of(tried))?;
+        sqlx::raw_sql(AssertSqlSafe(statements))
+            .execute(&mut connection)
+            .await
+            .map_err(HarnessError::of(tried))?;
         connection.close().await.map_err(HarnessError::of(tried))
     }
 
@@ -221,7 +224,10 @@ impl TempPostgres {
         let mut connection = PgConnection::connect(&self.url()).await.map_err(HarnessError::of(tried))?;
         let set = format!("ALTER SYSTEM SET synchronous_standby_names = '{name}'");
         for statement in [set.as_str(), "SELECT pg_reload_conf()"] {
-            sqlx::query(statement).execute(&mut connection).await.map_err(HarnessError::of(tried))?;
+            sqlx::query(AssertSqlSafe(statement))
+                .execute(&mut connection)
+                .await
+                .map_err(HarnessError::of(tried))?;
         }
         // The server's processes hear of a setting one after another.
         let began = Instant::now();
@@ -271,7 +277,10 @@ impl TempPostgres {
         let rules = "hostssl all all 127.0.0.1/32 scram-sha-256\n";
         fs::write(data.join("pg_hba.conf"), rules).map_err(HarnessError::of(tried))?;
         for statement in ["ALTER SYSTEM SET ssl = on", "SELECT pg_reload_conf()"] {
-            sqlx::query(statement).execute(&mut connection).await.map_err(HarnessError::of(tried))?;
+            sqlx::query(AssertSqlSafe(statement))
+                .execute(&mut connection)
+                .await
+                .map_err(HarnessError::of(tried))?;
         }
         // From when on the first process has read its files again, it takes no plain text.
         let plain = format!("{}?sslmode=disable", self.url());

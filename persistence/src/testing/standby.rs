@@ -69,6 +69,9 @@ impl TempPostgres {
 
     async fn ask(&self, query: &str) -> Result<String, HarnessError> {
         let mut connection = PgConnection::connect(&self.url()).await.map_err(HarnessError::of("connect"))?;
-        sqlx::query_scalar(query).fetch_one(&mut connection).await.map_err(HarnessError::of(query))
+        sqlx::query_scalar(sqlx::AssertSqlSafe(query))
+            .fetch_one(&mut connection)
+            .await
+            .map_err(HarnessError::of(query))
     }
 }

@@ -9,7 +9,7 @@ use crate::waiting_rooms::{ROOM_BATCH_BYTES_MAX, RoomBatch};
 pub(crate) type RoomBatchColumns = (i64, i64, Vec<u8>, Vec<u8>);
 
 fn encode_ids(ids: &[&str]) -> Vec<u8> {
-    postcard::to_extend(ids, Vec::new()).expect("a vector takes texts")
+    postcard::to_vec(ids).expect("a vector takes texts")
 }
 
 fn decode_ids(log: RoomLogId, (sequence, _, ids, _): &RoomBatchColumns) -> Result<Vec<&str>, StoreError> {

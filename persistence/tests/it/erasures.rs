@@ -80,11 +80,15 @@ async fn count_named(fixture: &Fixture, table: &str, column: &str) -> i64 {
     if fixture.url.starts_with("sqlite") {
         let sql = format!("SELECT count(*) FROM {table} WHERE instr({column}, $1) > 0");
         let mut database = sqlx::SqliteConnection::connect(&fixture.url).await.unwrap();
-        return sqlx::query_scalar(&sql).bind(name).fetch_one(&mut database).await.unwrap();
+        return sqlx::query_scalar(sqlx::AssertSqlSafe(sql))
+            .bind(name)
+            .fetch_one(&mut database)
+            .await
+            .unwrap();
     }
     let sql = format!("SELECT count(*) FROM {table} WHERE position($1 IN {column}) > 0");
     let mut database = sqlx::PgConnection::connect(&fixture.url).await.unwrap();
-    sqlx::query_scalar(&sql).bind(name).fetch_one(&mut database).await.unwrap()
+    sqlx::query_scalar(sqlx::AssertSqlSafe(sql)).bind(name).fetch_one(&mut database).await.unwrap()
 }
 
 pub(crate) async fn an_erased_buyer_has_an_alias_everywhere(fixture: &Fixture) {

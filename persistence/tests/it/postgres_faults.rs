@@ -8,6 +8,7 @@ use earlybird_persistence::{
     AppendError, CommitPlace, CreateOutcome, MemberRow, Sequence, Store, StoreError, StoreOptions,
     UnixMillis, open, open_with,
 };
+use sqlx::Connection as _;
 
 use crate::proxy::Proxy;
 use crate::support::{
@@ -88,7 +89,7 @@ async fn cut_connections_lose_and_double_nothing() {
     let Some(fixture) = Fixture::postgres().await else { return };
     let writer = fixture.writer(5).await;
     let cutter = {
-        let mut connection = sqlx::Connection::connect(&fixture.url).await.unwrap();
+        let mut connection = sqlx::PgConnection::connect(&fixture.url).await.unwrap();
         let sql = "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity
             WHERE datname = current_database() AND pid <> pg_backend_pid()";
         tokio::spawn(async move {
@@ -177,7 +178,7 @@ async fn what_no_synchronous_standby_has_is_not_told_to_who_asks_again() {
 #[tokio::test]
 async fn workers_that_give_up_leave_no_server_processes_behind() {
     let Some((server, store)) = own_server().await else { return };
-    let mut connection: sqlx::PgConnection = sqlx::Connection::connect(&server.url()).await.unwrap();
+    let mut connection = sqlx::PgConnection::connect(&server.url()).await.unwrap();
     server.set_synchronous_standby("elsewhere").await.unwrap();
     for id in ["ann", "ben", "cleo"] {
         let member = MemberRow { id: id.into(), grade: None, birth: None, updated_at: UnixMillis(1) };
@@ -209,7 +210,7 @@ async fn who_follows_the_journals_takes_no_place_of_an_append() {
     let writer = take_over(&*store, 5).await;
     store.append(&writer.batch("a", 1, 1)).await.unwrap();
 
-    let mut beside: sqlx::PgConnection = sqlx::Connection::connect(&server.url()).await.unwrap();
+    let mut beside = sqlx::PgConnection::connect(&server.url()).await.unwrap();
     let lock = "BEGIN; SELECT FROM bucket_owner WHERE bucket = 5 FOR UPDATE";
     sqlx::raw_sql(lock).execute(&mut beside).await.unwrap();
     let waiting = {
@@ -217,7 +218,7 @@ async fn who_follows_the_journals_takes_no_place_of_an_append() {
         tokio::spawn(async move { store.append(&writer.batch("a", 2, 2)).await })
     };
     let count_waiting = "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'";
-    let mut watcher: sqlx::PgConnection = sqlx::Connection::connect(&server.url()).await.unwrap();
+    let mut watcher = sqlx::PgConnection::connect(&server.url()).await.unwrap();
     eventually(async || {
         sqlx::query_scalar::<_, i64>(count_waiting).fetch_one(&mut watcher).await.unwrap() == 1
     })

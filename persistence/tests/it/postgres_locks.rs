@@ -28,7 +28,7 @@ impl Beside {
     }
 
     async fn run(&mut self, sql: &str) {
-        sqlx::raw_sql(sql).execute(&mut self.transaction).await.unwrap();
+        sqlx::raw_sql(sqlx::AssertSqlSafe(sql)).execute(&mut self.transaction).await.unwrap();
     }
 
     /// Waits until so many of the store's statements wait for a lock.
@@ -426,6 +426,7 @@ async fn an_index_is_built_beside_the_sale() {
     fixture.run(&format!("UPDATE pg_index SET indisvalid = false {index}")).await;
     open(&fixture.url).await.unwrap().close().await;
     let sql = format!("SELECT indisvalid FROM pg_index {index}");
-    let is_valid: bool = sqlx::query_scalar(&sql).fetch_one(&mut beside.watcher).await.unwrap();
+    let is_valid: bool =
+        sqlx::query_scalar(sqlx::AssertSqlSafe(sql)).fetch_one(&mut beside.watcher).await.unwrap();
     assert!(is_valid);
 }

@@ -7,6 +7,7 @@ use earlybird_persistence::{
     ChangeOutcome, ChangeRequest, Fingerprint, LISTED_SALES_MAX, ListedSaleRow, ListingCursor, Sequence,
     ShowChange, ShowRow, Store, StoreError, UnixMillis,
 };
+use sqlx::Connection as _;
 
 use crate::support::{Fixture, request_id};
 
@@ -102,7 +103,7 @@ async fn what_is_told_of_many_sales_is_written_at_once() {
     fixture.store.put_listed_sales(&sales, UnixMillis(AT)).await.unwrap();
     let found = fixture.store.changed_sales(&ListingCursor::default(), 10).await.unwrap();
     assert!(found.iter().map(|(_, row)| row).eq(&sales));
-    let mut database: sqlx::PgConnection = sqlx::Connection::connect(&fixture.url).await.unwrap();
+    let mut database = sqlx::PgConnection::connect(&fixture.url).await.unwrap();
     let statements = sqlx::query_scalar::<_, i64>("SELECT last_value FROM statements");
     assert_eq!(statements.fetch_one(&mut database).await.unwrap(), 1);
 }

@@ -57,11 +57,11 @@ impl Fixture {
     pub(crate) async fn try_run(&self, sql: &str) -> Result<(), sqlx::Error> {
         if self.url.starts_with("sqlite") {
             let mut database = sqlx::SqliteConnection::connect(&self.url).await?;
-            sqlx::raw_sql(sql).execute(&mut database).await?;
+            sqlx::raw_sql(sqlx::AssertSqlSafe(sql)).execute(&mut database).await?;
             database.close().await
         } else {
             let mut database = sqlx::PgConnection::connect(&self.url).await?;
-            sqlx::raw_sql(sql).execute(&mut database).await.map(drop)
+            sqlx::raw_sql(sqlx::AssertSqlSafe(sql)).execute(&mut database).await.map(drop)
         }
     }
 
@@ -81,7 +81,9 @@ impl Fixture {
         if let Some(database) = &self.memory {
             return stored_in_memory(database, table, &performance.into()).await;
         }
-        let sql = &format!("SELECT sequence FROM {table} WHERE performance_id = $1 ORDER BY sequence");
+        let sql = sqlx::AssertSqlSafe(format!(
+            "SELECT sequence FROM {table} WHERE performance_id = $1 ORDER BY sequence"
+        ));
         if self.url.starts_with("sqlite") {
             let mut database = sqlx::SqliteConnection::connect(&self.url).await.unwrap();
             return sqlx::query_scalar(sql).bind(performance).fetch_all(&mut database).await.unwrap();

@@ -45,7 +45,7 @@ mod tests {
     use prost_reflect::{Kind, MessageDescriptor, SerializeOptions, Value};
     use rand::rngs::StdRng;
     use rand::seq::IndexedRandom as _;
-    use rand::{Rng as _, SeedableRng as _};
+    use rand::{RngExt as _, SeedableRng as _};
 
     use super::*;
     use crate::json::MethodShape;

@@ -10,7 +10,7 @@ use anyhow::{Context, ensure};
 use earlybird_proto::SeatChanges;
 use earlybird_proto::v1::watch_seat_map_response::Update;
 use earlybird_proto::v1::{ListSeatsRequest, Performance, Seat, SeatState};
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::SmallRng;
 use rand::seq::IteratorRandom as _;
 
@@ -189,7 +189,7 @@ impl SeatView {
             if free.len() >= party {
                 let is_mixed = free.len() - of_other_tiers < party;
                 return Some(Choice {
-                    seats: Seats::of(&free.into_iter().choose_multiple(rng, party)),
+                    seats: Seats::of(&free.into_iter().sample(rng, party)),
                     tier,
                     is_mixed,
                 });

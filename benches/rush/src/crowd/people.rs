@@ -1,7 +1,7 @@
 //! The behaviour of buyers. All figures are assumptions, not measurements. Times are seconds of the sale, before compression.
 
 use rand::rngs::SmallRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use rand_distr::StandardNormal;
 
 use super::hall::SeatView;

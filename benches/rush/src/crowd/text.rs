@@ -66,7 +66,7 @@ impl Display for Comparison {
 impl Comparison {
     fn tabulate(&self) -> Table {
         let mut table = Table::new();
-        table.load_preset(ASCII_MARKDOWN).set_header(["", "with a room", "without"]);
+        table.load_style(ASCII_MARKDOWN).set_header(["", "with a room", "without"]);
         let mut add = |label: &str, cell: fn(&CrowdOutcome) -> String| {
             table.add_row([label.to_owned(), cell(&self.with_room), cell(&self.without_room)]);
         };

@@ -1,6 +1,6 @@
 //! What a buyer asks for, and does with a hold. The crowd is the same through the API and through the website.
 
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::SmallRng;
 
 use super::options::OnsaleOptions;

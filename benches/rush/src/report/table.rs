@@ -198,7 +198,7 @@ pub fn checks_table<'a>(rows: impl IntoIterator<Item = (&'a str, &'a str, u64, u
 
 pub(crate) fn table(header: &[&str]) -> Table {
     let mut table = Table::new();
-    table.load_preset(UTF8_FULL_CONDENSED);
+    table.load_style(UTF8_FULL_CONDENSED);
     if header.iter().any(|name| !name.is_empty()) {
         table.set_header(header.iter().map(|name| Cell::new(*name)));
     }

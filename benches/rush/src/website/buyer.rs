@@ -9,7 +9,7 @@ use earlybird_proto::Reason;
 use earlybird_proto::v1::session_request::Command as Call;
 use prost::Message as _;
 use rand::rngs::SmallRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use tokio::time::{sleep, timeout};
 
 use super::browser::Browser;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use mail_parser::{MessageParser, MimeHeaders as _};
+use mail_parser::MessageParser;
 use mailin::{Action, Handler, Response, SessionBuilder};
 use parking_lot::Mutex;
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
@@ -97,7 +97,7 @@ impl Mailbox {
     fn read_message(&self, raw: &[u8]) -> Option<()> {
         let message = MessageParser::default().parse(raw)?;
         let buyer = Buyer(message.to()?.first()?.address()?.split('@').next()?.parse().ok()?);
-        if let Some(file) = message.attachments().find(|part| part.contents().starts_with(b"%PDF")) {
+        if let Some(file) = message.attachments().find(|part| part.decoded().starts_with(b"%PDF")) {
             self.tickets.lock().entry(buyer).or_default().insert(file.attachment_name()?.to_owned());
             return Some(());
         }

@@ -135,6 +135,7 @@ fn configure_tls(options: &WebsiteOptions) -> anyhow::Result<ClientConfig> {
     } else {
         roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
     }
+    #[expect(deprecated, reason = "ring is the one library of cryptography that the programs link")]
     let mut config = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
         .with_safe_default_protocol_versions()?
         .with_root_certificates(roots)

@@ -10,7 +10,7 @@ use earlybird_proto::v1;
 use earlybird_proto::v1::coupons_client::CouponsClient;
 use parking_lot::Mutex;
 use prost_types::FieldMask;
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::SmallRng;
 use tokio::time::{Instant, sleep};
 

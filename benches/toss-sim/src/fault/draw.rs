@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use provider_sim::{ChanceFault, draw_latency};
 use rand::rngs::SmallRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::{Behaviour, Fault, Operation, Shares};

@@ -91,7 +91,7 @@ fn list_seats() -> String {
 
 /// The sale opens a day before `now`, so it is open even on a node whose clock is behind.
 fn fill_template(now: Timestamp) -> String {
-    let today = now.to_zoned(TimeZone::UTC).date();
+    let today = now.to_zoned_datetime(TimeZone::UTC).date();
     SALE_TEMPLATE
         .replace("@OPEN_DAY@", &today.saturating_sub(1.day()).to_string())
         .replace("@START_DAY@", &today.saturating_add(90.days()).to_string())

@@ -65,6 +65,7 @@ impl AccessFlags {
     }
 
     fn read_tls(&self) -> Result<ClientConfig, Failure> {
+        #[expect(deprecated, reason = "ring is the one library of cryptography that the programs link")]
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let builder = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
         let builder = builder.map_err(Failure::failed)?.with_root_certificates(self.read_roots()?);

@@ -132,7 +132,7 @@ impl MemberList {
         }
         let file = File::open(&self.file).map_err(|error| refuse(error.to_string()))?;
         let mut options = self.to_options();
-        let today = jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date();
+        let today = jiff::Timestamp::now().to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
         let (mut notes, mut contacts) = (Vec::new(), ContactNotes::default());
         let mut visit_row = |TableRow { line, cells }| {
             let read = |[id, grade, birth, contact @ ..]: [Cell; 13]| {

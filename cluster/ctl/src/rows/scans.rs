@@ -122,7 +122,8 @@ impl ScanRow {
 /// The day and the time to the second, since scans at a door are seconds apart.
 fn write_clock(time: Option<Timestamp>, zone: &TimeZone) -> String {
     let time = time.and_then(|time| jiff::Timestamp::from_second(time.seconds).ok());
-    time.map(|time| time.to_zoned(zone.clone()).strftime("%m-%d %H:%M:%S").to_string()).unwrap_or_default()
+    time.map(|time| time.to_zoned_datetime(zone.clone()).strftime("%m-%d %H:%M:%S").to_string())
+        .unwrap_or_default()
 }
 
 impl Row for ScanRow {

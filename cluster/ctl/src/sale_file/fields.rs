@@ -260,7 +260,7 @@ impl FieldReader<'_> {
             .ok_or_else(|| "a time relative to the start needs a start_time".to_owned())?;
         // A wrong start has an error of its own.
         let start = read_fixed_time(start, self.zone).map_err(|_| None)?;
-        let time = start.to_zoned(self.zone.clone()).checked_add(span);
+        let time = start.to_zoned_datetime(self.zone.clone()).checked_add(span);
         Ok(time.map_err(|_| "the time is out of range".to_owned())?.timestamp())
     }
 }

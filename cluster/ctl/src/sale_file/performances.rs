@@ -147,7 +147,7 @@ impl Expansion<'_> {
         let id = start.map_or(Content::Reported, |start| {
             Content::Text(format!(
                 "{id_prefix}-{}",
-                start.to_zoned(self.zone.clone()).strftime("%Y%m%d-%H%M")
+                start.to_zoned_datetime(self.zone.clone()).strftime("%Y%m%d-%H%M")
             ))
         });
         date.with("id", Some(Tree::new(date.origin.clone(), id)))

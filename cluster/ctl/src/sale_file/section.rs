@@ -64,7 +64,7 @@ impl Section {
         let checked =
             id.text().map_or_else(|| Err("an id is needed, such as id = \"carmen\"".to_owned()), check_id);
         if let Err(message) = checked {
-            let message = Some(message).filter(|_| !id.is_reported());
+            let message = (!id.is_reported()).then_some(message);
             wrong.push(WrongField { path: "id".to_owned(), origin: id.origin.clone(), message });
         }
         let id = suggest_id(id.text().unwrap_or_default());
@@ -105,7 +105,10 @@ impl Section {
             let start = message.get_field_by_name("start_time");
             let start = start.and_then(|start| read_timestamp(start.as_message()?));
             let relative_times = spans.iter().filter_map(|(span, text)| {
-                Some((start?.to_zoned(self.zone.clone()).checked_add(*span).ok()?.timestamp(), *text))
+                Some((
+                    start?.to_zoned_datetime(self.zone.clone()).checked_add(*span).ok()?.timestamp(),
+                    *text,
+                ))
             });
             Notation::Readable {
                 zone: &self.zone,
@@ -145,7 +148,7 @@ impl Section {
         start: prost_types::Timestamp,
     ) -> Option<RelativeTime> {
         let span = read_span_from_start(self.read_text(&field)?)?.ok()?;
-        let start = jiff::Timestamp::from_second(start.seconds).ok()?.to_zoned(self.zone.clone());
+        let start = jiff::Timestamp::from_second(start.seconds).ok()?.to_zoned_datetime(self.zone.clone());
         let day = start.checked_add(span.hours(0).minutes(0).seconds(0).milliseconds(0)).ok()?;
         let offset_ms =
             start.checked_add(span).ok()?.timestamp().as_millisecond() - day.timestamp().as_millisecond();

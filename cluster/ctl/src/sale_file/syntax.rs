@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use serde_json::value::RawValue;
-use toml_edit::{ImDocument, Item, TableLike, TomlError, Value};
+use toml_edit::{Document, Item, TableLike, TomlError, Value};
 
 use super::faults::{Faults, Origin};
 use super::mistyped::{MARKER, check_values};
@@ -45,7 +45,7 @@ pub(super) fn parse_toml(file: &str, text: &str, faults: &mut Faults) -> Option<
     let checked =
         checked.map_err(|(line, message)| faults.add(&Origin { file: file.into(), line }, message)).ok()?;
     let lines = LineIndex::new(file, &checked.text);
-    let document = ImDocument::parse(checked.text.as_str());
+    let document = Document::parse(checked.text.as_str());
     let mut last_line = usize::MAX;
     if let Err(error) = &document {
         let offset = error.span().map_or(0, |span| span.start);

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use earlybird_engine::*;
-use rand::Rng;
+use rand::RngExt;
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, IteratorRandom};
 
@@ -138,7 +138,7 @@ pub(super) fn wish(random: &mut StdRng, state: &State) -> Action {
         94..96 => Action::Block { seats: free_seats(random, state) },
         _ => {
             let is_blocked = |seat: &SeatIndex| state.seat_status(*seat) == Some(SeatStatus::Blocked);
-            let seats = (0..state.capacity()).map(SeatIndex).filter(is_blocked).choose_multiple(random, 2);
+            let seats = (0..state.capacity()).map(SeatIndex).filter(is_blocked).sample(random, 2);
             Action::Unblock { seats: seats.into_iter().collect() }
         }
     }
@@ -207,5 +207,5 @@ fn coupon(random: &mut StdRng, state: &State, price_minor: i64) -> ReservedCoupo
 fn free_seats(random: &mut StdRng, state: &State) -> Seats {
     let is_free = |seat: &SeatIndex| state.seat_status(*seat) == Some(SeatStatus::Free);
     let count = random.random_range(1..=2);
-    (0..state.capacity()).map(SeatIndex).filter(is_free).choose_multiple(random, count).into_iter().collect()
+    (0..state.capacity()).map(SeatIndex).filter(is_free).sample(random, count).into_iter().collect()
 }

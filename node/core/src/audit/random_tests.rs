@@ -8,7 +8,7 @@ use earlybird_persistence::{
     Bucket, Epoch, JournalRecord, OrderRow, Seat, SnapshotRow, StateHash, UnixMillis,
 };
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::market_for_tests::{settings_with_tickets, wish};
 use super::script_for_tests::*;

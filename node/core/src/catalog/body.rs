@@ -3,7 +3,10 @@
 //! An extension does not change the version. A release without format 9 refuses such a record, because bytes follow its
 //! end, so an extension may be written only once format 9 has begun.
 
+use std::convert::Infallible;
+
 use earlybird_engine::{ExtensionError, decode_extension};
+use postcard::{DeserializerError, SerializerError, UnexpectedEnd};
 use prost::Message;
 use serde::{Deserialize, Serialize};
 
@@ -14,8 +17,11 @@ pub enum BodyError {
     #[error("version {0:?} is not known")]
     Version(Option<u8>),
     /// The bytes do not fit the type.
-    #[error("cannot be decoded: {0}")]
-    Decode(#[from] postcard::Error),
+    #[error("cannot be decoded: {0:?}")]
+    Decode(#[from] DeserializerError<UnexpectedEnd, Infallible>),
+    /// The value has no form in postcard.
+    #[error("cannot be encoded: {0:?}")]
+    Encode(#[from] SerializerError<Infallible, Infallible>),
     /// Bytes are left over.
     #[error("{0} bytes follow the end")]
     Trailing(usize),
@@ -29,7 +35,7 @@ pub enum BodyError {
 
 /// `value` in postcard, after one byte that says the version.
 pub(super) fn encode_body(version: u8, value: &impl Serialize) -> Result<Vec<u8>, BodyError> {
-    Ok(postcard::to_extend(value, vec![version])?)
+    Ok(postcard::to_vec(&(version, value))?)
 }
 
 /// The reverse of [`encode_body`].

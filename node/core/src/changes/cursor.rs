@@ -67,7 +67,7 @@ impl Cursor {
             (place.commit, place.performance.as_str(), place.first.0, *mark, *part)
         });
         let written = WrittenCursor { form: FORM, since: self.since, reads_past: self.reads_past, last };
-        let bytes = postcard::to_extend(&written, Vec::new()).expect("a vector takes texts and numbers");
+        let bytes = postcard::to_vec(&written).expect("a vector takes texts and numbers");
         URL_SAFE_NO_PAD.encode(bytes)
     }
 

@@ -139,7 +139,7 @@ fn extract_config(figment: &Figment, faults: &mut Vec<ConfigFault>) -> Option<Co
             remove_value(&mut dict, &path)?;
         } else {
             add_fault(path.join("."), describe_error(&error.kind));
-            match default_values().find_value(&path.join(".")) {
+            match default_values().find_value(path.join(".")) {
                 Ok(default) => replace_value(&mut dict, &path, default)?,
                 Err(_) => remove_value(&mut dict, &path)?,
             }

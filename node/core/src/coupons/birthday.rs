@@ -147,13 +147,17 @@ fn was_open(campaign: &NewCampaign, at: UnixMillis) -> bool {
 /// When the birthdays on a date are due.
 fn due_at(config: &CouponsConfig, date: Date) -> Option<UnixMillis> {
     // At a change of clocks the time may not exist, or exist twice. jiff picks one moment in both cases.
-    let at = date.to_datetime(config.birthday_time).to_zoned(config.birthday_zone.clone()).ok()?.timestamp();
+    let at = date
+        .to_datetime(config.birthday_time)
+        .to_zoned_datetime(config.birthday_zone.clone())
+        .ok()?
+        .timestamp();
     from_calendar(at).map(to_store)
 }
 
 /// The latest dates that are due, each with the moment since when.
 fn dates_due(config: &CouponsConfig, now: Timestamp) -> Vec<(Date, UnixMillis)> {
-    let today = to_calendar(now).to_zoned(config.birthday_zone.clone()).date();
+    let today = to_calendar(now).to_zoned_datetime(config.birthday_zone.clone()).date();
     let due = (0..DAYS_MADE_UP).filter_map(|back| {
         let date = today.checked_sub(back.days()).ok()?;
         due_at(config, date).filter(|at| at.0 <= now.0).map(|at| (date, at))

@@ -430,7 +430,7 @@ async fn two_nodes_keep_a_birthday_once(house: Option<House>) {
     // The calendar asks for it: the campaign has seen this morning, wherever that is.
     house.campaign("cake", |campaign| campaign.is_birthday = true).await;
     let now = jiff::Timestamp::from_millisecond(house.clock.now().0.cast_signed()).expect("a time");
-    let today = now.to_zoned(jiff::tz::TimeZone::UTC).date();
+    let today = now.to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
     let born = (2000, today.month().unsigned_abs(), today.day().unsigned_abs());
     let members: Vec<MemberRow> = (0..50).map(|number| member(&format!("m{number}"), None, born)).collect();
     house.store.put_members(&members, "admin:kim").await.expect("they are stored");

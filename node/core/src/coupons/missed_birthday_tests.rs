@@ -21,7 +21,7 @@ async fn birthdays_are_made_up_for_after_their_campaign(house: Option<House>) {
         })
         .await;
     let date = jiff::Timestamp::from_millisecond(yesterday_ms.cast_signed()).expect("a time");
-    let date = date.to_zoned(jiff::tz::TimeZone::UTC).date();
+    let date = date.to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
     let ann = member("ann", None, (2000, date.month().unsigned_abs(), date.day().unsigned_abs()));
     house.store.put_members(slice::from_ref(&ann), "admin:kim").await.expect("she is stored");
     let coupons = CouponsConfig { birthday_time: jiff::civil::Time::midnight(), ..CouponsConfig::default() };

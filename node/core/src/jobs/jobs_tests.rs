@@ -56,7 +56,7 @@ impl JobKind for Count {
             permits.acquire().await.expect("it is never closed").forget();
         }
         self.steps.fetch_add(1, Ordering::SeqCst);
-        if self.fails.fetch_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(1)).is_ok() {
+        if self.fails.try_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(1)).is_ok() {
             return Err(StepError::Retry("not now".into()));
         }
         let next = job.progress.done + 1;

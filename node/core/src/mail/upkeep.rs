@@ -17,9 +17,9 @@ const PRUNED_AT_ONCE_MAX: usize = 5_000;
 impl Mail {
     pub(super) async fn keep_tidy(&self) {
         let mut rounds = interval(MEASURE_EVERY);
-        for round in 0_u64.. {
+        for round in (0..ROUNDS_PER_PRUNING).cycle() {
             rounds.tick().await;
-            if let Err(error) = self.tidy_once(round.is_multiple_of(ROUNDS_PER_PRUNING)).await {
+            if let Err(error) = self.tidy_once(round == 0).await {
                 tracing::debug!(%error, "cannot measure the mail queue");
             }
         }

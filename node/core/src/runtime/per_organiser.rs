@@ -6,7 +6,7 @@ use hashbrown::HashMap;
 use parking_lot::Mutex;
 
 /// Values are never removed. So names must come from signed tokens or from stored performances, and not from requests.
-pub struct PerOrganiser<T>(Mutex<HashMap<Box<str>, Arc<T>>>);
+pub struct PerOrganiser<T>(Mutex<HashMap<String, Arc<T>>>);
 
 impl<T> Default for PerOrganiser<T> {
     fn default() -> Self {

@@ -9,7 +9,7 @@ use earlybird_proto::v1::entrant::State;
 use earlybird_proto::v1::waiting_room_status::State as RoomStage;
 use earlybird_proto::{time, v1};
 use rand::rngs::SmallRng;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 
 use super::dates::{DateError, DateFigures};
 use super::entrant::{Applicant, QueuePlace};

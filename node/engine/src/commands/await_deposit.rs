@@ -1,7 +1,5 @@
 //! A virtual account waits for its deposit: the payment goes on, with a deadline of its own.
 
-use smallvec::smallvec;
-
 use super::confirm_payment::paying_order;
 use crate::event::Events;
 use crate::{Event, OrderId, Rejection, State, Timestamp};
@@ -31,7 +29,7 @@ pub(super) fn decide(
     if state.require_unlisted(&order.seats).is_err() && deadline > state.settings().resale_closes_at() {
         return Err(Rejection::VirtualAccountNotAllowed);
     }
-    Ok(smallvec![Event::DepositAwaited { order: id, deadline }])
+    Ok([Event::DepositAwaited { order: id, deadline }].into())
 }
 
 #[cfg(test)]

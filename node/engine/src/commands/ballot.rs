@@ -1,7 +1,5 @@
 //! The steps of a ballot in one performance (I25). A step that was done before changes nothing, so none needs a request.
 
-use smallvec::smallvec;
-
 use super::hold::hold_events;
 use super::long_hold::set_deadline;
 use crate::best_available::{Wish, choose_in};
@@ -74,7 +72,7 @@ pub(super) fn decide(
     match (&request.step, own_lock) {
         (BallotStep::End, None) | (BallotStep::Lock, Some(_)) => Ok(Events::new()),
         (BallotStep::End, Some(lock)) => {
-            let mut events: Events = smallvec![Event::BallotEnded(Box::new(lock.clone()))];
+            let mut events = Events::from([Event::BallotEnded(Box::new(lock.clone()))]);
             if state.cancelled_at.is_none() {
                 events.extend(release_and_offer(state, now, chance, &allotments[position?]));
             }
@@ -93,7 +91,7 @@ pub(super) fn decide(
                 last: request.turn_at(0, 0),
                 ..BallotLock::default()
             };
-            Ok(smallvec![Event::BallotLocked(Box::new(lock))])
+            Ok([Event::BallotLocked(Box::new(lock))].into())
         }
         (BallotStep::Seat(_), None) => Err(Rejection::NotDue),
         (BallotStep::Seat(winner), Some(lock)) => seat_winner(state, now, (position?, lock), winner),

@@ -1,7 +1,5 @@
 //! Begin to pay a hold. It is not bound to a sale phase: who holds seats may pay for them.
 
-use smallvec::smallvec;
-
 use super::ReservedCoupon;
 use super::release_hold::usable_hold;
 use crate::charges::apply_coupon;
@@ -58,7 +56,7 @@ pub(super) fn decide(
     let (order, payment_key) = (state.next_order(), payment.payment_key.into());
     let coupon = payment.coupon.map(|coupon| coupon.applied.clone());
     let begun = Event::PaymentBegun { order, hold: id, amount_minor, payment_key, coupon, charges };
-    let mut events = smallvec![begun];
+    let mut events = Events::from([begun]);
     if amount_minor == 0 {
         events.push(Event::PaymentConfirmed { order, receipt: Receipt::default() });
     }
@@ -131,7 +129,6 @@ fn charge(state: &State, hold: &Hold, payment: &Payment<'_>) -> Result<(Box<[Sea
 
 #[cfg(test)]
 mod tests {
-    use smallvec::smallvec;
 
     use crate::testing::{Stage, coupon, layout, settings};
     use crate::{
@@ -352,7 +349,7 @@ mod tests {
         let currency = "KRW".into();
         for (tickets, expected) in [
             (&[(1, "dog")][..], unknown),
-            (&[(3, "child")][..], Rejection::SeatNotInOrder(smallvec![SeatIndex(3)])),
+            (&[(3, "child")][..], Rejection::SeatNotInOrder([SeatIndex(3)].into())),
             (&[(1, "child"), (1, "")][..], Rejection::DuplicateSeat(SeatIndex(1))),
             (&[][..], Rejection::AmountMismatch { expected_minor: 214, discount_minor: 0, currency }),
         ] {

@@ -1,7 +1,5 @@
 //! Begin to refund an order or some of its seats. The seats stay sold until the provider has agreed (I2).
 
-use smallvec::smallvec;
-
 use super::refund_account::{self, RefundWish};
 use crate::event::Events;
 use crate::promote::give_back_refunded;
@@ -45,7 +43,7 @@ pub(super) fn refund(
     });
     let note = note.into();
     let mut events: Events =
-        smallvec![Event::RefundBegun { refund, order: id, seats, amount_minor, fee_minor, reason, note }];
+        [Event::RefundBegun { refund, order: id, seats, amount_minor, fee_minor, reason, note }].into();
     events.extend(completion.into_iter().flatten());
     events
 }
@@ -144,7 +142,7 @@ mod tests {
         assert_eq!(stage.act(refund(ADMIN, 1, &[])), Err(Rejection::OrderState(OrderStateName::Paying)));
         stage.must(Action::ConfirmPayment { order: OrderId(1), receipt: Receipt::default() });
         assert_eq!(stage.act(refund(RefundBy::Buyer("ben".into()), 1, &[])), Err(Rejection::NotHolder));
-        let foreign = Rejection::SeatNotInOrder(smallvec::smallvec![SeatIndex(2)]);
+        let foreign = Rejection::SeatNotInOrder([SeatIndex(2)].into());
         assert_eq!(stage.act(refund(ann(), 1, &[1, 2])), Err(foreign));
         assert_eq!(stage.act(refund(RefundBy::Cancellation, 1, &[])), Err(Rejection::RefundNotAllowed));
     }

@@ -1,7 +1,5 @@
 //! Take free seats out of the sale, all or nothing.
 
-use smallvec::smallvec;
-
 use crate::event::Events;
 use crate::{Event, Rejection, SeatIndex, SeatList, Seats, State};
 
@@ -13,7 +11,7 @@ pub(super) fn decide(state: &State, seats: &Seats) -> Result<Events, Rejection> 
     }
     state.require_unlisted(seats)?;
     state.require_unlocked_seats(seats)?;
-    Ok(smallvec![Event::Blocked { seats: seats.clone() }])
+    Ok([Event::Blocked { seats: seats.clone() }].into())
 }
 
 #[cfg(test)]
@@ -25,7 +23,7 @@ mod tests {
     fn takes_free_seats_alone_and_all_of_them() {
         let mut stage = Stage::new(Limits::default());
         stage.hold("ann", &[1]);
-        let taken = Rejection::SeatNotFree(smallvec::smallvec![SeatIndex(1)]);
+        let taken = Rejection::SeatNotFree([SeatIndex(1)].into());
         assert_eq!(stage.act(Action::Block { seats: seats(&[0, 1]) }), Err(taken));
         assert_eq!(stage.act(Action::Block { seats: seats(&[]) }), Err(Rejection::NoSeats));
         stage.must(Action::Block { seats: seats(&[0, 2]) });

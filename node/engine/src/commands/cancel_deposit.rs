@@ -1,8 +1,6 @@
 //! Cancel an order that awaits a deposit. The seats stay bound until the provider has closed the account, because the buyer can pay
 //! into it until then. The payment then ends as any other does: declined, or confirmed if the deposit came first.
 
-use smallvec::smallvec;
-
 use crate::event::Events;
 use crate::rejection::require_holder;
 use crate::{BuyerId, Event, Form, OrderId, OrderStateName, Rejection, State};
@@ -22,7 +20,7 @@ pub(super) fn decide(
         OrderStateName::Paying | OrderStateName::Declined if order.is_deposit_cancelled => Ok(Events::new()),
         OrderStateName::Paying if order.deposit_deadline.is_some() => {
             state.require_form(Form::V9)?;
-            Ok(smallvec![Event::DepositCancelled { order: id, note: note.into() }])
+            Ok([Event::DepositCancelled { order: id, note: note.into() }].into())
         }
         other => Err(Rejection::OrderState(other)),
     }

@@ -3,15 +3,13 @@
 //! Orders are refunded by commands of their own, so that no entry grows with the house. What is being paid is settled
 //! first: a payment that is confirmed after this is refunded by the entry that confirms it.
 
-use smallvec::smallvec;
-
 use crate::event::Events;
 use crate::{Event, Rejection, State};
 
 pub(super) fn decide(state: &State) -> Result<Events, Rejection> {
     match state.cancelled_at {
         Some(_) => Err(Rejection::PerformanceCancelled),
-        None => Ok(smallvec![Event::PerformanceCancelled]),
+        None => Ok([Event::PerformanceCancelled].into()),
     }
 }
 

@@ -1,7 +1,5 @@
 //! The provider has captured the money.
 
-use smallvec::smallvec;
-
 use super::begin_refund::refund;
 use crate::event::Events;
 use crate::state::orders::Order;
@@ -19,7 +17,7 @@ pub(super) fn decide(
     receipt: &Receipt,
 ) -> Result<Events, Rejection> {
     let order = paying_order(state, id)?;
-    let mut events = smallvec![Event::PaymentConfirmed { order: id, receipt: receipt.clone() }];
+    let mut events = Events::from([Event::PaymentConfirmed { order: id, receipt: receipt.clone() }]);
     if state.cancelled_at.is_some() {
         let quote = RefundQuote {
             seats: order.seats.clone(),

@@ -1,7 +1,5 @@
 //! The provider has declined.
 
-use smallvec::smallvec;
-
 use super::confirm_payment::paying_order;
 use crate::event::Events;
 use crate::promote::give_back;
@@ -22,7 +20,7 @@ pub(super) fn decide(
         state.hold_time(now) >= hold.deadline || state.cancelled_at.is_some() || order.is_deposit_cancelled;
     let declined = Event::PaymentDeclined { order: id, reason: reason.into(), freed };
     if !freed {
-        return Ok(smallvec![declined]);
+        return Ok([declined].into());
     }
     Ok(give_back(state, now, chance, declined, &hold.seats, hold.buyer))
 }

@@ -1,8 +1,6 @@
 //! Let a performance vanish that was created by mistake. Its journal stays, and its name is not given again: whoever still knows it must
 //! not meet another performance.
 
-use smallvec::smallvec;
-
 use crate::event::Events;
 use crate::{Event, Form, Rejection, State};
 
@@ -11,7 +9,7 @@ pub(super) fn decide(state: &State) -> Result<Events, Rejection> {
     if state.holds.accepted() > 0 || !state.ballot_locks.is_empty() {
         return Err(Rejection::PerformanceInUse);
     }
-    Ok(smallvec![Event::PerformanceDeleted])
+    Ok([Event::PerformanceDeleted].into())
 }
 
 #[cfg(test)]

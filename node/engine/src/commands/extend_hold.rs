@@ -1,7 +1,5 @@
 //! Give a hold a longer life.
 
-use smallvec::smallvec;
-
 use super::release_hold::usable_hold;
 use crate::event::Events;
 use crate::{BuyerId, Event, HoldId, LimitKind, Rejection, State, Timestamp};
@@ -24,7 +22,7 @@ pub(super) fn decide(
     if deadline <= hold.deadline {
         return Err(Rejection::LimitReached { limit: LimitKind::HoldTotal, max: limits.hold_total_ms_max.0 });
     }
-    Ok(smallvec![Event::Extended { hold: id, deadline }])
+    Ok([Event::Extended { hold: id, deadline }].into())
 }
 
 #[cfg(test)]

@@ -2,8 +2,6 @@
 //!
 //! The orders of a hold go together or not at all: they may be one payment at the provider.
 
-use smallvec::smallvec;
-
 use crate::event::Events;
 use crate::state::orders::Order;
 use crate::{Event, Form, Millis, OrderId, OrderStateName, Rejection, State, Timestamp};
@@ -68,7 +66,7 @@ pub(super) fn decide(state: &State, now: Timestamp, first: OrderId) -> Result<Ev
         return Err(Rejection::NotDue);
     }
     state.require_form(Form::V6)?;
-    Ok(smallvec![Event::OrdersForgotten { orders: orders.into() }])
+    Ok([Event::OrdersForgotten { orders: orders.into() }].into())
 }
 
 #[cfg(test)]

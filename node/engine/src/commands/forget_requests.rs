@@ -1,7 +1,5 @@
 //! The requests of a sale that is over are forgotten. Only a request makes others outdated, and after the last one there is none.
 
-use smallvec::smallvec;
-
 use crate::event::Events;
 use crate::{Event, Form, Rejection, State, Timestamp};
 
@@ -11,7 +9,7 @@ pub(super) fn decide(state: &State, now: Timestamp) -> Result<Events, Rejection>
     if !is_due || state.next_form() < Form::V4 {
         return Err(Rejection::NotDue);
     }
-    Ok(smallvec![Event::RequestsForgotten])
+    Ok([Event::RequestsForgotten].into())
 }
 
 #[cfg(test)]

@@ -1,7 +1,5 @@
 //! Join or leave the queue for a number of seats together in a category.
 
-use smallvec::smallvec;
-
 use super::hold::require_buyer_quota;
 use super::over_time::Past;
 use crate::event::Events;
@@ -46,7 +44,7 @@ pub(super) fn join(
         return Err(Rejection::LimitReached { limit: LimitKind::Groups, max: GROUPS_MAX.into() });
     }
     Past::of(state, now, buyer).require_within_limits()?;
-    Ok(smallvec![Event::GroupJoined { buyer: name.clone(), wish: write_wish(state, category, count) }])
+    Ok([Event::GroupJoined { buyer: name.clone(), wish: write_wish(state, category, count) }].into())
 }
 
 /// Spares a sold-out category the search. Best available leaves the standing places of a mixed category out of `free`.
@@ -67,7 +65,7 @@ fn could_ever_seat(state: &State, category: CategoryIndex, count: u32) -> bool {
 pub(super) fn leave(state: &State, name: &BuyerId, category: CategoryIndex) -> Result<Events, Rejection> {
     let wait =
         state.buyers.find(name).and_then(|buyer| buyer.group_in(category)).ok_or(Rejection::NotWaiting)?;
-    Ok(smallvec![Event::GroupLeft { buyer: name.clone(), wish: write_wish(state, category, wait.count) }])
+    Ok([Event::GroupLeft { buyer: name.clone(), wish: write_wish(state, category, wait.count) }].into())
 }
 
 #[cfg(test)]

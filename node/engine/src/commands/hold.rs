@@ -30,7 +30,7 @@ pub(super) fn decide(
     let past = Past::of(state, now, known);
     past.require_within_limits()?;
     past.require_none_barred(seats)?;
-    Ok(hold_events(state, now, buyer, Seats::from_slice(seats), None))
+    Ok(hold_events(state, now, buyer, Seats::from(&seats[..]), None))
 }
 
 /// The seats with which [`crate::decide`] rejects a hold as [`Rejection::SeatTaken`], whichever buyer, grade and fingerprint the hold
@@ -60,7 +60,7 @@ pub(super) fn hold_events(
     together: Option<bool>,
 ) -> Events {
     if state.waitlists.waiters() == 0 {
-        return Events::from_buf([held(state, now, buyer, seats, together)]);
+        return Events::from([held(state, now, buyer, seats, together)]);
     }
     let mut events = leave_for_seats(state, buyer, &seats);
     events.insert(0, held(state, now, buyer, seats, together));
@@ -117,7 +117,6 @@ pub(super) fn require_available(
 
 #[cfg(test)]
 mod tests {
-    use smallvec::smallvec;
 
     use super::*;
     use crate::testing::{OPENS, Stage, hold, layout, seats, settings};
@@ -160,16 +159,16 @@ mod tests {
         check("cat", &[6, 7, 6], Rejection::DuplicateSeat(SeatIndex(6)));
         check("cat", &[6, 10], Rejection::SeatOutOfRange { seat: SeatIndex(10), capacity: 10 });
         check("cat", &[0, 6, 7, 8, 9], Rejection::LimitReached { limit: LimitKind::SeatsPerHold, max: 4 });
-        check("cat", &[3, 6, 1], Rejection::SeatTaken(smallvec![SeatIndex(3), SeatIndex(1)]));
-        check("cat", &[3, 4], Rejection::SeatTaken(smallvec![SeatIndex(3)]));
-        check("cat", &[6, 5, 4], Rejection::SeatBlocked(smallvec![SeatIndex(5), SeatIndex(4)]));
+        check("cat", &[3, 6, 1], Rejection::SeatTaken([SeatIndex(3), SeatIndex(1)].into()));
+        check("cat", &[3, 4], Rejection::SeatTaken([SeatIndex(3)].into()));
+        check("cat", &[6, 5, 4], Rejection::SeatBlocked([SeatIndex(5), SeatIndex(4)].into()));
     }
 
     #[test]
     fn counts_what_the_buyer_has() {
         check("ann", &[6, 7], Rejection::LimitReached { limit: LimitKind::SeatsPerBuyer, max: 3 });
         // What somebody else has matters more.
-        check("ann", &[3, 6], Rejection::SeatTaken(smallvec![SeatIndex(3)]));
+        check("ann", &[3, 6], Rejection::SeatTaken([SeatIndex(3)].into()));
         stage().must(hold("ann", &[6]));
         stage().must(hold("ben", &[6, 7]));
     }

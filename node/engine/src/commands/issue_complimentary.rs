@@ -1,7 +1,5 @@
 //! Give free seats away. One entry holds them as the box office does, and sells them as an order of zero.
 
-use smallvec::smallvec;
-
 use super::hold::held;
 use super::hold_with_access::choose_for_box_office;
 use super::leave_waitlist::leave_for_seats;
@@ -26,13 +24,13 @@ pub(super) fn decide(state: &State, now: Timestamp, gift: &Complimentary) -> Res
     state.require_unlisted(&seats)?;
     let (hold, order) = (state.holds.next_id(), state.next_order());
     let charges = seats.iter().map(|_| SeatCharge::default()).collect();
-    let mut events: Events = smallvec![
+    let mut events = Events::from([
         held(state, now, &gift.buyer, seats.clone(), together),
         Event::PaymentBegun { order, hold, amount_minor: 0, payment_key: "".into(), coupon: None, charges },
         // This keeps the order from the provider and from reconciliation. No hold lives longer than this deadline.
         Event::SettlementAwaited { order, deadline: now.plus(state.settings().limits.hold_ttl_ms) },
         Event::PaymentConfirmed { order, receipt: Receipt::default() },
-    ];
+    ]);
     events.extend(leave_for_seats(state, &gift.buyer, &seats));
     Ok(events)
 }

@@ -1,7 +1,5 @@
 //! Queue for a seat, or for any place of a standing area.
 
-use smallvec::smallvec;
-
 use super::over_time::Past;
 use crate::event::Events;
 use crate::state::seats::Claim;
@@ -23,7 +21,7 @@ pub(super) fn decide(
         return join_area(state, now, name, area);
     }
     if state.allotment_of(seat).is_some() {
-        return Err(Rejection::SeatBlocked(smallvec![seat]));
+        return Err(Rejection::SeatBlocked([seat].into()));
     }
     if let Some(place) = state.layout.companion_of(seat).filter(|_| state.settings().binds_companions(now)) {
         return Err(Rejection::CompanionAlone([(seat, place)].into()));
@@ -37,7 +35,7 @@ pub(super) fn decide(
             return Err(Rejection::SeatFree);
         }
         Claim::Free => None,
-        Claim::Blocked => return Err(Rejection::SeatBlocked(smallvec![seat])),
+        Claim::Blocked => return Err(Rejection::SeatBlocked([seat].into())),
         Claim::Held(hold) | Claim::Paying(hold) => Some(state.holds.get(hold).buyer),
         Claim::Sold(order) => state.orders.find(order.into()).map(|order| order.buyer),
     };
@@ -51,7 +49,7 @@ pub(super) fn decide(
     let past = Past::of(state, now, buyer);
     past.require_within_limits()?;
     past.require_none_barred(&[seat])?;
-    Ok(smallvec![Event::WaitlistJoined { seat, buyer: name.clone() }])
+    Ok([Event::WaitlistJoined { seat, buyer: name.clone() }].into())
 }
 
 /// A buyer who has places of the area, or has just given one back, may wait for another. Blocked and allotted places are not free.
@@ -71,7 +69,7 @@ fn join_area(
     }
     check_limits(limits, buyer.map_or(0, |buyer| buyer.count_waits()), state.waiter_count(seat))?;
     Past::of(state, now, buyer).require_within_limits()?;
-    Ok(smallvec![Event::WaitlistJoined { seat, buyer: name.clone() }])
+    Ok([Event::WaitlistJoined { seat, buyer: name.clone() }].into())
 }
 
 fn check_limits(limits: &Limits, waits_of_buyer: usize, waiters_of_seat: u32) -> Result<(), Rejection> {
@@ -124,7 +122,7 @@ mod tests {
     #[test]
     fn is_for_seats_that_somebody_else_has() {
         check("eve", 0, &Err(Rejection::SeatFree));
-        check("eve", 4, &Err(Rejection::SeatBlocked(smallvec![SeatIndex(4)])));
+        check("eve", 4, &Err(Rejection::SeatBlocked([SeatIndex(4)].into())));
         check("ann", 1, &Err(Rejection::AlreadyHolder));
         check("ben", 2, &Err(Rejection::AlreadyHolder));
         check("cat", 3, &Err(Rejection::AlreadyHolder));

@@ -1,14 +1,12 @@
 //! Stop queueing for a seat. Possible at any time, also when the sale is over.
 
-use smallvec::smallvec;
-
 use crate::event::Events;
 use crate::{BuyerId, Event, Rejection, SeatIndex, State};
 
 pub(super) fn decide(state: &State, name: &BuyerId, seat: SeatIndex) -> Result<Events, Rejection> {
     let wait = state.buyers.find(name).and_then(|buyer| buyer.wait_of(seat));
     wait.ok_or(Rejection::NotWaiting)?;
-    Ok(smallvec![Event::WaitlistLeft { seat, buyer: name.clone() }])
+    Ok([Event::WaitlistLeft { seat, buyer: name.clone() }].into())
 }
 
 /// The events by which a buyer who is given seats leaves their waitlists (I6). A buyer keeps waiting for a standing area.

@@ -2,8 +2,6 @@
 //!
 //! In the journal it is a refund without seats whose fee is negative, so refunds and fees still add up to the charge (I3).
 
-use smallvec::smallvec;
-
 use crate::charges::{portion, spread};
 use crate::event::Events;
 use crate::{
@@ -35,7 +33,7 @@ pub(super) fn decide(
         reason: RefundReason::PaidByProvider,
         note: Box::default(),
     };
-    Ok(smallvec![begun, Event::Refunded { refund, order: id }])
+    Ok([begun, Event::Refunded { refund, order: id }].into())
 }
 
 impl State {

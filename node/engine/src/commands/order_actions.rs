@@ -1,7 +1,5 @@
 //! The actions that are open to an order's buyer. Each runs the checks of its command, so it is offered exactly if that would succeed.
 
-use smallvec::smallvec;
-
 use super::exchange_seats::{self, SeatSwap};
 use super::transfer;
 use crate::state::seats::Claim;
@@ -151,7 +149,7 @@ fn try_with_bound_seats(
     seat: SeatIndex,
     check: impl Fn(&[SeatIndex]) -> Result<(Timestamp, i64), Rejection>,
 ) -> Result<OpenAction, Rejection> {
-    let (mut seats, mut first_refusal): (Seats, _) = (smallvec![seat], None);
+    let (mut seats, mut first_refusal): (Seats, _) = ([seat].into(), None);
     loop {
         let refusal = match check(&seats) {
             Ok((until, amount_minor)) => {

@@ -8,8 +8,6 @@
 //!  time of the holds    ──── since · · · · · · since ──────►   all deadlines are then moved by the length of the pause
 //! ```
 
-use smallvec::smallvec;
-
 use crate::event::Events;
 use crate::{Event, Form, Rejection, State};
 
@@ -18,7 +16,7 @@ pub(super) fn decide(state: &State, reason: &str, holds_wait: bool) -> Result<Ev
     match (state.cancelled_at, &state.pause) {
         (Some(_), _) => Err(Rejection::PerformanceCancelled),
         (None, Some(pause)) => Err(Rejection::SalePaused { reason: pause.reason.clone() }),
-        (None, None) => Ok(smallvec![Event::SalePaused { reason: reason.into(), holds_wait }]),
+        (None, None) => Ok([Event::SalePaused { reason: reason.into(), holds_wait }].into()),
     }
 }
 

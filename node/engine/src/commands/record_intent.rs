@@ -1,7 +1,5 @@
 //! The provider has created its object for a payment. No money can move until the node confirms it.
 
-use smallvec::smallvec;
-
 use super::confirm_payment::paying_order;
 use crate::event::Events;
 use crate::{Event, Form, PaymentIntent, Rejection, State};
@@ -13,7 +11,7 @@ pub(super) fn decide(state: &State, intent: &PaymentIntent) -> Result<Events, Re
     if order.stored_route().is_none_or(|route| route.intent.is_some()) {
         return Err(Rejection::OrderState(order.state));
     }
-    Ok(smallvec![Event::IntentCreated(Box::new(intent.clone()))])
+    Ok([Event::IntentCreated(Box::new(intent.clone()))].into())
 }
 
 #[cfg(test)]

@@ -2,8 +2,6 @@
 //!
 //! The request for the refund names it. A refund that the node begins by itself waits until somebody names one.
 
-use smallvec::smallvec;
-
 use crate::event::Events;
 use crate::rejection::require_holder;
 use crate::state::orders::Order;
@@ -41,7 +39,7 @@ pub(super) fn give_account(
         RefundBy::Admin { .. } => {}
         RefundBy::Outside { .. } | RefundBy::AtProvider { .. } | RefundBy::Cancellation => return Ok(None),
     }
-    Ok(Some(smallvec![Event::RefundAccountGiven { refund, order: id }]))
+    Ok(Some([Event::RefundAccountGiven { refund, order: id }].into()))
 }
 
 /// Whoever asks for a deposit back must name an account.

@@ -1,7 +1,5 @@
 //! Void the code of a ticket by giving the ticket a later issue time (I18).
 
-use smallvec::smallvec;
-
 use crate::event::Events;
 use crate::{Event, Form, Millis, Rejection, SeatIndex, State, Timestamp};
 
@@ -9,5 +7,5 @@ pub(super) fn decide(state: &State, now: Timestamp, seat: SeatIndex) -> Result<E
     state.require_form(Form::V9)?;
     let ticket = state.ticket(seat).ok_or(Rejection::TicketNotFound(seat))?;
     let issued_at = now.max(ticket.issued_at.plus(Millis(1)));
-    Ok(smallvec![Event::TicketReissued { order: ticket.order, seat, issued_at }])
+    Ok([Event::TicketReissued { order: ticket.order, seat, issued_at }].into())
 }

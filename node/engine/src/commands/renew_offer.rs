@@ -1,7 +1,5 @@
 //! An offer has all of its time again: the store took nothing when it was made, so nobody heard of it while its time ran.
 
-use smallvec::smallvec;
-
 use crate::event::Events;
 use crate::{Event, Form, HoldId, Rejection, State, Timestamp};
 
@@ -17,7 +15,7 @@ pub(super) fn decide(state: &State, now: Timestamp, id: HoldId) -> Result<Events
     if !hold.is_offer || deadline <= hold.deadline || state.next_form() < Form::V3 {
         return Err(Rejection::NotDue);
     }
-    Ok(smallvec![Event::Extended { hold: id, deadline }])
+    Ok([Event::Extended { hold: id, deadline }].into())
 }
 
 #[cfg(test)]

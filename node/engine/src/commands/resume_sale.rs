@@ -1,7 +1,5 @@
 //! Let a paused sale go on.
 
-use smallvec::smallvec;
-
 use crate::event::Events;
 use crate::{Event, Rejection, State};
 
@@ -9,7 +7,7 @@ pub(super) fn decide(state: &State) -> Result<Events, Rejection> {
     match (state.cancelled_at, &state.pause) {
         (Some(_), _) => Err(Rejection::PerformanceCancelled),
         (None, None) => Err(Rejection::SaleNotPaused),
-        (None, Some(_)) => Ok(smallvec![Event::SaleResumed]),
+        (None, Some(_)) => Ok([Event::SaleResumed].into()),
     }
 }
 

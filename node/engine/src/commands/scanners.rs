@@ -1,7 +1,5 @@
 //! Create and revoke scanners.
 
-use smallvec::smallvec;
-
 use crate::event::Events;
 use crate::{Event, Form, LimitKind, Millis, Rejection, SCANNERS_MAX, Scanner, State, Timestamp, ZoneIndex};
 
@@ -40,12 +38,12 @@ pub(super) fn create(state: &State, now: Timestamp, new: &NewScanner) -> Result<
         scans: 0,
         extension: None,
     };
-    Ok(smallvec![Event::ScannerCreated { scanner: Box::new(scanner) }])
+    Ok([Event::ScannerCreated { scanner: Box::new(scanner) }].into())
 }
 
 /// Gives no event if the scanner is revoked already.
 pub(super) fn revoke(state: &State, number: u32) -> Result<Events, Rejection> {
     state.require_form(Form::V9)?;
     let scanner = state.scanner(number).ok_or(Rejection::ScannerNotFound)?;
-    Ok(if scanner.is_revoked { Events::new() } else { smallvec![Event::ScannerRevoked { number }] })
+    Ok(if scanner.is_revoked { Events::new() } else { [Event::ScannerRevoked { number }].into() })
 }

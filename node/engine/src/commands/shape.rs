@@ -92,7 +92,7 @@ pub(crate) fn check_distinct(seats: &[SeatIndex]) -> Result<(), Rejection> {
 }
 
 fn check_several_distinct(seats: &[SeatIndex]) -> Result<(), Rejection> {
-    let mut sorted: SmallVec<[SeatIndex; 16]> = SmallVec::from_slice(seats);
+    let mut sorted: SmallVec<SeatIndex, 16> = SmallVec::from(seats);
     sorted.sort_unstable();
     match sorted.windows(2).find(|pair| pair[0] == pair[1]) {
         Some(pair) => Err(Rejection::DuplicateSeat(pair[0])),

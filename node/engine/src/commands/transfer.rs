@@ -1,7 +1,5 @@
 //! Offer tickets to another buyer, accept or cancel that offer, and give the tickets back.
 
-use smallvec::smallvec;
-
 use super::exchange_seats::find_order_with;
 use super::hold::require_buyer_quota;
 use super::{BOX_OFFICE_SEATS_MAX, reissue_ticket, shape};
@@ -58,7 +56,7 @@ pub(super) fn decide(
         TransferStep::Cancel { secret } => {
             let (order, transfer) = find_transfer(state, id, secret)?;
             buyer.map_or(Ok(()), |buyer| require_holder(&state.buyers.get(order.buyer).name, buyer))?;
-            Ok(smallvec![Event::TransferCancelled(Box::new(transfer.clone()))])
+            Ok([Event::TransferCancelled(Box::new(transfer.clone()))].into())
         }
     }
 }
@@ -84,7 +82,7 @@ pub(super) fn offer(
         deadline_ms: closes_at.min(now.plus(TRANSFER_TTL)).0,
         is_void: false,
     };
-    Ok(smallvec![Event::TransferOffered(Box::new(transfer))])
+    Ok([Event::TransferOffered(Box::new(transfer))].into())
 }
 
 impl State {
@@ -116,7 +114,7 @@ fn accept(
     }
     require_buyer_quota(state, state.buyers.find(buyer), transfer.seats.len() as u32)?;
     let accepted = Event::TransferAccepted { buyer: buyer.clone(), transfer: Box::new(transfer.clone()) };
-    add_new_codes(state, now, smallvec![accepted], &transfer.seat_indexes())
+    add_new_codes(state, now, [accepted].into(), &transfer.seat_indexes())
 }
 
 fn give_back(

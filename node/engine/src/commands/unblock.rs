@@ -28,7 +28,7 @@ mod tests {
     fn frees_all_or_nothing() {
         let mut stage = Stage::new(Limits::default());
         stage.must(Action::Block { seats: seats(&[0, 2]) });
-        let others = Rejection::SeatNotBlocked(smallvec::smallvec![SeatIndex(1)]);
+        let others = Rejection::SeatNotBlocked([SeatIndex(1)].into());
         assert_eq!(stage.act(Action::Unblock { seats: seats(&[0, 1]) }), Err(others));
         stage.must(Action::Unblock { seats: seats(&[0, 2]) });
         assert_eq!(stage.state.counts().free, 10);

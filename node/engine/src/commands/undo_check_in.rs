@@ -1,8 +1,6 @@
 //! Undo the last entry or exit of a ticket. From format 10 on, a conflict that let a person pass can be undone too. The scan stays
 //! recorded.
 
-use smallvec::smallvec;
-
 use crate::event::Events;
 use crate::{Event, Form, Rejection, RequestId, Scan, ScannerId, State, Timestamp};
 
@@ -25,5 +23,5 @@ pub(super) fn decide(
     if last.is_none_or(|last| last.id != id) && !is_undoable_conflict {
         return Err(Rejection::ScanNotUndoable);
     }
-    Ok(smallvec![Event::ScanUndone { scan: Box::new(Scan { is_undone: true, ..*scan }) }])
+    Ok([Event::ScanUndone { scan: Box::new(Scan { is_undone: true, ..*scan }) }].into())
 }

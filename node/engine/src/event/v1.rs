@@ -12,7 +12,7 @@ pub(crate) struct EntryV1 {
     sequence: Sequence,
     at: Timestamp,
     request: Option<RequestStamp>,
-    events: SmallVec<[EventV1; 1]>,
+    events: SmallVec<EventV1, 1>,
 }
 
 /// What could happen, in the order of the numbers that the journal has for it.

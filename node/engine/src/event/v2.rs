@@ -13,7 +13,7 @@ pub(crate) struct EntryV2 {
     pub(super) sequence: Sequence,
     pub(super) at: Timestamp,
     pub(super) request: Option<RequestStamp>,
-    pub(super) events: SmallVec<[EventV2; 1]>,
+    pub(super) events: SmallVec<EventV2, 1>,
 }
 
 /// What could happen, in the order of the numbers that the journal has for it.

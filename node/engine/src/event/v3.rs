@@ -15,7 +15,7 @@ pub(crate) struct EntryV3 {
     pub(super) request: Option<RequestStamp>,
     pub(super) by: Box<str>,
     pub(super) store_away_since: Option<Timestamp>,
-    pub(super) events: SmallVec<[EventV3; 1]>,
+    pub(super) events: SmallVec<EventV3, 1>,
 }
 
 /// What could happen, in the order of the numbers that the journal has for it.

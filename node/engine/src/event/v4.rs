@@ -15,7 +15,7 @@ pub(crate) struct EntryV4 {
     pub(super) request: Option<RequestStamp>,
     pub(super) by: Box<str>,
     pub(super) store_away_since: Option<Timestamp>,
-    pub(super) events: SmallVec<[EventV4; 1]>,
+    pub(super) events: SmallVec<EventV4, 1>,
 }
 
 /// What could happen, in the order of the numbers that the journal has for it.

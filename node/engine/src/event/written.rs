@@ -21,8 +21,8 @@ pub(crate) struct WrittenEntry<Buyers, Text, Happened> {
     events: Happened,
 }
 
-pub(crate) type BorrowedEntry<'e> = WrittenEntry<SmallVec<[&'e BuyerId; 1]>, &'e str, &'e Events>;
-pub(crate) type ReadEntry = WrittenEntry<SmallVec<[BuyerId; 1]>, Box<str>, Events>;
+pub(crate) type BorrowedEntry<'e> = WrittenEntry<SmallVec<&'e BuyerId, 1>, &'e str, &'e Events>;
+pub(crate) type ReadEntry = WrittenEntry<SmallVec<BuyerId, 1>, Box<str>, Events>;
 
 impl<'e> From<&'e Entry> for BorrowedEntry<'e> {
     fn from(entry: &'e Entry) -> Self {

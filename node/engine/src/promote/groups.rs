@@ -58,7 +58,7 @@ impl Promotion<'_> {
         if let Event::SeatsExchanged { new_seats, .. } = &self.events[0] {
             self.groups.taken.extend(new_seats.iter().copied());
         }
-        let mut freed = Seats::from_slice(freed);
+        let mut freed = Seats::from(freed);
         freed.sort_unstable();
         let is_freed = |seat: SeatIndex| freed.binary_search(&seat).is_ok();
         let is_open = |seat| (is_freed(seat) || state.is_free_for_public(seat)) && self.is_public(seat);
@@ -67,7 +67,7 @@ impl Promotion<'_> {
         runs.sort_by_key(|run| std::cmp::Reverse((run.len(), run[0])));
         while let Some(run) = runs.pop() {
             if !self.serve_one(&run, is_drawn.then_some(&is_freed)) {
-                self.groups.left_runs.extend(Some(run).filter(|_| !self.groups.passed_over.is_empty()));
+                self.groups.left_runs.extend((!self.groups.passed_over.is_empty()).then_some(run));
                 continue;
             }
             let is_taken = |seat: &SeatIndex| self.groups.taken.contains(seat);
@@ -110,7 +110,7 @@ impl Promotion<'_> {
             let is_standing = self.state.layout.standing_area_of(run[0]).is_some();
             let contested =
                 if is_standing { run.len().min(BOX_OFFICE_SEATS_MAX as usize) } else { run.len() };
-            self.offer_in_order(Seats::from_slice(&run[..contested]));
+            self.offer_in_order(Seats::from(&run[..contested]));
             self.groups.ahead_of = None;
         }
         if self.events.len() == before {

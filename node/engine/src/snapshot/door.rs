@@ -9,7 +9,7 @@ pub(super) fn encode(state: &State) -> Vec<u8> {
     if scans.is_empty() && state.scanners().is_empty() {
         return Vec::new();
     }
-    postcard::to_extend(&(state.scanners(), scans), Vec::new()).expect("a vector takes any number of bytes")
+    postcard::to_vec(&(state.scanners(), scans)).expect("a vector takes any number of bytes")
 }
 
 /// None if no scan or scanner has an extension, and no ticket has a successor.

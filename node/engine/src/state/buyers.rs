@@ -22,7 +22,7 @@ pub(crate) struct Buyer {
     /// Those of them that a deposit was awaited for which has not come.
     pub(crate) unpaid_deposits: u32,
     /// Empty for [`BuyerId::nobody`], who holds the resting seats: with a whole hall in this list, to remove one would take long.
-    pub(crate) holds: SmallVec<[HoldSlot; 4]>,
+    pub(crate) holds: SmallVec<HoldSlot, 4>,
     /// At most `waitlist_entries_per_buyer_max`, so it is searched by a scan.
     pub(crate) waits: ThinVec<Wait>,
     /// By category. Most buyers wait for nothing, so each of the two lists takes only a pointer.

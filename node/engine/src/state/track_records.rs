@@ -39,7 +39,7 @@ pub(crate) struct TrackRecord {
     /// How long the unpaid holds were kept, times their seats.
     pub(crate) unpaid_seat_time_ms: Millis,
     /// Seats that may not be held again yet, with the moment when each was given back.
-    given_back: SmallVec<[(SeatIndex, Timestamp); 2]>,
+    given_back: SmallVec<(SeatIndex, Timestamp), 2>,
     /// The latest requests, oldest first.
     requests: VecDeque<RequestId>,
 }

@@ -7,7 +7,7 @@ use earlybird_engine::best_available::Wish;
 use earlybird_engine::*;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 const SEATS: u32 = 24;
 const IDS: [&str; 3] = ["club", "house", "press"];

@@ -162,7 +162,7 @@ impl Audit {
                 }
                 assert!(self.is_eligible(buyer, settings), "I7: {buyer:?} has all seats that they may have");
                 self.queue.remove(place);
-                self.hold(*hold, buyer, &Seats::from_slice(&[*seat]), *deadline, hold_time);
+                self.hold(*hold, buyer, &Seats::from([*seat]), *deadline, hold_time);
             }
             Event::Rested { hold, seats, deadline } => {
                 self.hold(*hold, &BuyerId::nobody(), seats, *deadline, hold_time);

@@ -1,7 +1,7 @@
 //! Random layouts, settings and commands.
 
 use earlybird_engine::*;
-use rand::Rng;
+use rand::RngExt;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 
@@ -506,7 +506,7 @@ pub(crate) fn some_seats(
         return (0..count).map(|_| SeatIndex(random.random_range(0..=all.len() as u32))).collect();
     }
     let source = if fitting.is_empty() || random.random_bool(0.1) { &all } else { &fitting };
-    source.choose_multiple(random, count).copied().collect()
+    source.sample(random, count).copied().collect()
 }
 
 /// Mostly a hold that lives, and its owner; `stranger` otherwise.

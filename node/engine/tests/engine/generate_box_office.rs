@@ -1,7 +1,7 @@
 //! Random commands of the box office, and exchanges.
 
 use earlybird_engine::*;
-use rand::Rng;
+use rand::RngExt;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 
@@ -37,7 +37,7 @@ pub(crate) fn action(random: &mut StdRng, model: &Model, buyer: BuyerId) -> Acti
             let known = model.order_of(order).ok();
             let old = known.map_or(&[SeatIndex(0)][..], |order| &order.seats);
             let count = random.random_range(1..=2);
-            let pairs = old.choose_multiple(random, count).copied().zip(free).collect();
+            let pairs = old.sample(random, count).copied().zip(free).collect();
             let owner = known.filter(|_| random.random_bool(0.95)).map_or(buyer, |order| order.buyer.clone());
             let buyer = random.random_bool(0.5).then_some(owner);
             Action::ExchangeSeats(Box::new(SeatSwap { buyer, grade: None, order, pairs }))

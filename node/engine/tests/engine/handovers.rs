@@ -6,7 +6,7 @@ use std::sync::Arc;
 use earlybird_engine::*;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use crate::model_market::{MarketModel, MarketTerms};
 

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use earlybird_engine::*;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use crate::audit::Audit;
 use crate::model::{Model, Outcome};

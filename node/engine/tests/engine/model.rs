@@ -513,6 +513,6 @@ impl Model {
 
     pub(crate) fn add_offer(&mut self, now: Timestamp, buyer: &BuyerId, seat: SeatIndex) {
         let life = self.settings.limits.offer_ttl_ms;
-        self.add_hold(now, buyer, &Seats::from_slice(&[seat]), life, true);
+        self.add_hold(now, buyer, &Seats::from([seat]), life, true);
     }
 }

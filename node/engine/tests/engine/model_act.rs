@@ -346,7 +346,7 @@ impl Model {
             return Err(Rejection::SeatFree);
         }
         if claim == Seat::Blocked && !is_standing {
-            return Err(Rejection::SeatBlocked(SeatList::from_slice(&[seat])));
+            return Err(Rejection::SeatBlocked(SeatList::from([seat])));
         }
         if self.owner(claim) == Some(buyer) && !is_standing {
             return Err(Rejection::AlreadyHolder);

@@ -1,7 +1,7 @@
 //! The model's waiting rooms (I20), and random commands for them. The model never evicts an admission.
 
 use earlybird_engine::*;
-use rand::Rng;
+use rand::RngExt;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 

@@ -34,7 +34,7 @@ impl Model {
         let until = self.luck.rest_until.take().expect("seats that come back rest");
         let (policy, rest) = (self.settings.returns, until.since(self.hold_time(now)));
         assert!((policy.rest_ms_min..=policy.rest_ms_max).contains(&rest), "{rest:?} by {policy:?}");
-        self.push_hold(now, &BuyerId::nobody(), &Seats::from_slice(seats), until, false);
+        self.push_hold(now, &BuyerId::nobody(), &Seats::from(seats), until, false);
     }
 
     /// Each of these free seats goes to one who waits for any seat of its category, if one of them may have it.

@@ -1,7 +1,7 @@
 //! Standing areas for the model: random areas, and the choice of their places by brute force.
 
 use earlybird_engine::*;
-use rand::Rng;
+use rand::RngExt;
 use rand::rngs::StdRng;
 
 /// Adds up to two areas to half of the layouts. They are small, so that they sell out and have waiters.
@@ -33,8 +33,8 @@ pub(crate) fn choose(
         .map(|area| area.places().filter(|&place| fits(place)).collect())
         .collect();
     match by_area.iter().find(|places| places.len() >= count) {
-        Some(places) => Some((Seats::from_slice(&places[..count]), true)),
-        None => Some((Seats::from_slice(by_area.concat().get(..count)?), false)),
+        Some(places) => Some((Seats::from(&places[..count]), true)),
+        None => Some((Seats::from(by_area.concat().get(..count)?), false)),
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use earlybird_engine::*;
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use crate::handovers::draw_states;
 
@@ -40,7 +40,7 @@ fn change_terms(state: &mut State, now: Timestamp, rng: &mut StdRng) {
 
 /// Each way to ask for a refund, an exchange, a transfer and a resale of a seat.
 fn list_commands(view: &OrderView<'_>, seat: SeatIndex) -> [Vec<Action>; 4] {
-    let (buyer, order, seats) = (|| view.buyer.clone(), view.order, || Seats::from_slice(&[seat]));
+    let (buyer, order, seats) = (|| view.buyer.clone(), view.order, || Seats::from([seat]));
     let swap =
         |new| SeatSwap { buyer: Some(buyer()), grade: None, order, pairs: vec![(seat, SeatIndex(new))] };
     let step = TransferStep::Offer { seats: seats(), secret: "secret".into() };

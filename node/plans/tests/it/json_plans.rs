@@ -172,7 +172,7 @@ fn a_plan_may_have_200_000_seats_and_no_more() {
 #[test]
 fn random_changes_never_panic() {
     use rand::rngs::StdRng;
-    use rand::{Rng, SeedableRng};
+    use rand::{RngExt, SeedableRng};
 
     let mut random = StdRng::seed_from_u64(7);
     let original = plan().to_string().into_bytes();

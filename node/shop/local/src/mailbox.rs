@@ -9,7 +9,7 @@ use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::response::Html;
 use axum::routing::get;
-use mail_parser::{MessageParser, MimeHeaders as _};
+use mail_parser::MessageParser;
 use mailin::{Action, Handler, Response, SessionBuilder};
 use minijinja::{Environment, Value, context};
 use parking_lot::Mutex;
@@ -94,11 +94,11 @@ async fn show_messages(State(messages): State<Messages>) -> Html<String> {
 
 async fn send_attachment(
     State(messages): State<Messages>,
-    Path((message, attachment, _)): Path<(usize, u32, String)>,
+    Path((message, attachment, _)): Path<(usize, usize, String)>,
 ) -> Result<Vec<u8>, StatusCode> {
     let messages = messages.lock();
     let message = messages.get(message).and_then(|raw| MessageParser::default().parse(raw));
     message
-        .and_then(|message| Some(message.attachment(attachment)?.contents().to_vec()))
+        .and_then(|message| Some(message.attachments().nth(attachment)?.decoded().into_owned()))
         .ok_or(StatusCode::NOT_FOUND)
 }

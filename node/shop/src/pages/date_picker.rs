@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use earlybird_templates::{Language, fill_in};
 use jiff::civil::Date;
-use jiff::{ToSpan as _, Zoned};
+use jiff::{ToSpan as _, ZonedDateTime};
 use minijinja::{Value, context};
 
 /// `dates` are the starts at the venue, with their values for the template.
-pub(super) fn arrange_months(language: &Language, dates: &[(Zoned, Value)]) -> Vec<Value> {
+pub(super) fn arrange_months(language: &Language, dates: &[(ZonedDateTime, Value)]) -> Vec<Value> {
     let first_weekday = fill_in(&language.templates, "formats.first_weekday", context! {})
         .ok()
         .and_then(|number| number.parse::<i8>().ok());

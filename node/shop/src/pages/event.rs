@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use earlybird_proto::names::of_performance;
 use earlybird_proto::v1::{self, sale_phase::Kind};
-use earlybird_templates::to_zoned;
+use earlybird_templates::to_zoned_datetime;
 use earlybird_text::money::format_amount;
 use minijinja::{Value, context};
 use serde_json::json;
@@ -107,7 +107,8 @@ fn write_structured_data(
     let address =
         if seller.stored.organiser.is_empty() { &seller.shown.address } else { &visit.shop.settings.address };
     let write_time = |time| {
-        to_ms(time).map(|ms| to_zoned(ms, &event.time_zone).strftime("%Y-%m-%dT%H:%M:%S%:z").to_string())
+        to_ms(time)
+            .map(|ms| to_zoned_datetime(ms, &event.time_zone).strftime("%Y-%m-%dT%H:%M:%S%:z").to_string())
     };
     let former_start = performance.former_starts.last().and_then(|former| write_time(former.start_time));
     let status = match (&performance.cancellation, &former_start, performance.start_time) {

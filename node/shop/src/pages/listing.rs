@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use earlybird_proto::v1;
-use earlybird_templates::to_zoned;
+use earlybird_templates::to_zoned_datetime;
 use earlybird_text::names::{Matching, comparison_key};
 use futures::future::join_all;
 use minijinja::{Value, context};
@@ -105,8 +105,9 @@ async fn write_row(visit: &Visit, dates: &[(&ListedDate, bool)], ballots: &[v1::
 }
 
 fn describe_row(visit: &Visit, dates: &[(&ListedDate, Value)]) -> Value {
-    let start_of =
-        |date: &ListedDate| Some(to_zoned(to_ms(date.event.performance.start_time)?, &date.event.time_zone));
+    let start_of = |date: &ListedDate| {
+        Some(to_zoned_datetime(to_ms(date.event.performance.start_time)?, &date.event.time_zone))
+    };
     let dated: Vec<_> =
         dates.iter().filter_map(|(date, value)| Some((start_of(date)?, value.clone()))).collect();
     let has_calendar = dated.len() > DATE_ROWS_MAX;
@@ -139,7 +140,7 @@ impl ListedDate {
         let text = comparison_key(&texts.join(" "), Matching::Search);
         (day.is_empty()
             || to_ms(performance.start_time)
-                .is_some_and(|start| to_zoned(start, time_zone).date().to_string() == day))
+                .is_some_and(|start| to_zoned_datetime(start, time_zone).date().to_string() == day))
             && words.iter().all(|word| text.contains(word))
     }
 

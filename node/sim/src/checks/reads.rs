@@ -308,7 +308,7 @@ fn check_recent_read(evidence: &Evidence<'_>, told @ (call, attempt): (&Call, &A
             door.scanners.iter_mut().for_each(|scanner| scanner.contact_time = None);
             let people = std::mem::take(&mut door.people_inside);
             evidence.find_misfit(told, window(), &door, |state| {
-                Some(state.show_door()).filter(|_| state.count_people_inside().contains(&people))
+                state.count_people_inside().contains(&people).then(|| state.show_door())
             })
         }
         Request::QuotePrice(_) => {

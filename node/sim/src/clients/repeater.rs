@@ -38,7 +38,7 @@ impl Client {
             let newer = calls[index..]
                 .iter()
                 .filter(|other| other.client == calls[index].client && other.request.is_journalled());
-            (Some(index).filter(|_| newer.count() < NEWER_REQUESTS_MAX).ok_or(Gone)?, calls[index].clone())
+            ((newer.count() < NEWER_REQUESTS_MAX).then_some(index).ok_or(Gone)?, calls[index].clone())
         };
         if let Request::JoinWaitlist(sent) = &*call.request
             && call.first_reply().is_some()

@@ -53,7 +53,7 @@ impl SaleModel {
         };
         let order = &self.orders[&number];
 
-        Some((number, order.find_line(seat)?)).filter(|_| !order.is_refunding(seat))
+        (!order.is_refunding(seat)).then_some((number, order.find_line(seat)?))
     }
 
     pub(crate) fn find_last_issue(&self, seat: u32) -> Option<u64> {

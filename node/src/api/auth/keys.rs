@@ -142,7 +142,11 @@ fn read_secret(key: &'static str, file: &Path) -> Result<DecodingKey, KeyError> 
         let what = format!("the secret has {} bytes; at least {SECRET_BYTES_MIN} are needed", secret.len());
         return Err(KeyError::Unusable { key, file: file.to_owned(), what });
     }
-    Ok(DecodingKey::from_secret(&secret))
+    DecodingKey::from_secret(&secret).map_err(|error| KeyError::Unusable {
+        key,
+        file: file.to_owned(),
+        what: error.to_string(),
+    })
 }
 
 fn read_file(key: &'static str, file: &Path) -> Result<Vec<u8>, KeyError> {

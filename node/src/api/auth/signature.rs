@@ -1,6 +1,6 @@
 //! Verifies the signatures of tokens with `ring`, which is here for TLS anyway.
 
-use jsonwebtoken::crypto::{CryptoProvider, JwkUtils, JwtVerifier};
+use jsonwebtoken::crypto::{CryptoProvider, JwtVerifier, KeyUtils};
 use jsonwebtoken::errors::{Error, ErrorKind};
 use jsonwebtoken::signature::{Error as WrongSignature, Verifier};
 use jsonwebtoken::{Algorithm, DecodingKey, DecodingKeyKind};
@@ -14,7 +14,7 @@ use ring::signature::{
 static PROVIDER: CryptoProvider = CryptoProvider {
     signer_factory: |_, _| Err(ErrorKind::InvalidAlgorithm.into()),
     verifier_factory: new_verifier,
-    jwk_utils: JwkUtils::new_unimplemented(),
+    key_utils: KeyUtils::new_unimplemented(),
 };
 
 /// The accepted algorithms that use a public key.
@@ -42,7 +42,7 @@ fn new_verifier(algorithm: &Algorithm, key: &DecodingKey) -> Result<Box<dyn JwtV
     use DecodingKeyKind::{RsaModulusExponent, SecretOrDer};
     let key = match (algorithm, key.kind()) {
         (Algorithm::HS256, SecretOrDer(_)) => {
-            RingKey::Hmac(hmac::Key::new(hmac::HMAC_SHA256, key.try_get_hmac_secret()?))
+            RingKey::Hmac(hmac::Key::new(hmac::HMAC_SHA256, key.try_get_as_bytes()?))
         }
         (Algorithm::RS256, RsaModulusExponent { n, e }) => {
             RingKey::Rsa(&RSA_PKCS1_2048_8192_SHA256, RsaPublicKeyComponents { n: n.clone(), e: e.clone() })

@@ -319,7 +319,7 @@ mod tests {
 
     #[test]
     fn a_token_is_verified_once_and_its_times_at_each_call() {
-        let key = TokenKey::new(DecodingKey::from_secret(&[7; 32]));
+        let key = TokenKey::new(DecodingKey::from_secret(&[7; 32]).unwrap());
         let keys = TokenKeys { hs256: Some(key), ..TokenKeys::default() };
         let no_keys = TokenKeys::default;
         let clock = Arc::new(Clock::unsynchronised());
@@ -349,7 +349,7 @@ mod tests {
 
     #[test]
     fn who_sends_wrong_tokens_without_end_is_not_listened_to() {
-        let key = TokenKey::new(DecodingKey::from_secret(&[7; 32]));
+        let key = TokenKey::new(DecodingKey::from_secret(&[7; 32]).unwrap());
         let config = AuthConfig { issuer: "login".into(), audience: "seats".into(), ..AuthConfig::default() };
         let clock = Arc::new(Clock::unsynchronised());
         let in_a_minute_s = clock.now().0 / 1000 + 60;

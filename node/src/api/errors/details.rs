@@ -90,10 +90,10 @@ pub(crate) struct StatusDetails<'s> {
     /// The reason and the domain of its `ErrorInfo`.
     info: Option<(&'s str, &'s str)>,
     /// Sorted by name.
-    pub(crate) metadata: SmallVec<[(&'s str, &'s str); 2]>,
+    pub(crate) metadata: SmallVec<(&'s str, &'s str), 2>,
     pub(crate) retry_delay: Option<Duration>,
     /// The type URL and the encoded value of each detail.
-    pub(crate) all: SmallVec<[(&'s str, &'s [u8]); 2]>,
+    pub(crate) all: SmallVec<(&'s str, &'s [u8]), 2>,
 }
 
 impl<'s> StatusDetails<'s> {

@@ -8,7 +8,6 @@ use earlybird_engine::{
     ResaleRefusal, SeatIndex, SeatList, Timestamp, TransferRefusal,
 };
 use earlybird_proto::names;
-use smallvec::smallvec;
 
 use super::{Problem, Reason};
 
@@ -41,7 +40,7 @@ impl Problem {
             }
             Rejection::NoSeats => invalid_seats("at least one seat is required", SeatList::new()),
             Rejection::DuplicateSeat(seat) => {
-                invalid_seats(format!("seat {seat} is named twice"), smallvec![seat])
+                invalid_seats(format!("seat {seat} is named twice"), [seat].into())
             }
             Rejection::SeatOutOfRange { seat, capacity } => out_of_range(seat, capacity),
             Rejection::SeatNotInOrder(seats) => {
@@ -85,14 +84,14 @@ impl Problem {
                 let what = format!("seat {seat} is not sold as {ticket_type:?}");
                 Self::new(Reason::TicketTypeUnknown, "")
                     .with_field("tickets", what)
-                    .with_seats(smallvec![seat])
+                    .with_seats([seat].into())
                     .with_fact("ticket_type", ticket_type)
             }
             Rejection::TicketTypeRestricted { seat, ticket_type } => {
                 let message =
                     format!("ticket type {ticket_type:?} is only for the box office or for other grades");
                 Self::new(Reason::TicketTypeRestricted, message)
-                    .with_seats(smallvec![seat])
+                    .with_seats([seat].into())
                     .with_fact("ticket_type", ticket_type)
             }
             Rejection::ExchangeNotAllowed(refusal) => exchange_not_allowed(refusal),
@@ -116,7 +115,7 @@ impl Problem {
                     .with_seats(seats)
             }
             Rejection::TicketNotFound(seat) => {
-                Self::new(Reason::TicketNotFound, rejection.to_string()).with_seats(smallvec![seat])
+                Self::new(Reason::TicketNotFound, rejection.to_string()).with_seats([seat].into())
             }
             Rejection::ScanNotFound => Self::new(Reason::ScanNotFound, rejection.to_string()),
             Rejection::ScanNotUndoable => Self::new(Reason::ScanNotUndoable, rejection.to_string()),
@@ -216,7 +215,7 @@ fn out_of_range(seat: SeatIndex, capacity: u32) -> Problem {
         Some(last) => format!("there is no seat {seat}: the performance has seats 0 to {last}"),
         None => format!("there is no seat {seat}: the performance has no seats"),
     };
-    invalid_seats(what, smallvec![seat]).with_fact("capacity", capacity.to_string())
+    invalid_seats(what, [seat].into()).with_fact("capacity", capacity.to_string())
 }
 
 /// Uses the reason `SEAT_BLOCKED`, which released clients know.
@@ -249,8 +248,8 @@ fn exchange_not_allowed(refusal: ExchangeRefusal) -> Problem {
     match refusal {
         ExchangeRefusal::Disabled => problem("DISABLED"),
         ExchangeRefusal::LimitReached { max } => problem("LIMIT_REACHED").with_fact("max", max.to_string()),
-        ExchangeRefusal::OtherPrice(seat) => problem("OTHER_PRICE").with_seats(smallvec![seat]),
-        ExchangeRefusal::SeatRefunded(seat) => problem("SEAT_REFUNDED").with_seats(smallvec![seat]),
+        ExchangeRefusal::OtherPrice(seat) => problem("OTHER_PRICE").with_seats([seat].into()),
+        ExchangeRefusal::SeatRefunded(seat) => problem("SEAT_REFUNDED").with_seats([seat].into()),
         ExchangeRefusal::NoCharges => problem("NO_CHARGES"),
     }
 }

@@ -10,7 +10,7 @@ use crate::api::auth::Caller;
 pub(super) struct BuyerCalls {
     max: usize,
     /// By the subject of the token. Who has no call open has no entry.
-    open: Mutex<HashMap<Box<str>, usize>>,
+    open: Mutex<HashMap<String, usize>>,
 }
 
 impl BuyerCalls {

@@ -64,7 +64,7 @@ struct Taken {
     places_given: u64,
     by_network: HashMap<IpAddr, usize>,
     /// Each connection of an organiser holds a clone, so the count of references tells how many they have. Only signed tokens add a name.
-    by_organiser: HashMap<Box<str>, Arc<()>>,
+    by_organiser: HashMap<String, Arc<()>>,
 }
 
 impl Taken {

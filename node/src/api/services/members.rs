@@ -170,7 +170,7 @@ fn normalise_grade(grade: &str) -> String {
 fn latest_date(now: Timestamp) -> Date {
     const HOURS_AHEAD_MS: u64 = 14 * 3_600_000;
     let ahead = to_calendar(Timestamp(now.0.saturating_add(HOURS_AHEAD_MS)));
-    ahead.to_zoned(jiff::tz::TimeZone::UTC).date()
+    ahead.to_zoned_datetime(jiff::tz::TimeZone::UTC).date()
 }
 
 /// An organiser needs a member's grade, but not the birth date.

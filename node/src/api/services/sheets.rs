@@ -148,7 +148,7 @@ impl Api {
 }
 
 fn bound_day(field: &'static str, text: &str, zone: &TimeZone) -> Result<Range<Timestamp>, Problem> {
-    let begin = |day: Date| from_calendar(day.to_zoned(zone.clone()).ok()?.timestamp());
+    let begin = |day: Date| from_calendar(day.to_zoned_datetime(zone.clone()).ok()?.timestamp());
     let bounds = text.parse().ok().and_then(|day: Date| Some(begin(day)?..begin(day.tomorrow().ok()?)?));
     bounds.ok_or_else(|| Problem::invalid_field(field, "must be a day such as 2027-05-01"))
 }

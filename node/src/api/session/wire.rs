@@ -517,8 +517,7 @@ mod tests {
                 assert_eq!((round_of(&came), round_of(&sent)), (None, Some(u32::MAX)));
                 assert_eq!(span_above(&sent), span);
                 let read = v1::SessionRequest::decode(&*sent).expect("it can be read");
-                let expected =
-                    v1::SessionRequest { tag: u32::MAX.into(), timeout_ms: u32::MAX, ..request.clone() };
+                let expected = v1::SessionRequest { tag: u32::MAX.into(), timeout_ms: u32::MAX, ..request };
                 assert_eq!(read, expected);
                 let again = CommandHeader { tag: u32::MAX.into(), timeout_ms: u32::MAX, kind, name };
                 assert_eq!(CommandHeader::read_from(&sent), Some(again));

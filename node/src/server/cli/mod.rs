@@ -52,7 +52,6 @@ enum Command {
 
 impl Cli {
     /// Runs the command. Errors go to the standard error stream.
-    #[must_use]
     pub fn run(self) -> ExitCode {
         match self.command {
             Command::Audit(args) => audit::run(&args),

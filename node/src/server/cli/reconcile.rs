@@ -119,7 +119,7 @@ fn parse_time(text: &str) -> Result<SystemTime, &'static str> {
     const EXPECTED: &str = "expected a time such as 2026-01-31T00:00:00Z or 2026-01-31T09:00:00+09:00";
     match text.parse::<jiff::Timestamp>() {
         Ok(time) if time < jiff::Timestamp::UNIX_EPOCH => Err("the time is before 1970"),
-        Ok(time) => Ok(time.into()),
+        Ok(time) => time.try_into().map_err(|_| EXPECTED),
         // `humantime` ignores any offset after a fraction of a second.
         Err(_) if text.contains('+') && !text.ends_with("+00:00") => Err(EXPECTED),
         Err(_) => humantime::parse_rfc3339_weak(text).map_err(|_| EXPECTED),
@@ -268,7 +268,7 @@ fn print_report(report: &ReconcileReport, output: ReconcileOutput, to: &mut dyn 
     )?;
     if !report.differences.is_empty() {
         let mut table = Table::new();
-        table.load_preset(presets::UTF8_FULL_CONDENSED);
+        table.load_style(presets::UTF8_FULL_CONDENSED);
         table.set_header(["difference", "order", "payment", "ours", "theirs", ""]);
         for row in &report.differences {
             let state = if row.repaired { "repaired" } else { "left" };

@@ -8,7 +8,7 @@ use prost::Message as _;
 use prost::encoding::{bytes, uint64};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 
 use super::batch_session::{RawBatch, reason_of, send_batches};
 use super::house::*;

@@ -6,7 +6,7 @@ use earlybird_proto::v1;
 use earlybird_proto::v1::catalog_client::CatalogClient;
 use jiff::ToSpan as _;
 use jiff::civil::{DateTime, date};
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom as _, SliceRandom as _};
 use serde_json::json;
@@ -122,7 +122,7 @@ impl Author<'_> {
 
     fn names(&mut self, known: &[&str]) -> Term {
         let count = self.rng.random_range(1..=known.len());
-        Term::Set(known.choose_multiple(self.rng, count).map(|known| name(known)).collect())
+        Term::Set(known.sample(self.rng, count).map(|known| name(known)).collect())
     }
 
     fn prices(&mut self, categories: &[&str]) -> Term {

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use earlybird_persistence::testing::{TempPostgres, skips_postgres};
 use earlybird_proto::Reason;
-use rand::Rng;
+use rand::RngExt;
 use tonic::Status;
 
 use super::house::{Client, reason};

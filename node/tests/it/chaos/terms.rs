@@ -7,7 +7,7 @@ use earlybird_proto::Reason;
 use earlybird_proto::v1;
 use earlybird_proto::v1::admin_client::AdminClient;
 use earlybird_proto::v1::catalog_client::CatalogClient;
-use rand::Rng;
+use rand::RngExt;
 use rand::rngs::StdRng;
 use rush::onsale::OnsaleOptions;
 use tonic::Status;

@@ -42,6 +42,7 @@ impl Issuer {
     pub(super) async fn start_with_tls(keys: &[&SigningKey]) -> (Self, String) {
         let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a certificate");
         let key = PrivateKeyDer::Pkcs8(made.signing_key.serialize_der().into());
+        #[expect(deprecated, reason = "ring is the one library of cryptography that the programs link")]
         let config = ServerConfig::builder_with_provider(rustls::crypto::ring::default_provider().into())
             .with_safe_default_protocol_versions()
             .expect("versions")

@@ -8,7 +8,7 @@ use std::time::Duration;
 use earlybird_persistence::testing::{DiskFault, FaultyDisk, TempPostgres, skips_postgres};
 use earlybird_proto::Reason;
 use earlybird_proto::v1::order::State;
-use rand::Rng;
+use rand::RngExt;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rustix::process::{Resource, Rlimit, prlimit};

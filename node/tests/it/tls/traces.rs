@@ -20,6 +20,7 @@ use crate::support::{Options, Server};
 async fn terminate_tls(files: &Files, receiver_url: &str) -> String {
     let certificate = |name| CertificateDer::from_pem_file(files.path(name)).expect("a certificate");
     let key = PrivateKeyDer::from_pem_file(files.path("tls.key")).expect("a key");
+    #[expect(deprecated, reason = "ring is the one library of cryptography that the programs link")]
     let (provider, mut roots) = (Arc::new(ring::default_provider()), RootCertStore::empty());
     roots.add(certificate("ca.crt")).expect("an authority");
     let clients = WebPkiClientVerifier::builder_with_provider(roots.into(), Arc::clone(&provider));

@@ -4,7 +4,7 @@ use earlybird_proto::v1::box_office_client::BoxOfficeClient;
 use earlybird_proto::v1::{
     BeginPaymentRequest, MoneyOutcome, SalesChannel, SellHoldRequest, SettlePaymentRequest,
 };
-use rand::Rng as _;
+use rand::RngExt as _;
 
 use super::{Cue, OwnHold, Play, UnaryReply};
 use crate::answer::HoldAck;

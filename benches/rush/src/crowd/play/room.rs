@@ -6,7 +6,7 @@ use earlybird_proto::Reason;
 use earlybird_proto::v1::entrant::State;
 use earlybird_proto::v1::{Entrant, TakeTurnRequest, WaitingRoomStatus};
 use futures::FutureExt as _;
-use rand::Rng as _;
+use rand::RngExt as _;
 
 use super::{Cue, Play, UnaryReply};
 use crate::answer::{Answer, Cause};

@@ -1,7 +1,7 @@
 //! Admitted buyers look at the seat map and ask for seats.
 
 use earlybird_proto::Reason;
-use rand::Rng as _;
+use rand::RngExt as _;
 
 use super::{Cue, Miss, Play};
 use crate::answer::{Answer, Cause};

@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use earlybird_proto::Reason;
-use rand::Rng;
+use rand::RngExt;
 
 use super::{Doing, Due, Lane, PendingRequest};
 use crate::answer::{Answer, Cause};

@@ -39,7 +39,7 @@ impl Review {
     ) -> Result<Option<T>, Failure> {
         match answer {
             // A stand-in for a wrong id may be the id of another resource.
-            Ok(found) => Ok(Some(found).filter(|_| !section.is_wrong("id"))),
+            Ok(found) => Ok((!section.is_wrong("id")).then_some(found)),
             Err(status) if status.code() == Code::NotFound => Ok(None),
             Err(status) if status.code() == Code::PermissionDenied => {
                 section.add_refusal(&mut self.faults, status);

@@ -103,7 +103,7 @@ impl Ledger {
         self.seats.transfer_all(seats, SeatOwner::Nobody, SeatOwner::Hold(id), findings);
         self.claims += seats.len() as u64;
         self.buyers.get_mut(buyer).claims += seats.len() as u32;
-        let (seats, created_at) = (Seats::from_slice(seats), self.at);
+        let (seats, created_at) = (Seats::from(seats), self.at);
         let (extensions, order, payments, settings) = (0, None, 0, Arc::clone(&self.settings));
         let is_box_office = self.allotments.origin.is_box_office;
         let is_long = self.allotments.origin.long_until_ms.is_some();

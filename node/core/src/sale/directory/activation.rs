@@ -363,7 +363,7 @@ impl Directory {
         let next = |last: u64| now.0.max(last + 1);
         let last = self
             .generation
-            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, |last| Some(next(last)))
+            .try_update(Ordering::Relaxed, Ordering::Relaxed, |last| Some(next(last)))
             .unwrap_or_else(|last| last);
         (next(last) << EPOCH_BITS) | (epoch.0 & ((1 << EPOCH_BITS) - 1))
     }

@@ -3,7 +3,7 @@
 use earlybird_engine::{Event, Millis, OrderStateName, OrderView, State, Timestamp};
 use earlybird_persistence as store;
 use earlybird_persistence::{CouponChange, CouponId, CouponStep, PerformanceId};
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use crate::runtime::time::to_store;
 
@@ -18,15 +18,15 @@ pub(super) fn coupon_changes(
     order: &OrderView<'_>,
     at: Timestamp,
     event: &Event,
-) -> SmallVec<[CouponChange; 2]> {
+) -> SmallVec<CouponChange, 2> {
     let Some(coupon) = order.coupon.and_then(|coupon| CouponId::parse(&coupon.coupon)) else {
         return SmallVec::new();
     };
-    let steps: SmallVec<[CouponStep; 2]> = match event {
-        Event::PaymentBegun { .. } => smallvec![CouponStep::Bind],
-        Event::PaymentConfirmed { .. } => smallvec![CouponStep::Redeem],
-        Event::LateSold { .. } => smallvec![CouponStep::Bind, CouponStep::Redeem],
-        Event::PaymentDeclined { .. } => smallvec![CouponStep::Release],
+    let steps: SmallVec<CouponStep, 2> = match event {
+        Event::PaymentBegun { .. } => [CouponStep::Bind].into(),
+        Event::PaymentConfirmed { .. } => [CouponStep::Redeem].into(),
+        Event::LateSold { .. } => [CouponStep::Bind, CouponStep::Redeem].into(),
+        Event::PaymentDeclined { .. } => [CouponStep::Release].into(),
         // The coupon has come back before fees are lost.
         Event::Refunded { refund, .. }
             if state.refund(*refund).is_some_and(|refund| refund.fee_minor < 0) =>
@@ -36,7 +36,7 @@ pub(super) fn coupon_changes(
         Event::Refunded { .. } if order.state == OrderStateName::Refunded => {
             let valid_until = to_store(at.plus(RETURNED_COUPON_TTL));
             let is_cancelled = state.cancelled_at().is_some();
-            smallvec![if is_cancelled { CouponStep::Return { valid_until } } else { CouponStep::Release }]
+            [if is_cancelled { CouponStep::Return { valid_until } } else { CouponStep::Release }].into()
         }
         _ => SmallVec::new(),
     };

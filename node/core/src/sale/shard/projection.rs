@@ -27,7 +27,7 @@ pub(crate) struct Projection {
     /// What has changed of the performance since it was created, if the entry changes that.
     pub(crate) performance_changes: Option<PerformanceChangesRow>,
     /// Payments and refunds to settle with the provider once the entry is durable.
-    pub(crate) due: SmallVec<[DueSettlement; 1]>,
+    pub(crate) due: SmallVec<DueSettlement, 1>,
     /// Counts the due payment or refund in its organiser's backlog until the entry is durable. Then its task counts it.
     pub counted: Option<CountedDue>,
 }

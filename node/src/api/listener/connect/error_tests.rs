@@ -9,7 +9,7 @@ use earlybird_proto::v1::SessionError;
 use prost::Message as _;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom as _;
-use rand::{Rng as _, SeedableRng as _};
+use rand::{RngExt as _, SeedableRng as _};
 use serde_json::{Value, json};
 use tonic_types::{ErrorDetails, StatusExt as _, pb};
 

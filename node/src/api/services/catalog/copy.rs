@@ -6,7 +6,7 @@ use earlybird_core::runtime::time::to_calendar;
 use earlybird_engine::Timestamp;
 use earlybird_persistence::{Fingerprint, PerformanceId, RequestId, ShowId};
 use earlybird_proto::v1;
-use jiff::Zoned;
+use jiff::ZonedDateTime;
 use jiff::civil::DateTime;
 use prost::Message as _;
 use prost_types::FieldMask;
@@ -106,8 +106,12 @@ impl CatalogService {
             (find_zone(&self.node, original.as_str(), &info.venue).await?, self.node.clock.now());
         let id = match request.performance_id.as_str() {
             "" => {
-                self.find_free_id(original, &to_calendar(start).to_zoned(zone.clone()), (start, request_id))
-                    .await?
+                self.find_free_id(
+                    original,
+                    &to_calendar(start).to_zoned_datetime(zone.clone()),
+                    (start, request_id),
+                )
+                .await?
             }
             given => given.to_owned(),
         };
@@ -148,7 +152,7 @@ impl CatalogService {
     async fn find_free_id(
         &self,
         original: &PerformanceId,
-        local_start: &Zoned,
+        local_start: &ZonedDateTime,
         (start, request): (Timestamp, RequestId),
     ) -> Result<String, Problem> {
         let (store, catalog) = (&self.node.store, &self.node.catalog);
@@ -169,7 +173,7 @@ impl CatalogService {
 }
 
 /// `carmen-20270508-1930` for a copy of `carmen` or of `carmen-20270501-1930`. The second attempt is `carmen-20270508-1930-2`.
-fn name_date(original: &str, attempt: u32, start: &Zoned) -> String {
+fn name_date(original: &str, attempt: u32, start: &ZonedDateTime) -> String {
     let number = if attempt > 1 { format!("-{attempt}") } else { String::new() };
     let unnumbered =
         original.rsplit_once('-').filter(|(_, last)| last.parse::<u32>().is_ok()).map(|(rest, _)| rest);

@@ -22,7 +22,7 @@ pub(super) struct Listings(Mutex<ListedInMinute>);
 struct ListedInMinute {
     began: Instant,
     /// In seats; only of those who have listed some in this minute.
-    listed: HashMap<Box<str>, usize>,
+    listed: HashMap<String, usize>,
 }
 
 impl Listings {

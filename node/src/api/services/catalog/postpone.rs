@@ -59,8 +59,9 @@ fn plan_postponement(
     }
     let refunds_until = match request.full_refund_close_time {
         None => {
-            let last_day =
-                to_calendar(now).to_zoned(zone.clone()).saturating_add(Span::new().days(FULL_REFUND_DAYS));
+            let last_day = to_calendar(now)
+                .to_zoned_datetime(zone.clone())
+                .saturating_add(Span::new().days(FULL_REFUND_DAYS));
             last_day
                 .end_of_day()
                 .ok()

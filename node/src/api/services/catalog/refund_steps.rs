@@ -122,9 +122,10 @@ fn check_close(wire: &v1::CloseBeforeStart, wrong: &mut Violations) -> Option<Cl
 
 /// The moment at which refunds close, by the calendar of the venue.
 fn closing_time(close: CloseBeforeStart, starts_at: Timestamp, zone: &TimeZone) -> Option<Timestamp> {
-    let start = to_calendar(starts_at).to_zoned(zone.clone()).date();
+    let start = to_calendar(starts_at).to_zoned_datetime(zone.clone()).date();
     let midnight = start.saturating_sub(Span::new().days(close.days)).to_datetime(Time::midnight());
-    let closes_at = midnight.saturating_add(Span::new().minutes(close.minute)).to_zoned(zone.clone()).ok()?;
+    let closes_at =
+        midnight.saturating_add(Span::new().minutes(close.minute)).to_zoned_datetime(zone.clone()).ok()?;
     from_calendar(closes_at.timestamp())
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use earlybird_engine::*;
 use earlybird_proto::Reason;
-use jiff::Zoned;
+use jiff::ZonedDateTime;
 use jiff::civil::{Date, date};
 use serde_json::Value;
 
@@ -52,12 +52,12 @@ fn checked(wire: &v1::RefundPolicy, start_time: Option<Timestamp>) -> Result<Ref
     result.map(|()| policy).map_err(|status| status.message.into_owned())
 }
 
-fn at(time: &Zoned) -> Timestamp {
+fn at(time: &ZonedDateTime) -> Timestamp {
     Timestamp(time.timestamp().as_millisecond().cast_unsigned())
 }
 
 /// The table as it is printed on tickets: what is kept, or none once nothing goes back any more.
-fn printed_fee(paid: &Zoned, now: &Zoned, start: &Zoned) -> Option<i64> {
+fn printed_fee(paid: &ZonedDateTime, now: &ZonedDateTime, start: &ZonedDateTime) -> Option<i64> {
     let days = |from: Date, to: Date| (to - from).get_days();
     if now.datetime() >= start.date().yesterday().expect("a day before").at(17, 0, 0, 0) {
         return None;
@@ -77,7 +77,7 @@ fn printed_fee(paid: &Zoned, now: &Zoned, start: &Zoned) -> Option<i64> {
 }
 
 /// The same for the consumer dispute standard.
-fn standard_fee(paid: &Zoned, now: &Zoned, start: &Zoned) -> Option<i64> {
+fn standard_fee(paid: &ZonedDateTime, now: &ZonedDateTime, start: &ZonedDateTime) -> Option<i64> {
     let percent = match (start.date() - now.date()).get_days() {
         10.. => 0,
         3.. if at(now).since(at(paid)) <= Millis(24 * HOUR_MS) => 0,
@@ -162,18 +162,19 @@ fn the_korean_standard_is_kept_for_each_hour_of_14_days() {
 /// In Seoul, and where the clocks are set within these days.
 fn check_each_hour(
     policy: &v1::RefundPolicy,
-    printed_fee: fn(&Zoned, &Zoned, &Zoned) -> Option<i64>,
+    printed_fee: fn(&ZonedDateTime, &ZonedDateTime, &ZonedDateTime) -> Option<i64>,
     days: u8,
 ) {
     for (name, day) in [("Asia/Seoul", date(2027, 5, 15)), ("America/New_York", date(2027, 3, 20))] {
         let zone = TimeZone::get(name).expect("a time zone");
-        let start = day.at(19, 30, 0, 0).to_zoned(zone.clone()).expect("a time");
+        let start = day.at(19, 30, 0, 0).to_zoned_datetime(zone.clone()).expect("a time");
         let wire = v1::RefundPolicy { time_zone: name.into(), ..policy.clone() };
         let empty =
             sale(checked(&wire, Some(at(&start))).expect("a good policy"), read_step_hours(Some(&wire)));
-        let first = day.saturating_sub(Span::new().days(days)).to_zoned(zone.clone()).expect("a time");
-        let hours: Vec<Zoned> = (0..u64::from(days + 1) * 24)
-            .map(|hour| to_calendar(at(&first).plus(Millis(hour * HOUR_MS))).to_zoned(zone.clone()))
+        let first =
+            day.saturating_sub(Span::new().days(days)).to_zoned_datetime(zone.clone()).expect("a time");
+        let hours: Vec<ZonedDateTime> = (0..u64::from(days + 1) * 24)
+            .map(|hour| to_calendar(at(&first).plus(Millis(hour * HOUR_MS))).to_zoned_datetime(zone.clone()))
             .collect();
         for (hour, paid) in hours.iter().enumerate().step_by(7) {
             let mut state = empty.clone();
@@ -193,8 +194,9 @@ fn check_each_hour(
 
 #[test]
 fn a_policy_with_steps_is_shown_as_it_was_given() {
-    let start =
-        date(2027, 5, 15).at(19, 30, 0, 0).to_zoned(TimeZone::get("Asia/Seoul").expect("a time zone"));
+    let start = date(2027, 5, 15)
+        .at(19, 30, 0, 0)
+        .to_zoned_datetime(TimeZone::get("Asia/Seoul").expect("a time zone"));
     let start_time = Some(at(&start.expect("a time")));
     let policy = checked(&korean(), start_time).expect("a good policy");
     let closes_at: jiff::Timestamp = "2027-05-14T17:00:00+09:00".parse().expect("a time");

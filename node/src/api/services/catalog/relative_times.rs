@@ -7,7 +7,7 @@ use earlybird_engine::{RelativeTime, Settings, Timestamp};
 use earlybird_proto::time::{duration, duration_ms, timestamp, unix_ms};
 use earlybird_proto::v1::{self, sale_phase::Kind};
 use jiff::tz::TimeZone;
-use jiff::{Span, Unit, Zoned};
+use jiff::{Span, Unit, ZonedDateTime};
 
 use crate::api::wire::violations::Violations;
 
@@ -176,8 +176,8 @@ impl StartMove<'_> {
         Some(from_calendar(self.to_local(start_ms).checked_add(distance).ok()?.timestamp())?.0)
     }
 
-    fn to_local(&self, at_ms: u64) -> Zoned {
-        to_calendar(Timestamp(at_ms)).to_zoned(self.zone.clone())
+    fn to_local(&self, at_ms: u64) -> ZonedDateTime {
+        to_calendar(Timestamp(at_ms)).to_zoned_datetime(self.zone.clone())
     }
 }
 

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use earlybird_persistence::testing::skips_postgres;
-use rand::Rng as _;
+use rand::RngExt as _;
 use rand::seq::IndexedRandom as _;
 
 use crate::chaos::chance;
