@@ -31,7 +31,7 @@ async function serve(t, routes) {
 
 async function findClosedUrl(t) {
   const { server, url } = await serve(t, () => {});
-  await once(server.close(), "close");
+  await new Promise(resolve => server.close(resolve));
   return url;
 }
 

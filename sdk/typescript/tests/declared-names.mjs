@@ -2,9 +2,9 @@
 
 import { readFileSync, realpathSync } from "node:fs";
 import { join, posix } from "node:path";
-import { API, SymbolFlags } from "typescript/unstable/sync";
+import { API, ModuleKind, SymbolFlags } from "typescript/sync";
 
-/** @import { Checker, Symbol, Type } from "typescript/unstable/sync" */
+/** @import { Checker, Symbol, Type } from "typescript/sync" */
 
 /** Reaches `Earlybird.catalog.listSeats.all`. */
 const DEPTH_MAX = 3;
@@ -17,12 +17,10 @@ export function listDeclaredNames(folder) {
   const root = realpathSync(folder);
   const { name, exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
   const entries = Object.entries(exports).filter(([, { types }]) => types).map(([entry, { types }]) => [posix.join(name, entry), join(root, types)]);
-  // This configuration exists only in memory.
-  const configFile = join(root, "tsconfig.names.json");
-  const config = JSON.stringify({ compilerOptions: { module: "nodenext", strict: true }, files: entries.map(([, file]) => file) });
-  const api = new API({ cwd: root, fs: { readFile: path => (path === configFile ? config : undefined) } });
+  const api = new API({ cwd: root });
   try {
-    const [{ program, checker }] = api.updateSnapshot({ openProjects: [configFile] }).getProjects();
+    const program = api.createProgram(entries.map(([, file]) => file), { module: ModuleKind.NodeNext, strict: true });
+    const { checker } = program.getProject();
     return entries.flatMap(([entry, file]) => listExports(checker, checker.getSymbolAtLocation(program.getSourceFile(file)), root).map(line => `${entry} ${line}`));
   } finally {
     api.close();
