@@ -141,8 +141,10 @@ fn strip_prefix(data: &Bytes, bytes_max: usize) -> Option<Bytes> {
 async fn read_as_stream(read: VecDeque<NextFrame>, rest: Body, bytes_max: usize) -> Result<Bytes, Status> {
     let mut messages = Streaming::new_request(UnreadDecoder, Replayed { read, rest }, None, Some(bytes_max));
     let message = messages.message().await?.ok_or_else(|| Status::internal("Missing request message."))?;
-    messages.trailers().await?;
-    Ok(message)
+    match messages.message().await? {
+        None => Ok(message),
+        Some(_) => Err(Status::internal("More than one request message.")),
+    }
 }
 
 /// A decoder that leaves messages encoded.

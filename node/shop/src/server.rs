@@ -156,7 +156,8 @@ async fn respond(shop: Arc<Shop>, route: Option<&'static Route>, request: Reques
         answer(shop, route, head, body).await
     };
     let headers = response.headers_mut();
-    headers.extend(HeaderValue::try_from(policy).map(|policy| (CONTENT_SECURITY_POLICY, policy)));
+    headers
+        .extend(HeaderValue::from_bytes(policy.as_bytes()).map(|policy| (CONTENT_SECURITY_POLICY, policy)));
     headers.insert(X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
     headers.insert(REFERRER_POLICY, HeaderValue::from_static("same-origin"));
     headers

@@ -28,7 +28,7 @@ pub fn explain_toml_error(text: &str, span: Option<Range<usize>>, message: &str)
 /// The remedy for a Windows path or for text copied from a web page. `message` has the parser's words and the line.
 #[must_use]
 pub fn advise_on_syntax(message: &str) -> Option<&'static str> {
-    if message.contains("invalid escape sequence") || message.contains("invalid unicode") {
+    if message.contains("missing escaped value") || message.contains("unicode") {
         Some("a backslash in double quotes starts an escape; write a path with / or in single quotes")
     } else {
         let is_special = message.contains(['\u{a0}', '\u{3000}', '\u{200b}', '“', '”', '„', '‘']);

@@ -1,8 +1,8 @@
 //! Finds mistyped values before the TOML parser sees them.
 //!
-//! The parser stops at its first error, and its message describes the grammar. This pass reports each wrong value with advice and
-//! replaces it with a marker, so that the rest of the file is still checked. It also quotes times that lack seconds, which TOML 1.0
-//! does not accept. Every value stays on its line.
+//! The parser stops at its first error, and its message describes the grammar. This pass reports each wrong value with
+//! advice and replaces it with a marker, so that the rest of the file is still checked. It also quotes times that lack
+//! seconds, so that `19:30` can stand for a text. Every value stays on its line.
 
 use earlybird_text::names::is_invisible;
 
@@ -78,7 +78,7 @@ impl CheckedText {
         // These are signs of a missing bracket or comma, which the parser locates better.
         let is_structure =
             token.contains('\n') || (!is_quoted && (token.contains('=') || self.text.ends_with("[[")));
-        if is_structure || token.parse::<toml_edit::Value>().is_ok() {
+        if is_structure || token.parse().is_ok_and(|value| !lacks_seconds(&value)) {
             self.text.push_str(token);
         } else if looks_like_time(token) {
             self.text.extend(["\"", token, "\""]);
@@ -124,6 +124,10 @@ fn measure_bare_value(text: &str, open: Option<char>) -> usize {
 /// Text that was copied from a web page has no-break and zero-width spaces, which TOML does not accept outside quotes.
 fn is_space(character: char) -> bool {
     character.is_whitespace() || is_invisible(character)
+}
+
+fn lacks_seconds(value: &toml_edit::Value) -> bool {
+    value.as_datetime().and_then(|at| at.time).is_some_and(|time| time.second.is_none())
 }
 
 fn looks_like_time(token: &str) -> bool {

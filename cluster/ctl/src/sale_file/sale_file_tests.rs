@@ -275,6 +275,8 @@ fn broken_structure_is_refused_with_advice() {
         ("[[performances]]\nid = \"a\"\ndates = [\n2027-05-01 19:30\n2027-05-02 19:30\n]\n", "put a comma"),
         ("[[performances]]\nid ＝ \"a\"\n", "U+FF1D"),
         ("```\n", "remove the ``` lines"),
+        ("[show]\nid = \"a\"\nid = \"b\"\n", "remove one of the two"),
+        ("front = { x = 1, y = 2\n", "write { key = value"),
         ("[show]\nid = \"a\"\nage_min = \"8\"\n", "remove the quotes"),
         ("[[performances]]\nid = \"a\"\n[[performances]]\nid = \"a\"\n", "7: the id \"a\" is used on line 5"),
         (

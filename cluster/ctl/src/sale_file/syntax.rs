@@ -49,7 +49,7 @@ pub(super) fn parse_toml(file: &str, text: &str, faults: &mut Faults) -> Option<
     let mut last_line = usize::MAX;
     if let Err(error) = &document {
         let offset = error.span().map_or(0, |span| span.start);
-        faults.add(&lines.at_offset(offset), explain(error, checked.text.get(offset..).unwrap_or_default()));
+        faults.add(&lines.at_offset(offset), explain(error, &checked.text, offset));
         last_line = lines.at_offset(offset).line;
     }
     // After a broken structure, keys may have been taken for values.
@@ -59,25 +59,28 @@ pub(super) fn parse_toml(file: &str, text: &str, faults: &mut Faults) -> Option<
     Some(read_table(document.ok()?.as_table(), lines.at_line(1), &lines))
 }
 
-/// The parser's message, with the usual remedy. `rest` is the text from the error on.
-fn explain(error: &TomlError, rest: &str) -> String {
+/// The parser's message, with the usual remedy.
+fn explain(error: &TomlError, text: &str, offset: usize) -> String {
+    let (before, rest) = text.split_at_checked(offset).unwrap_or_default();
+    let line = text[before.rfind('\n').map_or(0, |end| end + 1)..].trim_start();
+    let is_heading = line.starts_with('[');
     let message = error.message().trim().replace('\n', ", ");
     let advice = match rest.chars().next() {
         Some(found) if !found.is_ascii() || (found.is_control() && found != '\n') => {
             format!("the character {found:?} (U+{:04X}) is allowed only inside quotes", u32::from(found))
         }
-        Some('`') => "remove the ``` lines around the text".to_owned(),
-        _ if message.contains("duplicate key") && message.contains("table header") => {
+        _ if line.starts_with('`') => "remove the ``` lines around the text".to_owned(),
+        _ if message.contains("duplicate key") && is_heading => {
             "a table appears once; start each performance with [[performances]], in double brackets"
                 .to_owned()
         }
         _ if message.contains("duplicate key") => {
             "a key appears once in a table; remove one of the two".to_owned()
         }
-        _ if message.contains("inline table") => {
-            "write { key = value, key = value } on one line, without a comma at its end".to_owned()
+        _ if message.contains("inline table") || message.contains("comma between key-value pairs") => {
+            "write { key = value, key = value }".to_owned()
         }
-        _ if message.contains("invalid array") => {
+        _ if message.contains("array") && !is_heading => {
             "put a comma between the items of a list, and ] after the last".to_owned()
         }
         _ => "write each line as key = value, [table] or # comment".to_owned(),

@@ -77,7 +77,7 @@ impl ClusterKey {
         if secret.expose_secret().len() < KEY_BYTES_MIN {
             return Err(format!("a key of at least {KEY_BYTES_MIN} bytes is needed"));
         }
-        let shown = HeaderValue::from_str(secret.expose_secret());
+        let shown = HeaderValue::from_bytes(secret.expose_secret().as_bytes());
         let mut shown = shown.map_err(|_| "the key must be text without control characters")?;
         shown.set_sensitive(true);
         let signing = hmac::Key::new(hmac::HMAC_SHA256, secret.expose_secret().as_bytes());
@@ -223,6 +223,11 @@ mod tests {
 
     fn call(path: &str, token: &'static str) -> Request<()> {
         Request::builder().uri(path).header(AUTHORIZATION, token).body(()).expect("a request")
+    }
+
+    #[test]
+    fn key_may_be_text_in_any_script() {
+        assert_eq!(key_at("모든 노드가 함께 쓰는 열쇠", HERE).err(), None);
     }
 
     #[test]

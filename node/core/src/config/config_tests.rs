@@ -279,9 +279,8 @@ fn a_file_that_is_not_there_or_not_toml_is_named() {
     check(
         "[grpc\n",
         &[],
-        &[
-            "TOML parse error at line 1, column 6\n  |\n1 | [grpc\n  |      ^\ninvalid table header\nexpected `.`, `]` (set in FILE)",
-        ],
+        &["TOML parse error at line 1, column 6\n  |\n1 | [grpc\n  |      ^\n\
+             unclosed table, expected `]` (set in FILE)"],
     );
     let missing = Sources { file: Some("no/such/file.toml".into()), ..Sources::default() };
     let error = load(&missing).unwrap_err().to_string();

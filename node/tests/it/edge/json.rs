@@ -77,6 +77,7 @@ async fn invalid_bodies_name_their_fault() {
             "'amount'",
         ),
         ("Seating/HoldSeats", r#"{"seats": [1, -2]}"#, "seats[1]", "the number is out of range"),
+        ("Seating/HoldSeats", r#"{"seats": [4294967296]}"#, "seats[0]", "the number is out of range"),
         ("Catalog/UpdateVenue", r#"{"updateMask": "display_name"}"#, "updateMask", "camelCase"),
         ("Orders/BeginPayment", r#"{"settleWithin": "5m"}"#, "settleWithin", "such as \"90s\""),
         ("Seating/HoldSeats", r#"{"seats": [1,"#, "body", "not valid JSON"),

@@ -63,7 +63,7 @@ pub(super) fn charge(payment_key: &str) -> Charge {
         route: Default::default(),
         amount_minor: 150_000,
         currency: "KRW".to_owned(),
-        idempotency_key: format!("confirm:{payment_key}:1"),
+        idempotency_key: format!("confirm:{}:1", payment_key.escape_default()),
     }
 }
 

@@ -50,7 +50,7 @@ mod tests {
     fn read(values: &[&str]) -> Option<String> {
         let mut headers = HeaderMap::new();
         for value in values {
-            headers.append(TRACESTATE, value.parse().unwrap());
+            headers.append(TRACESTATE, http::HeaderValue::from_bytes(value.as_bytes()).unwrap());
         }
         read_state(&headers).map(|state| state.to_string())
     }

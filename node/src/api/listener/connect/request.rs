@@ -26,10 +26,11 @@ const USUAL_MESSAGE_BYTES: usize = 256;
 const CAUSE_CHARS_MAX: usize = 300;
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 /// Messages of the JSON reader that do not say what to write instead, and their replacements.
-const CLEARER_CAUSES: [(&str, &str); 3] = [
+const CLEARER_CAUSES: [(&str, &str); 4] = [
     ("invalid field mask", "expected camelCase names with commas, such as \"displayName,timeZone\","),
     ("failed to parse duration", "expected seconds, such as \"90s\","),
-    ("out of range integral type conversion attempted", "the number is out of range"),
+    ("number too small to fit in target type", "the number is out of range"),
+    ("number too large to fit in target type", "the number is out of range"),
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
