@@ -4,6 +4,8 @@
 //! advice and replaces it with a marker, so that the rest of the file is still checked. It also quotes times that lack
 //! seconds, so that `19:30` can stand for a text. Every value stays on its line.
 
+use std::collections::HashMap;
+
 use earlybird_text::names::is_invisible;
 
 use super::files::BACKSLASH_ADVICE;
@@ -14,40 +16,49 @@ pub(super) const MARKER: &str = "\u{fdd0}";
 /// Most keys, list items and tables in a file. The parser needs up to about 1 KiB of memory for each.
 const VALUES_MAX: usize = 500_000;
 
+#[derive(Default)]
 pub(super) struct CheckedText {
     pub(super) text: String,
     /// The line and the message of each wrong value.
     pub(super) faults: Vec<(usize, String)>,
+    /// For each line that begins inside a list or an inline table, the innermost bracket and its line.
+    pub(super) open_brackets: HashMap<usize, (char, usize)>,
 }
 
 /// # Errors
 /// The line at which the file exceeds [`VALUES_MAX`], and a message.
 pub(super) fn check_values(text: &str) -> Result<CheckedText, (usize, String)> {
-    let mut checked = CheckedText { text: String::with_capacity(text.len()), faults: Vec::new() };
+    let mut checked = CheckedText { text: String::with_capacity(text.len()), ..CheckedText::default() };
     let (mut rest, mut line, mut values) = (text, 1, 0);
-    // The opening bracket of each list and inline table around the position.
-    let mut open: Vec<char> = Vec::new();
+    // The opening bracket of each list and inline table around the position, and its line.
+    let mut open: Vec<(char, usize)> = Vec::new();
     let mut expects_value = false;
     while let Some(first) = rest.chars().next() {
         let mut length = first.len_utf8();
         let mut is_value = false;
+        let innermost = open.last().map(|(bracket, _)| *bracket);
         match first {
             '#' => length = rest.find('\n').unwrap_or(rest.len()),
             '"' | '\'' => (length, is_value) = (measure_string(rest, first), expects_value),
             '=' => expects_value = true,
-            '[' if expects_value => open.push(first),
+            '[' if expects_value => open.push((first, line)),
             '{' if expects_value => {
-                open.push(first);
+                open.push((first, line));
                 expects_value = false;
             }
-            ',' => expects_value = open.last() == Some(&'['),
+            ',' => expects_value = innermost == Some('['),
             ']' | '}' => {
                 open.pop();
                 expects_value = false;
             }
-            '\n' => expects_value &= !open.is_empty(),
+            '\n' => {
+                expects_value &= !open.is_empty();
+                if checked.open_brackets.len() < VALUES_MAX {
+                    checked.open_brackets.extend(open.last().map(|bracket| (line + 1, *bracket)));
+                }
+            }
             _ if is_space(first) => {}
-            _ if expects_value => (length, is_value) = (measure_bare_value(rest, open.last().copied()), true),
+            _ if expects_value => (length, is_value) = (measure_bare_value(rest, innermost), true),
             _ => {}
         }
         values += usize::from(matches!(first, '=' | ',' | '[' | '.'));

@@ -277,6 +277,10 @@ fn broken_structure_is_refused_with_advice() {
         ("```\n", "remove the ``` lines"),
         ("[show]\nid = \"a\"\nid = \"b\"\n", "remove one of the two"),
         ("front = { x = 1, y = 2\n", "write { key = value"),
+        ("front = { x = 1 y = 2 }\n", "write { key = value"),
+        ("front = { x = 1, y = 2\n\n[show]\nid = \"a\"\n", "the { of line 4 is still open"),
+        ("[[performances]]\ndates = [2027-05-01 19:30\n\nid = \"a\"\n", "the [ of line 5 is still open"),
+        ("[show]\nid = \"a\"\n[show]\n", "under one heading"),
         ("[show]\nid = \"a\"\nage_min = \"8\"\n", "remove the quotes"),
         ("[[performances]]\nid = \"a\"\n[[performances]]\nid = \"a\"\n", "7: the id \"a\" is used on line 5"),
         (

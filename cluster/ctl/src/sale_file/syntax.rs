@@ -49,8 +49,12 @@ pub(super) fn parse_toml(file: &str, text: &str, faults: &mut Faults) -> Option<
     let mut last_line = usize::MAX;
     if let Err(error) = &document {
         let offset = error.span().map_or(0, |span| span.start);
-        faults.add(&lines.at_offset(offset), explain(error, &checked.text, offset));
         last_line = lines.at_offset(offset).line;
+        let mut message = explain(error, &checked.text, offset);
+        if let Some((bracket, line)) = checked.open_brackets.get(&last_line) {
+            message = format!("{message}; the {bracket} of line {line} is still open here");
+        }
+        faults.add(&lines.at_offset(offset), message);
     }
     // After a broken structure, keys may have been taken for values.
     for (line, message) in checked.faults.iter().filter(|(line, _)| *line <= last_line) {
@@ -70,14 +74,17 @@ fn explain(error: &TomlError, text: &str, offset: usize) -> String {
             format!("the character {found:?} (U+{:04X}) is allowed only inside quotes", u32::from(found))
         }
         _ if line.starts_with('`') => "remove the ``` lines around the text".to_owned(),
-        _ if message.contains("duplicate key") && is_heading => {
+        _ if message.contains("duplicate key") && is_heading && line.contains("performances") => {
             "a table appears once; start each performance with [[performances]], in double brackets"
                 .to_owned()
+        }
+        _ if message.contains("duplicate key") && is_heading => {
+            "a table appears once; put its keys under one heading".to_owned()
         }
         _ if message.contains("duplicate key") => {
             "a key appears once in a table; remove one of the two".to_owned()
         }
-        _ if message.contains("inline table") || message.contains("comma between key-value pairs") => {
+        _ if message.contains("inline table") || message.contains("between key-value pairs") => {
             "write { key = value, key = value }".to_owned()
         }
         _ if message.contains("array") && !is_heading => {
