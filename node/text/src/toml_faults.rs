@@ -15,24 +15,32 @@ pub fn explain_toml_error(text: &str, span: Option<Range<usize>>, message: &str)
         (_, Some((_, "a map"))) => "must be a [section], or stand below the heading of one".to_owned(),
         (_, Some((_, expected))) if message.starts_with("invalid type") || message.starts_with("invalid value") => format!("must be {}", describe_type(expected)),
         _ if message.contains("duplicate key") => "is there twice; remove one of the two".to_owned(),
-        _ => advise_on_syntax(&format!("{message} {line}")).map_or_else(
+        _ => advise_on_syntax(&message, line).map_or_else(
             || format!("write each line as key = \"text\", key = 12, key = true, [section] or # comment ({message})").replace(" ()", ""),
             str::to_owned,
         ),
     };
-    let key =
-        line.split_once('=').map(|(key, _)| format!("{}: ", key.trim().escape_debug())).unwrap_or_default();
+    // With a quote before it, the sign may be part of a value, and that may be a secret.
+    let key = line.split_once('=').map(|(key, _)| key.trim()).filter(|key| !key.contains(['"', '\'']));
+    let key = key.map(|key| format!("{}: ", key.escape_debug())).unwrap_or_default();
     format!("line {}: {key}{cause}", index + 1)
 }
 
-/// The remedy for a Windows path or for text copied from a web page. `message` has the parser's words and the line.
-#[must_use]
-pub fn advise_on_syntax(message: &str) -> Option<&'static str> {
-    if message.contains("missing escaped value") || message.contains("unicode") {
+/// The remedy for the usual slips, from the parser's message and the line.
+fn advise_on_syntax(message: &str, line: &str) -> Option<&'static str> {
+    let says = |phrases: &[&str]| phrases.iter().any(|phrase| message.contains(phrase));
+    if says(&["missing escaped value", "unicode"]) {
         Some("a backslash in double quotes starts an escape; write a path with / or in single quotes")
+    } else if line.contains(['\u{a0}', '\u{3000}', '\u{200b}', '“', '”', '„', '‘']) {
+        Some("the line has a special space or a curly quote; replace it with an ordinary one")
+    } else if line.starts_with('`') {
+        Some("remove the ``` lines around the text")
+    } else if says(&["invalid basic string", "invalid literal string"]) {
+        Some("a text needs a closing quote on the same line, and cannot contain control characters")
+    } else if says(&["invalid boolean", "invalid float", "must be quoted"]) {
+        Some("write a text in quotes, a number with digits only, or true or false in lower case")
     } else {
-        let is_special = message.contains(['\u{a0}', '\u{3000}', '\u{200b}', '“', '”', '„', '‘']);
-        is_special.then_some("the line has a special space or a curly quote; replace it with an ordinary one")
+        None
     }
 }
 

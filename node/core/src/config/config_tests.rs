@@ -275,13 +275,28 @@ fn all_faults_are_reported_at_once() {
 }
 
 #[test]
+fn variable_that_looks_like_a_number_keeps_its_digits() {
+    for text in ["7", "007", "1.10", "1e3", "+7"] {
+        let environment =
+            [("EARLYBIRD_AUTH__AUDIENCE", text), ("EARLYBIRD_GRPC__STREAMS_PER_CONNECTION_MAX", "0100")];
+        let config = load(&sources(&file(""), &environment)).unwrap();
+        assert_eq!((config.auth.audience, config.grpc.streams_per_connection_max), (text.into(), 100));
+    }
+}
+
+#[test]
 fn a_file_that_is_not_there_or_not_toml_is_named() {
-    check(
-        "[grpc\n",
-        &[],
-        &["TOML parse error at line 1, column 6\n  |\n1 | [grpc\n  |      ^\n\
-             unclosed table, expected `]` (set in FILE)"],
-    );
+    for (text, start, cause) in [
+        ("[grpc\n", "line 1: ", "unclosed table"),
+        ("[payments.toss]\nsecret_key = \"test_sk_hidden\n", "line 2: secret_key: ", "closing quote"),
+        ("[payments.toss]\nsecret_key = test_sk_hidden\n", "line 2: secret_key: ", "text in quotes"),
+        ("[payments.toss]\nsecret_key \"test_sk_hidden==\"\n", "line 2: ", "write each line"),
+        ("[grpc]\nlisten = 127.0.0.1:5000\n", "line 2: listen: ", "text in quotes"),
+        ("```toml\n[grpc]\n```\n", "line 1: ", "remove the ``` lines"),
+    ] {
+        let said = load(&sources(&file(text), &[])).unwrap_err().to_string();
+        assert!(said.starts_with(start) && said.contains(cause) && !said.contains("hidden"), "{said}");
+    }
     let missing = Sources { file: Some("no/such/file.toml".into()), ..Sources::default() };
     let error = load(&missing).unwrap_err().to_string();
     assert!(error.contains("cannot be read") && error.contains("no/such/file.toml"), "{error}");

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use earlybird_text::toml_faults::{advise_on_syntax, describe_type};
+use earlybird_text::toml_faults::describe_type;
 use figment::error::{Actual, Kind};
 
 /// Everything that is wrong with a configuration.
@@ -46,12 +46,6 @@ impl fmt::Display for ConfigFault {
         }
         Ok(())
     }
-}
-
-/// The parser's message, which quotes the line, with the remedy for a Windows path or for text copied from a web page.
-pub(super) fn describe_syntax_error(kind: &Kind) -> String {
-    let message = kind.to_string().trim_end().to_owned();
-    advise_on_syntax(&message).map_or_else(|| message.clone(), |advice| format!("{message}\n{advice}"))
 }
 
 /// What an error of the deserialiser says about the key that it names.

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use earlybird_text::toml_faults::describe_unknown_key;
+use earlybird_text::toml_faults::{describe_unknown_key, explain_toml_error};
 use figment::error::Kind;
 use figment::providers::{Format, Serialized, Toml};
 use figment::value::{Dict, Value};
@@ -10,7 +10,7 @@ use figment::{Figment, Profile, Provider};
 
 use super::Config;
 use super::check::Checks;
-use super::fault::{ConfigError, ConfigFault, describe_error, describe_syntax_error};
+use super::fault::{ConfigError, ConfigFault, describe_error};
 use super::read_text_file;
 
 /// Largest configuration file.
@@ -79,21 +79,30 @@ fn merge_sources(sources: &Sources) -> Result<Figment, ConfigError> {
         };
         let text = read_text_file(path, FILE_BYTES_MAX)
             .map_err(|error| unreadable(format!("the configuration file cannot be read: {error}")))?;
-        let file = Toml::string(&text.replace("\r\n", "\n").replace('\r', "\n"));
-        file.data().map_err(|error| unreadable(describe_syntax_error(&error.kind)))?;
-        figment = figment.merge(file);
+        let text = text.replace("\r\n", "\n").replace('\r', "\n");
+        // The parser's own report quotes the line, which may have a secret.
+        Toml::from_str::<Dict>(&text)
+            .map_err(|error| unreadable(explain_toml_error(&text, error.span(), error.message())))?;
+        figment = figment.merge(Toml::string(&text));
     }
     for (name, value) in &sources.environment {
         if let Some(key) = key_of_variable(name) {
-            let Ok(value) = value.parse::<Value>();
-            figment = figment.merge(Serialized::default(&key, value));
+            figment = figment.merge(Serialized::default(&key, parse_value(&key, value)));
         }
     }
     for (key, value) in &sources.overrides {
-        let Ok(value) = value.parse::<Value>();
-        figment = figment.merge(Serialized::default(key, value));
+        figment = figment.merge(Serialized::default(key, parse_value(key, value)));
     }
     Ok(figment)
+}
+
+/// Text such as `007` or `1.10` would lose digits as a number, so it is one only where the key's default is one.
+fn parse_value(key: &str, text: &str) -> Value {
+    let Ok(value) = text.parse::<Value>();
+    let loses_digits = matches!(value, Value::Num(..))
+        && serde_json::to_string(&value).is_ok_and(|shown| shown != text.trim());
+    let takes_number = || matches!(default_values().find_value(key), Ok(Value::Num(..)));
+    if loses_digits && !takes_number() { text.trim().into() } else { value }
 }
 
 /// The key that a variable sets, if it is one of ours.
