@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { after, afterEach, before, test } from "node:test";
 import { Earlybird } from "@earlybird/sdk";
 import {
-  download, enterKey, fill, follow, goTo, IDLE, loseReplies, openAs, openConsole, openEmptyNode, press, readCsv,
-  resetPage, review, ZONE,
+  download, enterKey, fill, follow, freezeReplies, goTo, IDLE, loseReplies, openAs, openConsole, openEmptyNode, press,
+  readCsv, reopen, resetPage, review, ZONE,
 } from "./console.mjs";
 import { eventually, PLANS } from "./house.mjs";
 import { fromNow } from "./inventory.mjs";
@@ -333,4 +333,32 @@ test("cash-up, settlement and tax show the node's sums with aligned decimals", a
     await page.locator("main h1").waitFor();
     await review(page, `${address.split("/").at(-1)}-ko`);
   }
+});
+
+test("a settlement has the present starts and cancellations, although the show's own dates lag behind", async () => {
+  const venue = await importHall("annex");
+  const noonIn = year => ({ seconds: BigInt(Date.UTC(year, 5, 15, 12) / 1000) });
+  const names = [];
+  for (const year of [2091, 2092]) names.push(await createDate(`run-${year}`, venue, { startTime: noonIn(year) }));
+  const dates = names.map(performance => ({ performance }));
+  await api.shows.createShow(once({ showId: "run", show: { title: "Run", dates } }));
+  const sale = { performance: names[0], buyerId: "guest", seats: [0] };
+  await api.boxOffice.issueComplimentary(once(sale));
+  const postpone = year => api.admin.postponePerformance({ name: names[0], startTime: noonIn(year), reason: "Storm" });
+  const readYears = async (button, column) => (await readCsv(await download(page, button)))
+    .flatMap(row => row[column]?.match(/209\d|Cancelled/g) ?? []);
+
+  await freezeReplies(page, "GetShow");
+  await goTo(page, "#/shows/run/settlement");
+  assert.deepEqual(await readYears("Download CSV", 0), ["2091", "2092"]);
+  await postpone(2093);
+  assert.deepEqual(await readYears("Download CSV", 0), ["2092", "2093"]);
+  await api.admin.cancelPerformance({ name: names[1], reason: "Storm" });
+  await reopen(page);
+  await page.getByRole("cell", { name: /2092.*Cancelled/ }).waitFor();
+
+  await goTo(page, `#/${names[0]}/settlement`);
+  await page.getByRole("cell", { name: /2093/ }).waitFor();
+  await postpone(2094);
+  assert.deepEqual(await readYears("Download orders", 1), ["2094"]);
 });

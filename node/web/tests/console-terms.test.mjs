@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { after, afterEach, before, test } from "node:test";
 import { PNG } from "pngjs";
 import {
-  download, evening, fill, goTo, IDLE, loseReplies, openAs, openEmptyNode, passOnlyFirstCall, press, reopen, resetPage,
-  review, ZONE,
+  download, evening, fill, freezeReplies, goTo, IDLE, loseReplies, openAs, openEmptyNode, passOnlyFirstCall, press,
+  reopen, resetPage, review, ZONE,
 } from "./console.mjs";
 import { eventually, PLANS, PROGRAMS } from "./house.mjs";
 import { chooseSize } from "./sizes.mjs";
@@ -306,6 +306,16 @@ test("one price is corrected in a run, and a date with a price of its own is nam
   await page.getByText(`Saved for ${count - 1} dates.`).waitFor();
   const usual = Array(count - 2).fill([3500n, 2000n]);
   assert.deepEqual((await readDates("long")).map(amounts), [[9000n, 2500n], [3500n, 1000n], ...usual]);
+});
+
+test("an edit of a run includes a past date that has just been postponed", async () => {
+  const [name] = await addRun("rained", 2, index => (index ? {} : { startTime: { seconds: 1_750_000_000n } }));
+  await freezeReplies(page, "GetShow");
+  await goTo(page, "#/shows/rained/edit");
+  await price(page, "Premium").fill("35");
+  await api.admin.postponePerformance({ name, startTime: { seconds: 4_000_000_000n }, reason: "Rain" });
+  await save(page);
+  assert.deepEqual((await readDates("rained")).map(amounts), Array(2).fill([3500n, 2000n]));
 });
 
 test("an edit of a run does not undo another manager's change", async () => {

@@ -135,6 +135,15 @@ export async function loseReplies(page, method) {
   return () => page.unroute(`**/${method}`, lose);
 }
 
+/** The page gets the first reply of a method for all later calls too, as from a copy that lags behind. */
+export async function freezeReplies(page, method) {
+  let first;
+  await page.route(`**/${method}`, async route => {
+    first ??= route.fetch();
+    await route.fulfill({ response: await first });
+  });
+}
+
 /**
  * Only the page's first call of a method is sent. Returns a function that counts the calls. A route would not do,
  * because the browser sends a request that a route holds back when its tab closes.

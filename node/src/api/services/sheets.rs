@@ -108,22 +108,30 @@ impl Api {
         request: v1::GetSettlementSheetRequest,
     ) -> Result<v1::SettlementSheet, Problem> {
         let name = &request.name;
-        let mut performances = vec![name.to_owned()];
+        let mut dates = Vec::new();
         if let Ok(show) = names::show("name", name) {
             caller.may_see(show)?;
-            let show = CatalogService::new(self.node.clone()).read_show(&show.into()).await?;
-            performances = show.dates.into_iter().map(|date| date.performance).collect();
-        }
-        let mut dates = Vec::new();
-        for name in &performances {
-            let id = caller.see_performance("name", name)?;
-            let info = self.node.catalog.performance(&id.into()).await?;
-            let info = info.ok_or_else(|| {
+            // The show's dates lag behind, so they may include one that has just been deleted.
+            for date in CatalogService::new(self.node.clone()).read_show(&show.into()).await?.dates {
+                dates.extend(self.find_settlement(caller, &date.performance).await?);
+            }
+        } else {
+            dates.push(self.find_settlement(caller, name).await?.ok_or_else(|| {
                 Problem::new(Reason::PerformanceNotFound, format!("there is no performance named {name}"))
-            })?;
-            dates.push(self.settle_date(&info).await?);
+            })?);
         }
         Ok(v1::SettlementSheet { totals: sum_dates(&dates), dates })
+    }
+
+    /// None if the performance does not exist, or was deleted.
+    async fn find_settlement(&self, caller: &Caller, name: &str) -> Result<Option<v1::Settlement>, Problem> {
+        let (catalog, id) = (&self.node.catalog, caller.see_performance("name", name)?.into());
+        let Some(info) = catalog.performance(&id).await? else { return Ok(None) };
+        let settlement = self.settle_date(&info).await?;
+        // A performance with sales cannot be deleted, which saves a read.
+        let is_deleted = settlement.lines.is_empty()
+            && catalog.changes(&id, &id).await?.iter().any(|(_, changes)| changes.is_deleted);
+        Ok((!is_deleted).then_some(settlement))
     }
 
     async fn settle_date(&self, info: &PerformanceInfo) -> Result<v1::Settlement, Problem> {

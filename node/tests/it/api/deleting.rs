@@ -3,6 +3,8 @@
 use earlybird_proto::Reason;
 use earlybird_proto::v1;
 use earlybird_proto::v1::catalog_client::CatalogClient;
+use earlybird_proto::v1::payments_client::PaymentsClient;
+use earlybird_proto::v1::shows_client::ShowsClient;
 use tonic::Code;
 
 use super::house::*;
@@ -34,6 +36,24 @@ async fn it_is_gone_for_everybody() {
         house.server.kill9().await;
         house.server.restart().await;
     }
+}
+
+#[tokio::test]
+async fn deleted_date_leaves_settlements_at_once() {
+    let house = House::open().await;
+    let dates = vec![v1::ShowDate { performance: NAME.into(), ..Default::default() }];
+    let show = Some(v1::Show { title: "Carmen".into(), dates, ..Default::default() });
+    let create = v1::CreateShowRequest { show_id: "run".into(), show, request_id: request_id() };
+    ShowsClient::new(house.server.channel()).create_show(create).await.expect("a good show");
+    let settle = async |name: &str| {
+        let request = v1::GetSettlementSheetRequest { name: name.into() };
+        PaymentsClient::new(house.server.channel()).get_settlement_sheet(request).await
+    };
+    assert_eq!(settle("shows/run").await.expect("a sheet").into_inner().dates.len(), 1);
+
+    house.admin.clone().delete_performance(delete_request()).await.expect("nobody has held a seat");
+    assert_eq!(settle("shows/run").await.expect("a sheet").into_inner(), v1::SettlementSheet::default());
+    assert_eq!(failure(settle(NAME).await).1, Reason::PerformanceNotFound);
 }
 
 #[tokio::test]

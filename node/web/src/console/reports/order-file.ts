@@ -3,17 +3,17 @@
 import { formatAmount } from "../../money.mjs";
 import { toLocal, toMs } from "../../time";
 import { api } from "../api/client";
-import { PAGE } from "../api/queries";
+import { PAGE, type ShowingDate } from "../api/queries";
 import { readList } from "../api/reads";
 import { nameOrderState } from "../orders/order-state";
 import { nameChannel, shorten } from "../text/format";
 import { downloadCsv } from "../ui/download";
-import type { SettledDate } from "./settlement-tables";
 import { words } from "./words";
 
-export async function downloadOrders(file: string, dates: SettledDate[]): Promise<void> {
+export async function downloadOrders(file: string, dates: ShowingDate[]): Promise<void> {
   const rows: unknown[][] = [words.orderColumns];
-  for (const { name: parent, startTime, timeZone } of dates) {
+  for (const { performance, timeZone } of dates) {
+    const { name: parent, startTime } = performance;
     const local = (ms: number): string => (ms ? toLocal(ms, timeZone).replace("T", " ") : "");
     const request = { parent, pageSize: PAGE, oldestFirst: true, withNames: true };
     for (const order of await readList(api.orders.listOrders, request, "orders")) {

@@ -1,22 +1,14 @@
 // Reads the settlement of one date or of a whole show.
 
-import type { Timestamp } from "@bufbuild/protobuf/wkt";
 import type { SalesSums, Settlement } from "../../../api/earlybird/v1/payments_pb.js";
 import { api } from "../api/client";
+import type { ShowingDate } from "../api/queries";
 import { callForEach } from "../terms/batches";
 import { day } from "../text/format";
 import { type Cell, NO_SUMS, type SheetRow, type SheetTable } from "./cells";
 import type { Report } from "./sheet";
 import { listKept, nameRate } from "./tax";
 import { words } from "./words";
-
-export interface SettledDate {
-  /** The performance's name. */
-  name: string;
-  startTime?: Timestamp;
-  timeZone: string;
-  isCancelled: boolean;
-}
 
 /** The sheet has no attendance, because only a performance's owner node knows it. */
 async function addAttendance(dates: Settlement[], totals: Settlement[]): Promise<void> {
@@ -28,13 +20,13 @@ async function addAttendance(dates: Settlement[], totals: Settlement[]): Promise
   });
 }
 
-function tabulateHouse(dates: SettledDate[], settlements: Settlement[], totals: Settlement[]): SheetTable {
+function tabulateHouse(dates: ShowingDate[], settlements: Settlement[], totals: Settlement[]): SheetTable {
   const toRow = (name: string, { capacity, paidTickets, complimentaryTickets, attendance }: Settlement): SheetRow => ({
     currency: "",
     cells: [name, capacity, paidTickets, complimentaryTickets, attendance],
   });
-  const nameDate = ({ startTime, timeZone, isCancelled }: SettledDate): string =>
-    (day(startTime, timeZone) || words.noStart) + (isCancelled ? ` (${words.cancelled})` : "");
+  const nameDate = ({ performance: { startTime, cancellation }, timeZone }: ShowingDate): string =>
+    (day(startTime, timeZone) || words.noStart) + (cancellation ? ` (${words.cancelled})` : "");
   const nameTotal = ({ currencyCode }: Settlement): string =>
     totals.length > 1 ? `${words.total} (${currencyCode})` : words.total;
   return {
@@ -42,7 +34,7 @@ function tabulateHouse(dates: SettledDate[], settlements: Settlement[], totals: 
     names: [words.date],
     figures: [words.capacity, words.paidTickets, words.complimentary, words.attendance],
     rows: dates.flatMap(date =>
-      settlements.filter(each => each.performance === date.name).map(each => toRow(nameDate(date), each)),
+      settlements.filter(each => each.performance === date.performance.name).map(each => toRow(nameDate(date), each)),
     ),
     totals: dates.length > 1 ? totals.map(total => toRow(nameTotal(total), total)) : [],
   };
@@ -80,7 +72,7 @@ function tabulateTax(totals: Settlement[]): SheetTable[] {
 }
 
 /** `name` is that of a performance or a show, and `dates` are in their order. */
-export async function readSettlement(name: string, dates: SettledDate[]): Promise<Report> {
+export async function readSettlement(name: string, dates: ShowingDate[]): Promise<Report> {
   const { dates: settlements, totals } = await api.payments.getSettlementSheet({ name }, { timeoutMs: 60_000 });
   await addAttendance(settlements, totals);
   return {

@@ -6,9 +6,10 @@ import type { ComponentChildren, JSX } from "preact";
 import { SearchShowsRequest_Order, type Show } from "../../../api/earlybird/v1/shows_pb.js";
 import { toMs } from "../../time";
 import { api } from "../api/client";
-import { type ShowingDate, useSeller, useShowOf, useVenues } from "../api/queries";
+import { readDate, type ShowingDate, useSeller, useShowOf, useVenues } from "../api/queries";
 import { readList, useRead } from "../api/reads";
 import type { PageProps } from "../frame/route";
+import { readRun } from "../shows/run";
 import { BROWSER_ZONE, date, joinFacts, shorten } from "../text/format";
 import { Action } from "../ui/action";
 import { LinkButton } from "../ui/button";
@@ -19,25 +20,32 @@ import { useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
 import { Page } from "../ui/page";
 import { downloadOrders } from "./order-file";
-import { readSettlement, type SettledDate } from "./settlement-tables";
+import { readSettlement } from "./settlement-tables";
 import { Sheet } from "./sheet";
 import { words } from "./words";
 
 interface Props {
   name: string;
-  dates: SettledDate[];
-  link: ComponentChildren;
+  /** Each read of the sheet calls it, so that paper and files have the present starts and cancellations. */
+  readDates: () => Promise<ShowingDate[]>;
+  /** The sheet is read again when this changes. */
+  variant?: string;
+  link?: ComponentChildren;
 }
 
-const SettlementSheet = ({ name, dates, link }: Props): JSX.Element => (
+const SettlementSheet = ({ name, readDates, variant, link }: Props): JSX.Element => (
   <Sheet
     name={`settlement-${shorten(name)}`}
-    variant={dates.map(each => [each.name, toMs(each.startTime), each.timeZone, each.isCancelled]).join()}
-    read={() => readSettlement(name, dates)}
+    variant={variant}
+    read={async () => readSettlement(name, await readDates())}
     hint={words.settlementHint}
     tools={
       <>
-        <Action label={words.ordersCsv} isRead run={() => downloadOrders(`orders-${shorten(name)}.csv`, dates)} />
+        <Action
+          label={words.ordersCsv}
+          isRead
+          run={async () => downloadOrders(`orders-${shorten(name)}.csv`, await readDates())}
+        />
         {link}
       </>
     }
@@ -50,7 +58,8 @@ function OneDate({ performance, timeZone }: ShowingDate): JSX.Element {
   return (
     <SettlementSheet
       name={name}
-      dates={[{ name, startTime, timeZone, isCancelled: !!cancellation }]}
+      readDates={async () => [await readDate(name)]}
+      variant={[toMs(startTime), timeZone, !!cancellation].join()}
       link={show && <a href={`#/${show.name}/settlement`}>{words.wholeShow}</a>}
     />
   );
@@ -67,35 +76,16 @@ export const DateSettlement = ({ params }: PageProps): JSX.Element => (
   </DatePage>
 );
 
-/** The time zone of a hall by its name. Undefined until the halls are read. */
-function useZoneOf(): { zoneOf?: (venue: string) => string; error: unknown } {
-  const [venues, seller] = [useVenues(), useSeller()];
-  const zoneOf = (name: string): string =>
-    venues.data?.find(each => each.name === name)?.timeZone || seller.data?.timeZone || BROWSER_ZONE;
-  return { zoneOf: venues.data && seller.data && zoneOf, error: venues.error ?? seller.error };
-}
-
 export function ShowSettlement({ params }: PageProps): JSX.Element {
   const name = `shows/${params.id}`;
-  const { data: show, error } = useRead(api.shows.getShow, { name });
-  const { zoneOf, error: zoneError } = useZoneOf();
-  const dates =
-    zoneOf &&
-    show?.dates
-      .map(({ performance, startTime, venue, cancelled }) => ({
-        name: performance,
-        startTime,
-        timeZone: zoneOf(venue),
-        isCancelled: cancelled,
-      }))
-      .sort((a, b) => toMs(a.startTime) - toMs(b.startTime));
+  const query = useRead(api.shows.getShow, { name });
   return (
     <Page
-      title={show ? words.settlementOf(show.title) : words.settlement}
-      tools={show && <a href={`#/${name}`}>{words.allDates}</a>}
+      title={query.data ? words.settlementOf(query.data.title) : words.settlement}
+      tools={query.data && <a href={`#/${name}`}>{words.allDates}</a>}
     >
-      <Loaded query={{ data: dates, error: error ?? zoneError }}>
-        {dates => <SettlementSheet name={name} dates={dates} link={null} />}
+      <Loaded query={query}>
+        {() => <SettlementSheet name={name} readDates={async () => (await readRun(name)).dates} />}
       </Loaded>
     </Page>
   );
@@ -103,12 +93,14 @@ export function ShowSettlement({ params }: PageProps): JSX.Element {
 
 function ShowChoice({ shows }: { shows: Show[] }): JSX.Element | null {
   const form = useForm("settled-show", { show: shows[0]?.name ?? "" }, "page");
-  const { zoneOf } = useZoneOf();
+  const [venues, seller] = [useVenues(), useSeller()];
+  const zoneOf = (venue: string): string =>
+    venues.data?.find(each => each.name === venue)?.timeZone || seller.data?.timeZone || BROWSER_ZONE;
   // The first day tells a show from its revival.
   const options = shows.map(
     ({ name, title, dates: [first] }): Option => [
       name,
-      joinFacts([title, first && date(first.startTime, zoneOf?.(first.venue) ?? "")]),
+      joinFacts([title, first && date(first.startTime, zoneOf(first.venue))]),
     ],
   );
   return shows.length ? (

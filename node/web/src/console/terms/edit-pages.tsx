@@ -3,46 +3,42 @@
 import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
-import type { Show, ShowDate } from "../../../api/earlybird/v1/shows_pb.js";
-import { toMs } from "../../time";
+import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
 import { api } from "../api/client";
-import { findPerformance, readDate, type ShowingDate, useDate } from "../api/queries";
+import { type ShowingDate, startOf, useDate } from "../api/queries";
 import type { PageProps } from "../frame/route";
 import { useHall } from "../live/hall-data";
+import { isPlayed, readRun } from "../shows/run";
 import { shorten } from "../text/format";
 import { nameStart } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
 import { Page, Tabs } from "../ui/page";
-import { callForEach } from "./batches";
 import { EditForm } from "./edit-form";
 import { words } from "./words";
 
-interface Run {
+interface EditedRun {
   show: Show;
   /** A date for each hall and currency, by its name in the address. Prices and seats fit only one of them. */
-  parts: Map<string, ShowDate>;
+  parts: Map<string, ShowingDate>;
   part: string;
   dates: Performance[];
   first: ShowingDate | undefined;
 }
 
-const namePart = (date: ShowDate): string => `${shorten(date.venue)}.${date.currencyCode}`;
+const namePart = ({ performance }: ShowingDate): string => `${shorten(performance.venue)}.${performance.currencyCode}`;
 
-async function readRun(name: string, asked: string | null): Promise<Run> {
-  const show = await api.shows.getShow({ name });
-  const upcoming = show.dates
-    .filter(date => !date.cancelled && (!date.startTime || toMs(date.startTime) > Date.now()))
-    .sort((a, b) => toMs(a.startTime) - toMs(b.startTime));
+async function readEditedRun(name: string, asked: string | null): Promise<EditedRun> {
+  const { show, dates: all } = await readRun(name);
+  const upcoming = all.filter(date => isPlayed(date) && startOf(date) > Date.now());
   const parts = new Map(upcoming.map(date => [namePart(date), date]));
   const part = asked && parts.has(asked) ? asked : [...parts.keys()][0];
-  const found = await callForEach(
-    upcoming.filter(date => namePart(date) === part),
-    date => findPerformance(date.performance),
-  );
-  // The show's copy of its dates is some seconds old.
-  const dates = found.filter(date => date !== null).filter(date => !date.cancellation);
-  return { show, parts, part, dates, first: dates[0] && (await readDate(dates[0].name)) };
+  const dates = upcoming.filter(date => namePart(date) === part);
+  return { show, parts, part, dates: dates.map(date => date.performance), first: dates[0] };
 }
+
+/** The show has the names of the halls, also of those that an organiser cannot read. */
+const nameHall = ({ dates }: Show, { performance }: ShowingDate): string | undefined =>
+  dates.find(date => date.venue === performance.venue)?.venueDisplayName;
 
 type EditorProps = Omit<Parameters<typeof EditForm>[0], "place"> & { first: ShowingDate };
 
@@ -57,7 +53,7 @@ function Editor({ first: { performance, venue, timeZone }, ...props }: EditorPro
 export function EditShowPage({ params, query }: PageProps): JSX.Element {
   const [name, asked] = [`shows/${params.id}`, query.get("hall")];
   // Without a cache, the form never begins with the values of an earlier visit.
-  const run = useQuery({ queryKey: ["run-terms", name, asked], queryFn: () => readRun(name, asked), gcTime: 0 });
+  const run = useQuery({ queryKey: ["run-terms", name, asked], queryFn: () => readEditedRun(name, asked), gcTime: 0 });
   const subtitle = run.data && (
     <>
       <a href={`#/${name}`}>{run.data.show.title}</a> · {words.countDates(run.data.dates.length)}
@@ -66,7 +62,7 @@ export function EditShowPage({ params, query }: PageProps): JSX.Element {
   return (
     <Page title={words.editAll} subtitle={subtitle}>
       <Loaded query={run}>
-        {({ parts, part, dates, first }) => (
+        {({ show, parts, part, dates, first }) => (
           <>
             {parts.size > 1 && (
               <div class="stack">
@@ -75,7 +71,7 @@ export function EditShowPage({ params, query }: PageProps): JSX.Element {
                   label={words.hall}
                   tabs={[...parts].map(([key, date]) => ({
                     path: `/${name}/edit?hall=${key}`,
-                    label: `${date.venueDisplayName} (${date.currencyCode})`,
+                    label: `${nameHall(show, date)} (${date.performance.currencyCode})`,
                     isCurrent: key === part,
                   }))}
                 />
@@ -86,7 +82,7 @@ export function EditShowPage({ params, query }: PageProps): JSX.Element {
                 key={part}
                 subject={name}
                 {...{ dates, first }}
-                read={async () => (await readRun(name, part)).dates}
+                read={async () => (await readEditedRun(name, part)).dates}
               />
             ) : (
               <p class="empty">{words.noUpcoming}</p>
