@@ -5,8 +5,11 @@ import { randomUUID } from "node:crypto";
 import { createServer } from "node:http";
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { create, toBinary } from "@bufbuild/protobuf";
 import { createClient } from "@connectrpc/connect";
+import { encodeEnvelope } from "@connectrpc/connect/protocol";
 import { createGrpcWebTransport } from "@connectrpc/connect-web";
+import { WatchSeatMapRequestSchema } from "../api/earlybird/v1/seating_pb.js";
 import { Waitlist } from "../api/earlybird/v1/waitlist_pb.js";
 import { openBrowser, openPage } from "./browser.mjs";
 import { follow, press, review } from "./console.mjs";
@@ -31,6 +34,7 @@ after(async () => {
 });
 
 const LATE_SET = "performances/late-set";
+const SOLD = 3;
 /** The pause between the calls of a simulated buyer, who would otherwise take all CPU time from the page. */
 const PACE_MS = 100;
 
@@ -172,25 +176,37 @@ test("a sale is shown with its own money, prices, waitlist, refusals, latency an
   assert.deepEqual(page.faults, []);
 });
 
-test("what was sold before the page was opened is not sold now", async () => {
+test("what was sold before the page followed the seats is not sold now", async context => {
   const name = await open("before");
-  await buy(name, "ann", [0, 1]);
-  // The stream of the seats comes after the first numbers.
-  await page.route("**/earlybird.v1.Seating/WatchSeatMap", async route => {
-    await page.locator("main", { has: page.locator("h1", { hasText: "before" }) }).locator(".strips").waitFor();
-    await route.continue();
-  });
+  async function sell(buyerId, seats) {
+    await buy(name, buyerId, seats);
+    // The node publishes a sale a moment after its reply, and the page counts it when it is published.
+    await eventually("the sale on the map", async () => {
+      const { states } = await house.api.seating.getSeatMap({ performance: name });
+      return seats.every(seat => states[seat] === SOLD);
+    });
+  }
+  await sell("ann", [0, 1]);
+  // The stream comes after the first figures. Without a version to resume from, it begins with a snapshot.
+  const message = toBinary(WatchSeatMapRequestSchema, create(WatchSeatMapRequestSchema, { performance: name }));
+  const postData = Buffer.from(encodeEnvelope(0, message));
+  const stream = Promise.withResolvers();
+  context.after(() => page.unrouteAll({ behavior: "ignoreErrors" }));
+  await page.route("**/WatchSeatMap", route => stream.promise.then(() => route.continue({ postData })));
   await watch(name);
-  await counts("Sold", 2);
-  // A line of three points, all on the ground.
-  const heights = await eventually("three samples", async () => {
+  await strip("Sold").waitFor();
+  await sell("bob", [2, 3]);
+  stream.resolve();
+  await counts("Sold", 4);
+  const readHeights = async () =>
+    (await strip("Sold").locator("polyline").getAttribute("points")).split(" ").map(point => point.split(",")[1]);
+  const { length } = await readHeights();
+  await eventually("two more samples", async () => {
     await skipToNextSample();
-    const points = (await strip("Sold").locator("polyline").getAttribute("points")).split(" ");
-    return points.length >= 3 && points.map(point => point.split(",")[1]);
+    return (await readHeights()).length >= length + 2;
   });
-  assert.equal(new Set(heights).size, 1);
+  assert.equal(new Set(await readHeights()).size, 1);
   assert.equal(await strip("Sold").locator("dd").textContent(), "0 per second");
-  await page.unrouteAll({ behavior: "wait" });
   assert.deepEqual(page.faults, []);
 });
 

@@ -120,7 +120,11 @@ test("a companion seat is chosen with its wheelchair place, and refused without 
 
   await hold("bob", [WHEELCHAIR]);
   await showMap({ buyer: "cy" });
-  await eventually("a taken place", () => page.evaluate(seat => document.querySelector("earlybird-seat-map").state.sale.states[seat] !== 0, WHEELCHAIR));
+  // The map may begin with the released hold, which had both seats.
+  await eventually("a taken place with a free companion seat", () => element().evaluate(
+    ({ state: { sale } }, [place, companion]) => sale.states[place] !== 0 && sale.states[companion] === 0,
+    [WHEELCHAIR, COMPANION],
+  ));
   await click(COMPANION);
   await press("Reserve 1 seat");
   await panel().locator(".notice").getByText(/only together with its wheelchair space.*Stalls, row C, seat 1/).waitFor();

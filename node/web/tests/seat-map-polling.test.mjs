@@ -5,14 +5,12 @@ import { randomUUID } from "node:crypto";
 import { test } from "node:test";
 import { eventually } from "./house.mjs";
 import {
-  element, findMap, holdFor, house, openAlone, openOwnHouse, page, press, seesFree, shows, visit,
+  element, findMap, holdFor, house, openAlone, openOwnHouse, page, press, readSeats, seesFree, shows, visit,
 } from "./seat-map.mjs";
 
 const settings = { EARLYBIRD_BROWSERS__SEAT_MAP_STREAMS_MAX: "0" };
 const readState = seat => element().evaluate((map, each) => map.state.sale.states[each], seat);
 const seesHeld = seat => eventually("held seat", async () => (await readState(seat)) === 1);
-const findNode = () => new URL(house.page()).searchParams.get("server");
-const readSeats = async () => (await fetch(`${findNode()}/v1/${house.performance}/seats`)).json();
 const answerWith = json => page.route("**/seats", route => route.fulfill({ json, headers: { "access-control-allow-origin": "*" } }));
 
 test("holds, prices, a pause and a cancellation reach a map without any call", async () => {

@@ -157,6 +157,10 @@ export const shows = text => element().locator(".panel, .bar").getByText(text).f
 export const hears = text => eventually(`"${text}" to hear`, async () => text.test(await element().locator(".spoken").textContent()));
 export const holdFor = (buyerId, seats) => house.seating.holdSeats({ performance: house.performance, buyerId, seats, requestId: randomUUID() });
 
+const findNode = () => new URL(house.page()).searchParams.get("server");
+/** The seats that a map begins with. They come from a cache, so they may lack the latest changes. */
+export const readSeats = async () => (await fetch(`${findNode()}/v1/${house.performance}/seats`)).json();
+
 /** Waits until the map has nothing more to paint. */
 export const rest = () => eventually("map at rest", () => page.evaluate(() => !document.querySelector("earlybird-seat-map").map.frame));
 

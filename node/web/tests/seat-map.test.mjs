@@ -6,8 +6,8 @@ import { test } from "node:test";
 import { ANIMATED } from "./browser.mjs";
 import { checkPage, eventually } from "./house.mjs";
 import {
-  chosen, element, hears, holdFor, house, isAt, locate, open, openBlockOf, page, panel, PHONE, press, seatInSight,
-  seesFree, shows, tabTo,
+  chosen, element, hears, holdFor, house, isAt, locate, open, openBlockOf, page, panel, PHONE, press, readSeats,
+  seatInSight, seesFree, shows, tabTo,
 } from "./seat-map.mjs";
 import { chooseSize } from "./sizes.mjs";
 
@@ -46,6 +46,7 @@ test("the first picture has the seats that are taken, before any is followed", a
   await page.route("**/WatchSeatMap", route => route.abort());
   await element().evaluate(map => map.removeAttribute("performance"));
   await holdFor("ben", [0, 1]);
+  await eventually("the hold in the node's cache", async () => (await readSeats()).states.startsWith("11"));
   await element().evaluate((map, name) => map.setAttribute("performance", name), house.performance);
   await element().locator(".bar").getByText("58 of 60 seats left").waitFor();
 });
