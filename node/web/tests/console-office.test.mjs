@@ -361,4 +361,11 @@ test("a settlement has the present starts and cancellations, although the show's
   await page.getByRole("cell", { name: /2093/ }).waitFor();
   await postpone(2094);
   assert.deepEqual(await readYears("Download orders", 1), ["2094"]);
+  await page.evaluate(() => {
+    window.print = () => Object.assign(window, { printed: document.querySelector("main").textContent });
+  });
+  await postpone(2095);
+  await press(page, "Print");
+  const printed = await eventually("print", () => page.evaluate(() => window.printed));
+  assert.deepEqual(printed.match(/209\d/g), ["2095", "2095"], "the heading and the row");
 });

@@ -4,9 +4,8 @@ import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import { useQuery } from "@tanstack/preact-query";
 import type { ComponentChildren, JSX } from "preact";
 import { SearchShowsRequest_Order, type Show } from "../../../api/earlybird/v1/shows_pb.js";
-import { toMs } from "../../time";
 import { api } from "../api/client";
-import { readDate, type ShowingDate, useSeller, useShowOf, useVenues } from "../api/queries";
+import { dateQuery, queryClient, readDate, type ShowingDate, useSeller, useShowOf, useVenues } from "../api/queries";
 import { readList, useRead } from "../api/reads";
 import type { PageProps } from "../frame/route";
 import { readRun } from "../shows/run";
@@ -28,15 +27,12 @@ interface Props {
   name: string;
   /** Each read of the sheet calls it, so that paper and files have the present starts and cancellations. */
   readDates: () => Promise<ShowingDate[]>;
-  /** The sheet is read again when this changes. */
-  variant?: string;
   link?: ComponentChildren;
 }
 
-const SettlementSheet = ({ name, readDates, variant, link }: Props): JSX.Element => (
+const SettlementSheet = ({ name, readDates, link }: Props): JSX.Element => (
   <Sheet
     name={`settlement-${shorten(name)}`}
-    variant={variant}
     read={async () => readSettlement(name, await readDates())}
     hint={words.settlementHint}
     tools={
@@ -52,14 +48,19 @@ const SettlementSheet = ({ name, readDates, variant, link }: Props): JSX.Element
   />
 );
 
-function OneDate({ performance, timeZone }: ShowingDate): JSX.Element {
+function OneDate({ performance }: ShowingDate): JSX.Element {
   const { data: show } = useShowOf(performance);
-  const { name, startTime, cancellation } = performance;
+  const { name } = performance;
+  async function readDates(): Promise<ShowingDate[]> {
+    const date = await readDate(name);
+    // The page's heading is printed too, and must agree with the sheet.
+    queryClient.setQueryData(dateQuery(name).queryKey, date);
+    return [date];
+  }
   return (
     <SettlementSheet
       name={name}
-      readDates={async () => [await readDate(name)]}
-      variant={[toMs(startTime), timeZone, !!cancellation].join()}
+      readDates={readDates}
       link={show && <a href={`#/${show.name}/settlement`}>{words.wholeShow}</a>}
     />
   );
