@@ -129,7 +129,9 @@ test("a run is created with all its terms, and its sale files match it", async (
   // "At once" would be another minute in a file that is downloaded earlier.
   await page.getByLabel(/^Sale opens/).fill(evening(1));
   const planned = await saveSaleFile(page, "Download as a sale file", "planned.toml");
-  await page.getByLabel("Title").press("Enter");
+  // The form stays disabled for a moment after the download. A click waits for that, and a key does not.
+  await page.getByLabel("Title").click();
+  await page.keyboard.press("Enter");
   await page.getByText("Put “The Tempest” on sale, with 3 dates in Lantern Theatre?").waitFor();
   assert.deepEqual(await page.locator(".asked .danger").allTextContents(), ["No member has the grade “freind”. Check its spelling."]);
   assert.deepEqual(await readDates("the-tempest"), []);
