@@ -78,6 +78,9 @@ impl Facts {
     }
 }
 
+/// tonic reports `Cancelled` for a call that was still queued when its connection closed.
+const UNREACHABLE: [Code; 4] = [Code::Unavailable, Code::Unknown, Code::DeadlineExceeded, Code::Cancelled];
+
 /// Repeats `call` while the server cannot be reached, for at most `patience`.
 ///
 /// # Errors
@@ -89,9 +92,7 @@ where
     let deadline = tokio::time::Instant::now() + patience;
     loop {
         match call().await {
-            Err(status)
-                if matches!(status.code(), Code::Unavailable | Code::Unknown | Code::DeadlineExceeded) =>
-            {
+            Err(status) if UNREACHABLE.contains(&status.code()) => {
                 if tokio::time::Instant::now() >= deadline {
                     return Err(status);
                 }
@@ -350,6 +351,14 @@ mod tests {
         };
         assert_eq!(facts.opening(1_000_000), Some((1_001_500, Some(1_001_900))));
         assert_eq!(facts.opening(1_001_950), Some((1_001_950, None)));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn call_is_repeated_after_a_closed_connection_but_not_after_a_refusal() {
+        let mut codes = [Code::Cancelled, Code::Unavailable, Code::NotFound, Code::Internal].into_iter();
+        let call = || std::future::ready(codes.next().map_or(Ok(()), |code| Err(Status::new(code, ""))));
+        let outcome = until_reachable(Duration::from_secs(10), call).await;
+        assert_eq!(outcome.map_err(|status| status.code()), Err(Code::NotFound));
     }
 
     #[test]

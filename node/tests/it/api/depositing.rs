@@ -193,7 +193,7 @@ async fn an_account_that_was_issued_stays_when_no_new_ones_are_taken() {
     shop.house.server.restart().await;
     // The same request again is answered once the new run has taken the payment up.
     let repeat = async || match shop.house.orders.clone().pay_hold(payment.clone()).await {
-        Err(status) if matches!(status.code(), Code::Unavailable | Code::Unknown) => None,
+        Err(status) if matches!(status.code(), Code::Unavailable | Code::Unknown | Code::Cancelled) => None,
         answer => Some(answer.expect("it is not declined").into_inner()),
     };
     assert_eq!(eventually("the node is back", repeat).await.state(), State::AwaitingDeposit);
