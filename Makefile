@@ -176,7 +176,7 @@ test-scripts: ## The selection and the order of the stages of `make test`
 .PHONY: test-simulation
 test-simulation: ## Whether simulated runs repeat, the kept seeds, and seeds 1 to 300, with the program that test-rust has built
 	"$(TARGET)/programs/simulate" compare {1..7} {1000001..1000003}
-	grep -o '^[0-9]*' node/sim/kept-seeds.txt | \
+	grep -o '^[0-9]*' tools/sim/kept-seeds.txt | \
 	xargs -t -n 1 "$(TARGET)/programs/simulate" search --json --seeds 1 --first
 	"$(TARGET)/programs/simulate" search --seeds 300
 
@@ -188,7 +188,7 @@ simulate: ## Run up to seven nodes under simulated faults: SEEDS=1000 tries seed
 test-web: ## Seat map, shop, console and demo in a browser, against the programs that test-rust has built
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
 	PATH="$$(scripts/ensure-node.sh):$$PATH$${postgres:+:$$postgres}"; export CHROMIUM=$$(scripts/ensure-chromium.sh); \
-	export PROGRAMS="$(TARGET)/programs"; cd node/web && ../../scripts/in-memory.sh npm test
+	export PROGRAMS="$(TARGET)/programs"; cd web && ../scripts/in-memory.sh npm test
 
 .PHONY: test-website
 test-website: ## Small on-sales through nginx and Caddy, with the programs that test-rust has built
@@ -240,8 +240,8 @@ test-postfix: programs ## Mail and `doctor` against Debian's Postfix on loopback
 
 .PHONY: test-stripe-sim
 test-stripe-sim: ## stripe-sim against Stripe's Python library
-	python=$$(scripts/ensure-venv.sh stripe-library benches/stripe-sim/tests/requirements.txt); \
-	PROGRAMS="$${PROGRAMS:-$(TARGET)/programs}" "$$python" -B -m unittest discover --start-directory benches/stripe-sim/tests
+	python=$$(scripts/ensure-venv.sh stripe-library tools/stripe-sim/tests/requirements.txt); \
+	PROGRAMS="$${PROGRAMS:-$(TARGET)/programs}" "$$python" -B -m unittest discover --start-directory tools/stripe-sim/tests
 
 .PHONY: test-stripe
 test-stripe: ## The contract suite of the providers against Stripe's sandbox: STRIPE_TEST_KEY=sk_test_... make test-stripe
@@ -277,7 +277,7 @@ soak-disk: setup programs ## Run 200 seeded sales on each store while its disk f
 	EARLYBIRD_CHAOS_ROUNDS=200 PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" \
 	scripts/in-memory.sh $(CARGO_TEST) --tests full_disk::random_disk_faults
 
-# BUGS are names of patches in node/sim/planted-bugs/: make planted-bugs BUGS="read-without-lease payment-not-resumed" SEEDS=200
+# BUGS are names of patches in tools/sim/planted-bugs/: make planted-bugs BUGS="read-without-lease payment-not-resumed" SEEDS=200
 .PHONY: planted-bugs
 planted-bugs: ## Report how many seeds the simulation needs to find each planted bug, and which checks find it
 	@CARGO="$(CARGO)" $(PYTHON) scripts/planted-bugs.py $(if $(SEEDS),--seeds $(SEEDS)) $(BUGS)
@@ -294,7 +294,7 @@ simulate-coverage: ## The lines of the engine, the core and the API that SEEDS=1
 check-planted-bugs: ## Whether the patch of every planted bug still applies
 	$(PYTHON) scripts/planted-bugs.py --check
 
-# TARGETS are files of node/fuzz/targets/, each fuzzed for MINUTES: make fuzz TARGETS="cursors seating_plans" MINUTES=1
+# TARGETS are files of tools/fuzz/targets/, each fuzzed for MINUTES: make fuzz TARGETS="cursors seating_plans" MINUTES=1
 TARGETS ?=
 MINUTES ?= 10
 
@@ -380,7 +380,7 @@ check-pages: ## Whether the files, names, links and headings that the pages name
 measure-map: ## Measure how fast the seat map is: 50,000 seats of which 2,000 change each second
 	$(CARGO) build $(QUICK) --bin earlybird
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; export CHROMIUM=$$(scripts/ensure-chromium.sh); \
-	export PROGRAMS="$(TARGET)/quick"; cd node/web && npm ci --silent && npm run --silent generate && node measure-map.mjs
+	export PROGRAMS="$(TARGET)/quick"; cd web && npm ci --silent && npm run --silent generate && node measure-map.mjs
 
 .PHONY: proto
 proto: ## Write the Rust code of the protocol files again: what proto/src/generated/ has
@@ -389,19 +389,19 @@ proto: ## Write the Rust code of the protocol files again: what proto/src/genera
 	$(PYTHON) scripts/openapi.py
 
 .PHONY: web
-web: ## Build the seat map, the console and the page of the demo again: what node/web/dist/ has
-	PATH="$$(scripts/ensure-node.sh):$$PATH"; cd node/web && npm ci --silent && npm run --silent build
+web: ## Build the seat map, the console and the page of the demo again: what web/dist/ has
+	PATH="$$(scripts/ensure-node.sh):$$PATH"; cd web && npm ci --silent && npm run --silent build
 
 .PHONY: seat-map-package
 seat-map-package: ## Pack the npm package @earlybird/seat-map into target/packages/
 	PATH="$$(scripts/ensure-node.sh):$$PATH"; packages=$$(mkdir -p "$(TARGET)/packages" && cd "$(TARGET)/packages" && pwd); \
-	cd node/web && npm ci --silent && npm run --silent generate && node seat-map/pack.mjs "$$packages"
+	cd web && npm ci --silent && npm run --silent generate && node seat-map/pack.mjs "$$packages"
 
 .PHONY: check-web
-check-web: ## Whether node/web/dist/ is what its sources give
+check-web: ## Whether web/dist/ is what its sources give
 	@built=$$(mktemp -d); trap 'rm -r "$$built"' EXIT; tools=$$(scripts/ensure-linters.sh); \
-	(cd node/web && PATH="$$tools:$$PATH" WEB_DIST="$$built" npm run --silent build >/dev/null); \
-	diff -qr "$$built" node/web/dist || { echo "node/web/dist/ is not what its sources give. Run make web, and commit the result."; exit 1; }
+	(cd web && PATH="$$tools:$$PATH" WEB_DIST="$$built" npm run --silent build >/dev/null); \
+	diff -qr "$$built" web/dist || { echo "web/dist/ is not what its sources give. Run make web, and commit the result."; exit 1; }
 
 .PHONY: venues
 venues: ## Write the example venues again

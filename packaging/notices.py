@@ -113,7 +113,7 @@ def format_notices(standard_texts: Path) -> Iterator[str]:
         yield format_heading(f"Text {number}")
         yield text
     for page in EMBEDDED_PAGES:
-        for path in sorted((ROOT / "node/web/dist" / page).glob("*.LICENSE.txt")):
+        for path in sorted((ROOT / "web/dist" / page).glob("*.LICENSE.txt")):
             yield format_heading(f"npm packages of the {page} page")
             yield path.read_text(encoding="utf-8")
 

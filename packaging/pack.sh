@@ -21,8 +21,8 @@ trap 'rm -rf "$work"' EXIT
 stage_shared_files() {
   local prefix=$1 program
   for program in "$prefix"/bin/*; do "$program" --generate-manuals "$prefix/share"; done
-  install -D -m 644 -t "$prefix/share/earlybird" node/earlybird.example.toml node/shop/shop.example.toml proto/openapi.json
-  install -D -m 644 -t "$prefix/share/earlybird/shop" node/shop/templates/* node/shop/texts/*
+  install -D -m 644 -t "$prefix/share/earlybird" node/earlybird.example.toml shop/shop.example.toml proto/openapi.json
+  install -D -m 644 -t "$prefix/share/earlybird/shop" shop/templates/* shop/texts/*
   install -D -m 644 -t "$prefix/share/earlybird/mail" node/mail/texts/*
   install -D -m 644 -t "$prefix/share/earlybird/proto/earlybird/v1" proto/earlybird/v1/*.proto
   install -D -m 644 -t "$prefix/share/earlybird/proto/google/rpc" proto/google/rpc/*.proto
@@ -33,8 +33,8 @@ stage_shared_files() {
   # The manual's links to the files above lead to their installed places.
   local link='s#\]\(((\.\./)+)' shared='#](\1../../earlybird/'
   find "$prefix/share/doc/earlybird/docs" -name '*.md' -exec sed -E -i \
-    -e "$link(proto|node|node/shop|persistence/migrations/postgres)/(openapi\.json|\w+\.example\.toml|additions)$shared\4#g" \
-    -e "${link}node/(shop|mail)/(texts/|templates)$shared\3/#g" -e "$link(proto/earlybird|venues)/$shared\3/#g" {} +
+    -e "$link(proto|node|shop|persistence/migrations/postgres)/(openapi\.json|\w+\.example\.toml|additions)$shared\4#g" \
+    -e "$link(node/)?(shop|mail)/(texts/|templates)$shared\4/#g" -e "$link(proto/earlybird|venues)/$shared\3/#g" {} +
 }
 
 pack_tarball() {
@@ -77,7 +77,7 @@ pack_debian() {
   sed "s/@VERSION@/$version/; s/@DATE@/$(date -R)/" packaging/debian/changelog |
     gzip -9n >"$prefix/share/doc/earlybird/changelog.gz"
   install -D -m 644 -t "$root/lib/systemd/system" packaging/{earlybird,earlybird-shop}.service
-  install -D -m 644 node/shop/shop.example.toml "$root/etc/earlybird/shop.toml"
+  install -D -m 644 shop/shop.example.toml "$root/etc/earlybird/shop.toml"
   install -D -m 644 node/earlybird.example.toml "$root/etc/earlybird/earlybird.toml"
 
   architecture=$(dpkg --print-architecture)

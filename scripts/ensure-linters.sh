@@ -8,7 +8,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 requirements=scripts/checks/requirements.txt
 venv=$PWD/target/linters
-web=$PWD/node/web
+web=$PWD/web
 
 if ! command -v shellcheck >/dev/null; then
   say "ShellCheck is not installed; installing it."

@@ -19,7 +19,7 @@ if [[ ! $minutes =~ ^[1-9][0-9]{0,4}$ ]]; then
 fi
 shift
 
-known=$(basename -s .rs node/fuzz/targets/*.rs)
+known=$(basename -s .rs tools/fuzz/targets/*.rs)
 read -ra targets <<<"${*:-${known//$'\n'/ }}"
 for target in "${targets[@]}"; do
   if ! grep -qxF -- "$target" <<<"$known"; then
@@ -34,7 +34,7 @@ if [ ! -x "$program" ]; then
 fi
 
 # The folder's .cargo/config.toml has the profile.
-cd node/fuzz
+cd tools/fuzz
 for target in "${targets[@]}"; do
   say "Fuzzing $target for $minutes min."
   # Sanitizers need a nightly compiler. An input that takes a minute counts as a failure.

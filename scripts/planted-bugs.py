@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Reports the seeds that the simulation needs for each bug of node/sim/planted-bugs/.
+"""Reports the seeds that the simulation needs for each bug of tools/sim/planted-bugs/.
 
 The table goes to standard output, and progress to standard error. The variable CARGO names the cargo command.
 """

@@ -12,7 +12,7 @@ if ! command -v postfix >/dev/null; then
   apt_install postfix
 fi
 PATH="$(scripts/ensure-node.sh):$PATH"
-cd node/web
+cd web
 [ -d node_modules ] || npm ci --silent
 [ -d api ] || npm run generate
 PROGRAMS=$1 node --test tests/postfix.mjs

@@ -9,7 +9,7 @@ ROOT = Path(__file__).resolve().parents[2]
 EXEMPT_LIST = Path("scripts/checks/exempt.txt")
 SKIPPED_NAMES = {".git", "target", "node_modules", "dist", "generated"}
 # `npm run generate` writes these folders.
-SKIPPED_PATHS = {Path("node/web/api"), Path("node/web/src/api")}
+SKIPPED_PATHS = {Path("web/api"), Path("web/src/api")}
 SUFFIXES = {
     "javascript": {".ts", ".tsx", ".mts", ".cts", ".js", ".jsx", ".mjs", ".cjs"},
     "python": {".py", ".pyi"},

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from checks.files import ROOT, find_checked, is_test, read_exempt
 
-WEB = Path("node/web")
+WEB = Path("web")
 SDK_SOURCE = Path("sdk/typescript/src")
 PYTHON_SDK = Path("sdk/python")
 # One finding of tsc: a line, and the indented lines that explain it.

@@ -1,4 +1,4 @@
-"""The bugs of the scratch build: the patches of node/sim/planted-bugs/, and random samples of mutants."""
+"""The bugs of the scratch build: the patches of tools/sim/planted-bugs/, and random samples of mutants."""
 
 import hashlib
 import json
@@ -13,7 +13,7 @@ from pathlib import Path
 from simulation.scratch import CARGO, ROOT, TARGET, TEST_SUPPORT, Scratch, StepError, report_progress
 from simulation.switches import Bug, find_changed_bodies, plant
 
-PATCHES = ROOT / "node/sim/planted-bugs"
+PATCHES = ROOT / "tools/sim/planted-bugs"
 CARGO_MUTANTS_VERSION = "27.1.0"
 # The simulation was tuned on all of these samples but the last, whose result is published.
 SAMPLES = (1, 2, 3, 4, 5)

@@ -31,9 +31,9 @@ class SelectionTest(unittest.TestCase):
             ("docs/internals/journal.md", set()),
             ("sdk/python/src/earlybird/client.py", {"test-sdk-python"}),
             ("sdk/typescript/src/session.ts", {"test-sdk-typescript", "test-web"}),
-            ("node/web/src/money.mjs", {"test-web", "test-rust"}),
+            ("web/src/money.mjs", {"test-web", "test-rust"}),
             ("node/tests/it/api/limits.rs", {"test-rust"}),
-            ("node/sim/src/main.rs", {"test-rust", "test-simulation"}),
+            ("tools/sim/src/main.rs", {"test-rust", "test-simulation"}),
             ("node/engine/src/evolve.rs", {name for name in STAGES if name.startswith("test-")} - {"test-scripts"}),
         ]:
             self.assertEqual({name for name in select(path) if name.startswith("test-")}, expected, path)

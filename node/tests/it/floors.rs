@@ -69,7 +69,7 @@ const LAYERED_CRATES: [(&str, Layers); 4] = [
     ("src", SERVER_LAYERS),
     ("core/src", CORE_LAYERS),
     ("../persistence/src", PERSISTENCE_LAYERS),
-    ("../cluster/ctl/src", CTL_LAYERS),
+    ("../ctl/src", CTL_LAYERS),
 ];
 
 /// Crates without circles, and without two types of one name: their folders, from `node/`.
@@ -78,14 +78,14 @@ const CRATES: [&str; 12] = [
     "core/src",
     "engine/src",
     "mail/src",
-    "print/src",
-    "shop/src",
+    "../libs/print/src",
+    "../shop/src",
     "../persistence/src",
-    "../cluster/ctl/src",
+    "../ctl/src",
     "../benches/src",
     "../benches/rush/src",
-    "../benches/stripe-sim/src",
-    "../benches/toss-sim/src",
+    "../tools/stripe-sim/src",
+    "../tools/toss-sim/src",
 ];
 
 /// The sources of a crate, by module.
@@ -116,8 +116,11 @@ fn imports_run_downwards() {
 
 #[test]
 fn no_files_import_each_other_in_a_circle() {
-    let circles: Vec<String> =
-        CRATES.into_iter().chain(["sim/src"]).filter_map(|folder| Sources::read(folder).circle()).collect();
+    let circles: Vec<String> = CRATES
+        .into_iter()
+        .chain(["../tools/sim/src"])
+        .filter_map(|folder| Sources::read(folder).circle())
+        .collect();
     assert!(circles.is_empty(), "circles of files:\n{}", circles.join("\n\n"));
 }
 
@@ -173,7 +176,7 @@ fn imports_behind_the_name_of_a_test_file_are_seen() {
 
 #[test]
 fn the_root_of_a_crate_is_its_library() {
-    for folder in ["src", "../benches/src", "../benches/rush/src", "../benches/toss-sim/src"] {
+    for folder in ["src", "../benches/src", "../benches/rush/src", "../tools/toss-sim/src"] {
         let sources = Sources::read(folder);
         let root = &sources.modules[&Vec::<String>::new()];
         assert!(root.file.ends_with("lib.rs"), "{}", root.file.display());

@@ -81,7 +81,7 @@ def api(node):
         if "properties" in schema:
             schema["additionalProperties"] = False
     document["components"]["schemas"]["Error"]["properties"]["reason"] = {"$ref": "#/components/schemas/Reason"}
-    # A random deadline or token would end most calls early. node/web/tests/connect.test.mjs has deadlines.
+    # A random deadline or token would end most calls early. web/tests/connect.test.mjs has deadlines.
     del document["security"]
     for item in document["paths"].values():
         del item["post"]["parameters"]

@@ -37,7 +37,7 @@ fn write_paged_rpc(method: &MethodDescriptor) -> Option<String> {
     ))
 }
 
-/// Writes the enum of all requests, which `node/sim/src/methods.rs` includes.
+/// Writes the enum of all requests, which `tools/sim/src/methods.rs` includes.
 pub(crate) fn write_request_enum(api: &DescriptorPool) -> String {
     let [mut variants, mut names, mut ids, mut encodings, mut conversions] = [const { String::new() }; 5];
     for method in list_methods(api) {

@@ -1,4 +1,4 @@
-//! Serves the page on which one watches the demo, on this machine alone. It is built from `node/web/src/demo`.
+//! Serves the page on which one watches the demo, on this machine alone. It is built from `web/src/demo`.
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; i
 
 macro_rules! built {
     ($file:literal) => {
-        include_bytes!(concat!("../../../../node/web/dist/demo/", $file))
+        include_bytes!(concat!("../../../../web/dist/demo/", $file))
     };
 }
 

@@ -1,4 +1,4 @@
-//! The port of the console. It serves the page, which is built from `node/web/src/console`, the API, and the node's metrics.
+//! The port of the console. It serves the page, which is built from `web/src/console`, the API, and the node's metrics.
 //!
 //! ```text
 //!  GET  ──► a file of the page, or /metrics
@@ -33,7 +33,7 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; i
 
 macro_rules! built {
     ($file:literal) => {
-        include_bytes!(concat!("../../../web/dist/console/", $file))
+        include_bytes!(concat!("../../../../web/dist/console/", $file))
     };
 }
 

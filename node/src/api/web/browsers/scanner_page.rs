@@ -1,4 +1,4 @@
-//! Serves the scanner page, which is built from `node/web/src/scanner`.
+//! Serves the scanner page, which is built from `web/src/scanner`.
 
 use std::sync::LazyLock;
 
@@ -18,7 +18,7 @@ const JAVASCRIPT: &str = "text/javascript; charset=utf-8";
 
 macro_rules! built {
     ($file:literal, $kind:expr) => {
-        ($file, $kind, include_bytes!(concat!("../../../../web/dist/scanner/", $file)))
+        ($file, $kind, include_bytes!(concat!("../../../../../web/dist/scanner/", $file)))
     };
 }
 
