@@ -277,7 +277,7 @@ soak-disk: setup programs ## Run 200 seeded sales on each store while its disk f
 	EARLYBIRD_CHAOS_ROUNDS=200 PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}" \
 	scripts/in-memory.sh $(CARGO_TEST) --tests full_disk::random_disk_faults
 
-# BUGS are names of patches in tools/sim/planted-bugs/: make planted-bugs BUGS="read-without-lease payment-not-resumed" SEEDS=200
+# BUGS are names of patches in tools/sim/planted-bugs/: make planted-bugs BUGS="read-without-lease" SEEDS=200
 .PHONY: planted-bugs
 planted-bugs: ## Report how many seeds the simulation needs to find each planted bug, and which checks find it
 	@CARGO="$(CARGO)" $(PYTHON) scripts/planted-bugs.py $(if $(SEEDS),--seeds $(SEEDS)) $(BUGS)
@@ -401,7 +401,7 @@ seat-map-package: ## Pack the npm package @earlybird/seat-map into target/packag
 check-web: ## Whether web/dist/ is what its sources give
 	@built=$$(mktemp -d); trap 'rm -r "$$built"' EXIT; tools=$$(scripts/ensure-linters.sh); \
 	(cd web && PATH="$$tools:$$PATH" WEB_DIST="$$built" npm run --silent build >/dev/null); \
-	diff -qr "$$built" web/dist || { echo "web/dist/ is not what its sources give. Run make web, and commit the result."; exit 1; }
+	diff -qr "$$built" web/dist || { echo "web/dist/ is outdated. Run make web, and commit the result."; exit 1; }
 
 .PHONY: venues
 venues: ## Write the example venues again

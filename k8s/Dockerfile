@@ -1,5 +1,5 @@
 # syntax=docker/dockerfile:1
-# Build from the top of the repository: docker build -f k8s/Dockerfile -t earlybird:0.4.0 .
+# Build from the top of the repository: docker build -f k8s/Dockerfile -t earlybird:0.5.0 .
 # `make image` builds only the last stage, with the unpacked tarball as /out.
 
 # The images below are named by tag, so that each build has the latest repairs of the system. Run what comes out by its digest.

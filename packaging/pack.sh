@@ -33,8 +33,10 @@ stage_shared_files() {
   # The manual's links to the files above lead to their installed places.
   local link='s#\]\(((\.\./)+)' shared='#](\1../../earlybird/'
   find "$prefix/share/doc/earlybird/docs" -name '*.md' -exec sed -E -i \
-    -e "$link(proto|node|shop|persistence/migrations/postgres)/(openapi\.json|\w+\.example\.toml|additions)$shared\4#g" \
-    -e "$link(node/)?(shop|mail)/(texts/|templates)$shared\4/#g" -e "$link(proto/earlybird|venues)/$shared\3/#g" {} +
+    -e "$link(proto|node|shop)/(openapi\.json|\w+\.example\.toml)$shared\4#g" \
+    -e "${link}persistence/migrations/postgres/(additions)$shared\3#g" \
+    -e "$link(node/)?(shop|mail)/(texts/|templates)$shared\4/#g" \
+    -e "$link(proto/earlybird|venues)/$shared\3/#g" {} +
 }
 
 pack_tarball() {

@@ -30,7 +30,7 @@ configMapGenerator:
         grafana_dashboard: "1"
 images:
   - name: earlybird
-    newTag: 0.4.0
+    newTag: 0.5.0
 labels:
   - pairs:
       app.kubernetes.io/part-of: earlybird

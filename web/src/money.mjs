@@ -3,7 +3,7 @@
 // The API counts in the minor units of ISO 4217. `Intl` supplies only symbols and separators: its decimals differ from ISO 4217
 // for currencies such as IDR, HUF and IQD, and between browsers.
 
-/** The currencies that do not have two decimals. `libs/text/tests/web_currencies.rs` compares these lines with the server's. */
+/** The currencies without two decimals. `libs/text/tests/web_currencies.rs` compares these lines with the server's. */
 const CURRENCIES_BY_DECIMALS = {
   0: "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX UYI VND VUV XAF XAG XAU XBA XBB XBC XBD XDR XOF XPD XPF XPT XSU XTS XUA XXX",
   3: "BHD IQD JOD KWD LYD OMR TND",
@@ -34,8 +34,8 @@ const UNIT_WORDS = { KRW: "원", JPY: "円", CNY: "元", TWD: "元" };
 const GROUPED = /^[1-9]\d{0,2}([., '’])(?:\d{2,3}\1)*\d{3}$/;
 
 /**
- * A number with a decimal point or comma, times ten to the power of `decimals`; null unless it has one meaning. `libs/text/src/decimals.rs`
- * has the same rules.
+ * A number with a decimal point or comma, times ten to the power of `decimals`; null unless it has one meaning.
+ * `libs/text/src/decimals.rs` has the same rules.
  * @type {(text: string, decimals: number) => bigint | null}
  */
 function scaleDecimal(text, decimals) {

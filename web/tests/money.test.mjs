@@ -65,7 +65,8 @@ test("every currency round-trips through display and input", () => {
 });
 
 test("a typed number means what it means to the command line", () => {
-  for (const line of readFileSync(new URL("../../libs/text/tests/typed_numbers.tsv", import.meta.url), "utf8").trim().split("\n")) {
+  const table = readFileSync(new URL("../../libs/text/tests/typed_numbers.tsv", import.meta.url), "utf8");
+  for (const line of table.trim().split("\n")) {
     const [typed, unit, expected] = line.split("\t");
     assert.equal(String((unit === "%" ? parsePercent(typed, 3) : parseAmount(typed, unit)) ?? "refused"), expected, line);
   }

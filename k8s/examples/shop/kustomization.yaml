@@ -11,7 +11,7 @@ configMapGenerator:
       - shop.toml
 images:
   - name: earlybird
-    newTag: 0.4.0
+    newTag: 0.5.0
 labels:
   - pairs:
       app.kubernetes.io/name: earlybird-shop

@@ -1,4 +1,5 @@
-//! Typed numbers with a decimal point or comma. `web/src/money.mjs` has the same rules, and `tests/typed_numbers.tsv` checks both.
+//! Typed numbers with a decimal point or comma. `web/src/money.mjs` has the same rules, and
+//! `tests/typed_numbers.tsv` checks both.
 
 use unicode_normalization::UnicodeNormalization as _;
 

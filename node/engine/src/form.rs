@@ -25,6 +25,8 @@ impl Form {
     pub const V10: Self = Self(10);
     /// As format 10, with further tags.
     pub const V11: Self = Self(11);
+    /// As format 11, with further tags.
+    pub const V12: Self = Self(12);
 
     /// The oldest that can still be written.
     pub const OLDEST: Self = Self::V2;

@@ -6,7 +6,8 @@
 //! mailbox ◄─────┴─► report     └─► checkout ─┘
 //! ```
 //!
-//! Only the set-up and the check use the gRPC API. `web/tests/rush-browser.test.mjs` compares the requests with Chromium's.
+//! Only the set-up and the check use the gRPC API. `web/tests/rush-browser.test.mjs` compares the requests
+//! with Chromium's.
 
 mod browser;
 mod buyer;
