@@ -27,12 +27,12 @@ stage_shared_files() {
   install -D -m 644 -t "$prefix/share/earlybird/proto/earlybird/v1" proto/earlybird/v1/*.proto
   install -D -m 644 -t "$prefix/share/earlybird/proto/google/rpc" proto/google/rpc/*.proto
   install -D -m 644 -t "$prefix/share/earlybird/venues" venues/{{arena,club,theatre,pop-hall}.json,*.toml,refunds-korea*.json}
-  install -D -m 644 -t "$prefix/share/doc/earlybird" README.md "$work"/notices/*
+  install -D -m 644 -t "$prefix/share/doc/earlybird" README.md CHANGELOG.md "$work"/notices/*
   install -D -m 644 -t "$prefix/share/earlybird/additions" persistence/migrations/postgres/additions/*
   cp -R --no-preserve=mode docs "$prefix/share/doc/earlybird"
-  # The manual's links to the files above lead to their installed places.
-  local link='s#\]\(((\.\./)+)' shared='#](\1../../earlybird/'
-  find "$prefix/share/doc/earlybird/docs" -name '*.md' -exec sed -E -i \
+  # The links of the manual and the changelog to the files above lead to their installed places.
+  local link='s#\]\(((\.\./)*)' shared='#](\1../../earlybird/'
+  find "$prefix/share/doc/earlybird" -name '*.md' -exec sed -E -i \
     -e "$link(proto|node|shop)/(openapi\.json|\w+\.example\.toml)$shared\4#g" \
     -e "${link}persistence/migrations/postgres/(additions)$shared\3#g" \
     -e "$link(node/)?(shop|mail)/(texts/|templates)$shared\4/#g" \

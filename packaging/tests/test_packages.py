@@ -162,6 +162,12 @@ class PackageChecks:
             for link in re.findall(r"\]\((\.\./[^)#]*(?:\.proto|\.toml|openapi\.json|additions))\)", page.read_text()):
                 self.assertTrue((page.parent / link).exists(), f"{page.name}: {link}")
 
+    def test_changelog_links_to_the_installed_files(self):
+        documents = self.prefix / "share/doc/earlybird"
+        links = re.findall(r"\]\(([^)#:]+)[)#]", (documents / "CHANGELOG.md").read_text())
+        self.assertIn("docs/operations/upgrade.md", links)
+        self.assertEqual([link for link in links if not (documents / link).exists()], [])
+
     def test_protos_come_with_their_imports(self):
         protos = self.prefix / "share/earlybird/proto"
         lines = [line for path in protos.rglob("*.proto") for line in path.read_text().splitlines()]
