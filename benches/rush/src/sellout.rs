@@ -14,9 +14,10 @@ use crate::answer::{Answer, HoldAck};
 use crate::clock::unix_ms;
 use crate::command::{Action, Command, Names};
 use crate::connect::{Wire, admin, catalog};
+use crate::house;
 use crate::ids::{Buyer, Serial};
 use crate::limits::{ANSWERS_PER_WAKE_MAX, IN_FLIGHT_PER_SESSION_MAX, IN_FLIGHT_PER_UNARY_LANE_MAX};
-use crate::onsale::{House, OnsaleOptions, house};
+use crate::options::{House, OnsaleOptions};
 use crate::session::SessionClient;
 
 pub(crate) const PLACES_PER_BUYER: u32 = 2;

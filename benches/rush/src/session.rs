@@ -21,7 +21,7 @@ use parking_lot::Mutex;
 use prost::Message as _;
 use tonic::client::Grpc;
 use tonic::codegen::http::uri::PathAndQuery;
-use tonic::{Code, Request, Status, Streaming};
+use tonic::{Request, Status, Streaming};
 
 use crate::connect::{Wire, seating};
 
@@ -88,7 +88,7 @@ impl SessionClient {
         Ok(SessionClient { pending: VecDeque::new(), outbox, replies: Replies::Single(replies) })
     }
 
-    /// Opens a `BatchSession`, or a `Session` on a node of a release without that method.
+    /// Opens a `BatchSession`.
     ///
     /// # Errors
     /// As [`Self::open`].
@@ -98,14 +98,12 @@ impl SessionClient {
         let mut client = Grpc::new(wire.clone());
         client.ready().await.map_err(|error| Status::unavailable(error.to_string()))?;
         let path = PathAndQuery::from_static(BATCH_SESSION);
-        match client.streaming(Request::new(requests), path, BytesCodec).await {
-            Ok(replies) => {
-                let replies = Replies::Batched(replies.into_inner(), Bytes::new());
-                Ok(SessionClient { pending: VecDeque::new(), outbox, replies })
-            }
-            Err(status) if status.code() == Code::Unimplemented => Self::open(wire).await,
-            Err(status) => Err(status),
-        }
+        let replies = client.streaming(Request::new(requests), path, BytesCodec).await?.into_inner();
+        Ok(SessionClient {
+            pending: VecDeque::new(),
+            outbox,
+            replies: Replies::Batched(replies, Bytes::new()),
+        })
     }
 
     /// Adds a command to the batch. It leaves with [`Self::flush`]; how many are in flight is the caller's to bound.

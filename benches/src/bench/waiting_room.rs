@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, bail, ensure};
 use rush::crowd::terms::{Production, SaleTerms};
 use rush::crowd::{self, CrowdOptions, CrowdOutcome, queue};
-use rush::onsale::house::until_reachable;
+use rush::house::until_reachable;
 
 use super::churn;
 use crate::row::{Figure, Goal, Row};

@@ -17,7 +17,7 @@ use tonic::Code;
 
 use crate::clock::unix_ms;
 use crate::connect::{Dialer, Wire, admin, catalog};
-use crate::onsale::house::until_reachable;
+use crate::house::until_reachable;
 use crate::resale::draw_request_id;
 use crate::sellout;
 

@@ -1,7 +1,7 @@
 //! I11: the counts are of the seats, and add up to the capacity.
 
 use super::{Evidence, Findings};
-use crate::onsale::view::Counts;
+use crate::view::Counts;
 
 pub(super) fn check(evidence: &Evidence<'_>, findings: &mut Findings) {
     let state = evidence.state;

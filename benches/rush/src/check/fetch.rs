@@ -17,11 +17,11 @@ use super::{FinalState, HoldView, OrderState, OrderView, OtherLedgers, PlacesVie
 use crate::clock::Clock;
 use crate::command::{Names, trailing_number};
 use crate::connect::{Wire, orders, seating, waitlist};
+use crate::house::until_reachable;
 use crate::ids::{Buyer, HoldId, OrderId, Seat};
 use crate::ledger::{Entry, Ledger};
 use crate::limits::{CHECK_CALLS_IN_FLIGHT_MAX, CHECK_LOOKUPS_MAX, CHECK_PAYMENTS_WAIT_MAX};
-use crate::onsale::house::until_reachable;
-use crate::onsale::view::Counts;
+use crate::view::Counts;
 
 /// How often orders and seat map are read until both are as of one moment.
 const MOMENTS_MAX: u32 = 10;

@@ -20,11 +20,11 @@ use std::collections::{HashMap, HashSet};
 use earlybird_proto::v1::ReturnPolicy;
 use serde::Serialize;
 
+use crate::house::Facts;
 use crate::ids::{Buyer, HoldId, Moment, OrderId, Seat};
 use crate::ledger::Ledger;
-use crate::onsale::Facts;
-use crate::onsale::view::Counts;
 use crate::tariff::Tariff;
+use crate::view::Counts;
 
 pub(crate) use fetch::{Reader, orders_now, seat_map_now};
 pub use ledgers::{LedgerSum, Ledgers, OtherLedgers};

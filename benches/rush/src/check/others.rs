@@ -9,8 +9,8 @@ use provider_sim::{Books, Line};
 use super::ledgers::{LedgerSum, OtherLedgers, PaymentView};
 use crate::command::Names;
 use crate::connect::{Wire, admin};
+use crate::house::until_reachable;
 use crate::ids::HoldId;
-use crate::onsale::house::until_reachable;
 
 /// Longest that the provider may take to show its books.
 const BOOKS_TIMEOUT: Duration = Duration::from_secs(30);

@@ -10,7 +10,7 @@ use earlybird_proto::v1::scan::{Ticket, Verdict};
 use earlybird_proto::v1::{CheckInRequest, GetScannerTableRequest, IssuedTicket, Scan};
 
 use crate::connect::Wire;
-use crate::onsale::house::until_reachable;
+use crate::house::until_reachable;
 
 const POLL_EVERY: Duration = Duration::from_secs(2);
 /// Long enough for a restart of the node.

@@ -3,11 +3,11 @@
 use rand::RngExt as _;
 use rand::rngs::SmallRng;
 
-use super::options::OnsaleOptions;
-use super::view::View;
 use crate::command::Action;
 use crate::ids::{Seat, Seats};
 use crate::limits::SEAT_PROBES_MAX;
+use crate::options::OnsaleOptions;
+use crate::view::View;
 
 /// How much the best seats are wanted: 1 is evenly, more is more.
 const POPULARITY: i32 = 3;

@@ -19,10 +19,10 @@ use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
-use super::house::until_reachable;
 use crate::answer::{Cause, HoldAck, hold_ack};
 use crate::command::{Kind, trailing_number};
 use crate::connect::{Wire, seating, timed, waitlist};
+use crate::house::until_reachable;
 use crate::ids::{Buyer, HoldId, Moment, Seat, Seats};
 use crate::limits::{
     OFFER_STREAMS_MAX, READS_IN_FLIGHT_MAX, READS_PER_SECOND_MAX, WAITERS_ASKED_PER_FREED_SEAT,

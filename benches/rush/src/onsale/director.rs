@@ -14,27 +14,29 @@ use prost_types::FieldMask;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
+use super::OnsaleOutcome;
 use super::appeal::Appeal;
 use super::desk::Desk;
 use super::lane::{Lane, LaneResult};
 use super::series::Series;
 use super::settle::{Round, choose_round, settle_max};
 use super::shared::{Input, News, Shared};
-use super::view::{Counts, View};
-use super::{OnsaleOptions, OnsaleOutcome, house};
 use crate::check::{Evidence, Findings, Ledgers, Reader, Rules, check, orders_now, seat_map_now};
 use crate::clock::{Clock, unix_ms};
 use crate::command::Names;
 use crate::connect::{Dialer, Wire, admin};
+use crate::house;
 use crate::ids::{Moment, OrderId, Seat};
 use crate::ledger::Ledger;
 use crate::limits::{BUYERS_MAX, DESK_INBOX_MAX, LANE_INBOX_MAX, OPENING_WAIT_MAX, REQUESTS_MAX, TICK};
+use crate::options::OnsaleOptions;
 use crate::pacing::Curve;
 use crate::progress::{Progress, Stage, Update};
 use crate::report::{Inputs, build};
 use crate::stats::{Interval, Outcome, Stats};
 use crate::tariff::{RISE_MINOR, raise_prices};
 use crate::transport::{Connections, Transport};
+use crate::view::{Counts, View};
 
 /// Buyers for each seat, where their number is not given.
 const BUYERS_PER_SEAT: u64 = 10;
@@ -258,7 +260,11 @@ impl<'a> Director<'a> {
         let mut stats = Stats::default();
         self.stats.iter().for_each(|lane| stats.add(&lane.lock()));
         let report = build(Inputs {
-            shared: &self.shared,
+            options: &self.shared.options,
+            facts: &self.shared.facts,
+            buyers: self.shared.buyers,
+            members: self.shared.members,
+            requests_planned: self.shared.curve.requests(),
             ledger,
             stats: &stats,
             findings: &findings,

@@ -8,16 +8,12 @@ pub(crate) mod appeal;
 pub(crate) mod choices;
 mod desk;
 mod director;
-pub mod house;
 mod lane;
-pub mod options;
 mod series;
 pub(crate) mod settle;
 pub(crate) mod shared;
-pub mod view;
 
-pub use house::Facts;
-pub use options::{House, OnsaleOptions};
+pub use crate::options::{House, OnsaleOptions};
 
 use futures::future::BoxFuture;
 

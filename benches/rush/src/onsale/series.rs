@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use crate::limits::TICK;
-use crate::onsale::view::Counts;
 use crate::report::Point;
 use crate::stats::{Interval, point_length};
+use crate::view::Counts;
 
 /// Gathers ticks into points.
 pub(super) struct Series {

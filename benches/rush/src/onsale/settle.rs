@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use crate::onsale::house::Facts;
-use crate::onsale::options::OnsaleOptions;
-use crate::onsale::view::Counts;
+use crate::house::Facts;
+use crate::options::OnsaleOptions;
+use crate::view::Counts;
 
 /// Time for the last payments and replies.
 const MARGIN: Duration = Duration::from_secs(15);

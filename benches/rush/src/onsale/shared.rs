@@ -7,12 +7,12 @@ use tokio::sync::mpsc;
 use crate::answer::HoldAck;
 use crate::clock::Clock;
 use crate::command::Names;
+use crate::house::Facts;
 use crate::ids::{Buyer, Moment, Seat};
 use crate::onsale::appeal::Appeal;
-use crate::onsale::house::Facts;
-use crate::onsale::options::OnsaleOptions;
-use crate::onsale::view::View;
+use crate::options::OnsaleOptions;
 use crate::pacing::Curve;
+use crate::view::View;
 
 /// What the lanes share; flags are set by the director alone.
 pub(crate) struct Shared {

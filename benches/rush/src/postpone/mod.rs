@@ -24,8 +24,9 @@ use tokio::time::Instant;
 use crate::clock::unix_ms;
 use crate::command::Names;
 use crate::connect::{Dialer, Wire, admin};
+use crate::house;
 use crate::limits::BUYERS_MAX;
-use crate::onsale::{House, OnsaleOptions, house};
+use crate::options::{House, OnsaleOptions};
 use queue::{Answers, Queue};
 
 /// How long before the first opening it is put off.

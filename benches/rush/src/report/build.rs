@@ -9,16 +9,21 @@ use super::{KindReport, LatencyReport, Money, Point, ReasonCount, Report, Reques
 use crate::answer::Cause;
 use crate::check::{Findings, Ledgers};
 use crate::command::Kind;
+use crate::house::Facts;
 use crate::ids::HoldId;
 use crate::ledger::{Entry, Ledger};
 use crate::limits::VIOLATIONS_LISTED_MAX;
-use crate::onsale::shared::Shared;
-use crate::onsale::view::Counts;
+use crate::options::OnsaleOptions;
 use crate::stats::{KindStats, Latency, Outcome, Stats};
+use crate::view::Counts;
 
 /// All that a report is made of.
 pub(crate) struct Inputs<'a> {
-    pub(crate) shared: &'a Shared,
+    pub(crate) options: &'a OnsaleOptions,
+    pub(crate) facts: &'a Facts,
+    pub(crate) buyers: u32,
+    pub(crate) members: u32,
+    pub(crate) requests_planned: u64,
     pub(crate) ledger: &'a Ledger,
     pub(crate) stats: &'a Stats,
     pub(crate) findings: &'a Findings,
@@ -37,29 +42,29 @@ pub(crate) struct Inputs<'a> {
 
 /// The report of an on-sale.
 pub(crate) fn build(inputs: Inputs<'_>) -> Report {
-    let Inputs { shared, ledger, stats, findings, seats, .. } = inputs;
+    let Inputs { facts, ledger, stats, findings, seats, .. } = inputs;
     let listed = findings.violations.iter().take(VIOLATIONS_LISTED_MAX).cloned().collect();
     Report {
         format: 1,
-        performance: shared.names.performance().to_owned(),
+        performance: facts.performance.name.clone(),
         started_unix_ms: inputs.started_unix_ms,
-        options: shared.options.clone(),
-        buyers: shared.buyers,
-        members: shared.members,
+        options: inputs.options.clone(),
+        buyers: inputs.buyers,
+        members: inputs.members,
         duration_s: inputs.elapsed.as_secs_f64(),
         settle_s: inputs.settle_s,
         interrupted: inputs.interrupted,
         gave_up: inputs.gave_up,
-        requests: requests(shared.curve.requests(), stats, ledger, inputs.elapsed),
+        requests: requests(inputs.requests_planned, stats, ledger, inputs.elapsed),
         kinds: kind_reports(stats),
         seats: SeatCounts {
-            capacity: shared.facts.capacity(),
+            capacity: facts.capacity(),
             counts: seats,
-            sold_out: seats.sold > 0 && seats.sold + seats.blocked == shared.facts.capacity(),
+            sold_out: seats.sold > 0 && seats.sold + seats.blocked == facts.capacity(),
             sold_out_s: inputs.sold_out_at.map(|at| at.as_secs_f64()),
         },
         waitlist: waitlist(ledger, findings),
-        money: money(&shared.facts.performance.currency_code, ledger, stats),
+        money: money(&facts.performance.currency_code, ledger, stats),
         ledgers: inputs.ledgers,
         series: inputs.points,
         point_s: inputs.point_length.as_secs_f64(),

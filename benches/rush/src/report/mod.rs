@@ -14,8 +14,8 @@ use anyhow::Context;
 use serde::Serialize;
 
 use crate::check::{CheckLine, Ledgers, Violation};
-use crate::onsale::options::OnsaleOptions;
-use crate::onsale::view::Counts;
+use crate::options::OnsaleOptions;
+use crate::view::Counts;
 
 pub(crate) use build::{Inputs, build, kind_reports};
 pub use hall::{HallMoment, Moments};

@@ -6,8 +6,8 @@ use earlybird_proto::Reason;
 
 use super::{LatencyReport, Money, Point, Report, Requests, SeatCounts, Waitlist};
 use crate::check::CheckLine;
-use crate::onsale::options::{House, OnsaleOptions};
-use crate::onsale::view::Counts;
+use crate::options::{House, OnsaleOptions};
+use crate::view::Counts;
 
 /// A run of a minute that went well.
 pub(super) fn report() -> Report {

@@ -16,8 +16,8 @@ use tonic::{Response, Status};
 use crate::check::others;
 use crate::command::Names;
 use crate::connect::{Dialer, Wire, admin, catalog, orders, seating, waitlist};
+use crate::house::until_reachable;
 use crate::ids::{Buyer, Serial};
-use crate::onsale::house::until_reachable;
 use crate::sellout;
 
 const IN_FLIGHT: usize = 32;

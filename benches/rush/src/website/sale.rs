@@ -21,11 +21,12 @@ use super::sign_in::Accounts;
 use crate::clock::{Clock, unix_ms};
 use crate::command::Names;
 use crate::connect::{Wire, admin, waiting_rooms};
+use crate::house::{self, Facts};
 use crate::ids::{Buyer, Moment, Serial};
 use crate::ledger::{Entry, Ledger};
 use crate::onsale::appeal::Appeal;
-use crate::onsale::view::View;
-use crate::onsale::{Facts, House, OnsaleOptions, house};
+use crate::options::{House, OnsaleOptions};
+use crate::view::View;
 
 const SAMPLE_EVERY: Duration = Duration::from_millis(10);
 const BLOCKED_PER_CALL: usize = 1_000;

@@ -17,7 +17,7 @@ use tonic::{Code, Status};
 use crate::clock::unix_ms;
 use crate::connect::{Wire, catalog};
 use crate::ids::Seat;
-use crate::onsale::options::{House, OnsaleOptions};
+use crate::options::{House, OnsaleOptions};
 use crate::tariff::{Tariff, performance_with_tariff};
 
 /// What the generator knows of what it sells.
