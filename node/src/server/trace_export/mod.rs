@@ -5,6 +5,7 @@
 //! ```
 //!
 //! A slow or unreachable receiver costs only spans: no call waits for the export, and the queue has a limit.
+//! The SDK's `BatchSpanProcessor` is not used: it exports outside tokio, and does not return the number of lost spans.
 
 mod exporter;
 mod feedback;

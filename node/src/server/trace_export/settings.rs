@@ -1,7 +1,8 @@
 //! Combines the section `[traces]` with the standard `OTEL_*` variables.
 //!
 //! As OpenTelemetry specifies, an empty variable counts as unset, and an invalid one is ignored with a warning.
-//! The exporter library reads `OTEL_EXPORTER_OTLP_COMPRESSION` itself.
+//! The exporter library reads `OTEL_EXPORTER_OTLP_COMPRESSION` itself. The others are read here, because the library
+//! knows neither the certificates nor the variables that turn tracing off, and skips invalid values without a warning.
 
 use std::path::PathBuf;
 use std::time::Duration;

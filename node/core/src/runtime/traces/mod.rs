@@ -7,6 +7,9 @@
 //! ```
 //!
 //! Every call has a trace, since the log names it. Spans are recorded only if there is a receiver, and only of some calls.
+//!
+//! The spans are not those of `tracing-opentelemetry`, because in its version 0.34 they add about 14,000 instructions
+//! to each unary hold, a quarter of a rejected one, and 12,000 to a sampled hold even if other calls bypass them.
 
 mod context;
 mod queue;
