@@ -20,7 +20,7 @@ pub struct ReservedCoupon {
     pub categories: Box<[CategoryIndex]>,
     /// The most seats that it discounts, the most expensive first; 0 for no limit.
     pub seats_max: u32,
-    /// Whether the discounted seats have no booking fee. Needs format 9.
+    /// Whether the discounted seats have no booking fee.
     pub waives_booking_fee: bool,
     /// The lowest price of the seats of its categories, in minor units. The order keeps it from format 10 on.
     pub spend_min_minor: i64,

@@ -8,15 +8,10 @@ use postcard::{DeserializerError, UnexpectedEnd};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::event::v1::EntryV1;
 use crate::event::v2::EntryV2;
 use crate::event::v3::EntryV3;
 use crate::event::v4::EntryV4;
 use crate::event::written::{BorrowedEntry, ReadEntry};
-use crate::snapshot::v1::SnapshotV1;
-use crate::snapshot::v2::SnapshotV2;
-use crate::snapshot::v3::SnapshotV3;
-use crate::snapshot::v4::SnapshotV4;
 use crate::trailer::{ExtensionError, Trailer};
 use crate::{Entry, Event, Form, Settings, Snapshot};
 
@@ -98,10 +93,6 @@ pub fn decode_entry(bytes: &[u8]) -> Result<Entry, CodecError> {
         [4, ..] => decode::<EntryV4>(bytes).map(Into::into),
         [3, ..] => decode::<EntryV3>(bytes).map(EntryV4::from).map(Into::into),
         [2, ..] => decode::<EntryV2>(bytes).map(EntryV3::from).map(EntryV4::from).map(Into::into),
-        [1, body @ ..] => {
-            let entry = decode::<EntryV1>(body).map(EntryV2::from).map(EntryV3::from);
-            entry.map(EntryV4::from).map(Into::into)
-        }
         [other, ..] => Err(CodecError::UnknownForm(*other)),
     }
 }
@@ -141,16 +132,11 @@ pub fn rename_buyer(bytes: &[u8], buyer: &str, name: &str) -> Result<Option<Vec<
 /// The bytes of a snapshot, in its form.
 #[must_use]
 pub fn encode_snapshot(snapshot: &Snapshot) -> Vec<u8> {
-    match snapshot.form {
-        Form::V2 => encode(&SnapshotV2::from(SnapshotV3::from(SnapshotV4::from(snapshot.clone())))),
-        Form::V3 => encode(&SnapshotV3::from(SnapshotV4::from(snapshot.clone()))),
-        Form::V4 => encode(&SnapshotV4::from(snapshot.clone())),
-        _ => encode_since_form_5(snapshot, 0),
-    }
+    encode_snapshot_with_room(snapshot, 0)
 }
 
-/// The same from form 5 on, wherever its requests are. `room` is how many bytes are expected.
-pub(crate) fn encode_since_form_5(snapshot: &Snapshot<impl Serialize>, room: usize) -> Vec<u8> {
+/// The same, wherever its requests are. `room` is how many bytes are expected.
+pub(crate) fn encode_snapshot_with_room(snapshot: &Snapshot<impl Serialize>, room: usize) -> Vec<u8> {
     match snapshot.form {
         Form::V5 => encode_with_room(snapshot, room),
         _ => {
@@ -182,13 +168,6 @@ pub fn decode_snapshot(bytes: &[u8]) -> Result<Snapshot, CodecError> {
             Ok(snapshot)
         }
         [5, ..] => decode(bytes),
-        [4, ..] => decode::<SnapshotV4>(bytes).map(Into::into),
-        [3, ..] => decode::<SnapshotV3>(bytes).map(SnapshotV4::from).map(Into::into),
-        [2, ..] => decode::<SnapshotV2>(bytes).map(SnapshotV3::from).map(SnapshotV4::from).map(Into::into),
-        [1, body @ ..] => {
-            let snapshot = decode::<SnapshotV1>(body).map(SnapshotV2::from).map(SnapshotV3::from);
-            snapshot.map(SnapshotV4::from).map(Into::into)
-        }
         [other, ..] => Err(CodecError::UnknownForm(*other)),
     }
 }
@@ -208,56 +187,5 @@ fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, CodecError> {
         Ok((value, [])) => Ok(value),
         Ok((_, rest)) => Err(CodecError::TrailingBytes(rest.len())),
         Err(error) => Err(CodecError::Malformed(error)),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::testing::{layout, settings};
-    use crate::{Event, HoldId, Limits, OrderId, OrderStateName, RefundId, RefundReason, Sequence, State};
-
-    /// Bytes as they are in journals of version 1.
-    #[test]
-    fn reads_entries_of_version_1() {
-        let begun = [1, 5, 100, 0, 1, 5, 1, 2, 0x90, 0x03, 1, b'k'];
-        let entry = decode_entry(&begun).expect("it was written once");
-        assert_eq!((entry.sequence, entry.at.0), (Sequence(5), 100));
-        let (order, hold, payment_key) = (OrderId(1), HoldId(2), "k".into());
-        let charges = Box::default();
-        let event =
-            Event::PaymentBegun { order, hold, amount_minor: 200, payment_key, coupon: None, charges };
-        assert_eq!(entry.events[..], [event]);
-        let refund_begun = [1, 6, 100, 0, 1, 8, 1, 1, 2, 3, 4, 0x90, 0x03];
-        let entry = decode_entry(&refund_begun).expect("it was written once");
-        let event = Event::RefundBegun {
-            refund: RefundId(1),
-            order: OrderId(1),
-            seats: crate::testing::seats(&[3, 4]),
-            amount_minor: 200,
-            fee_minor: 0,
-            reason: RefundReason::Buyer,
-            note: "".into(),
-        };
-        assert_eq!(entry.events[..], [event]);
-    }
-
-    /// Bytes of a snapshot of version 1: ann bought seats 1 and 2 for 200 and refunds seat 2.
-    #[test]
-    fn reads_snapshots_of_version_1() {
-        let order = [0, 3, 1, 2, 1, 2, 2, 1, 2, 0x90, 0x03, 0, 1, b'k', 0, 100, 1, 101, 4, 102];
-        let refund = [1, 1, 2, 0xc8, 0x01, 0, 102];
-        let mut bytes = vec![1, 4, 1, 1, 3, b'a', b'n', b'n', 0, 1];
-        bytes.extend(order);
-        bytes.push(1);
-        bytes.extend(refund);
-        bytes.extend([0, 0, 0]);
-        let snapshot = decode_snapshot(&bytes).expect("it was written once");
-        let (layout, settings) = (layout(&[&[10]]).into(), settings(Limits::default()).into());
-        let state = State::restore(layout, settings, snapshot).expect("it is consistent");
-        let order = state.order(OrderId(1)).expect("it is there");
-        assert_eq!((order.state, order.amount_minor), (OrderStateName::Refunding, 200));
-        let refunds: Vec<_> = state.refunds_of(OrderId(1)).map(|refund| refund.amount_minor).collect();
-        assert_eq!(refunds, [100]);
     }
 }

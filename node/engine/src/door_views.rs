@@ -4,7 +4,7 @@ use crate::state::orders::Order;
 use crate::state::seats::Claim;
 use crate::ticket_id::TicketId;
 use crate::{
-    BuyerId, Form, OrderId, OrderLine, Presence, Rejection, RequestId, Scan, Scanner, ScannerId, SeatIndex,
+    BuyerId, OrderId, OrderLine, Presence, Rejection, RequestId, Scan, Scanner, ScannerId, SeatIndex,
     SeatList, State, Timestamp, last_exchange_time, seats_before_exchanges,
 };
 
@@ -97,12 +97,11 @@ impl State {
             && self.door.lines.has_entered(TicketId { seat, issued_at: self.issue_time_in(order, seat) })
     }
 
-    /// Rejects a buyer's refund or exchange of valid tickets whose lines have entered. Format 9 looks only at the present ticket.
+    /// Rejects a buyer's refund or exchange of valid tickets whose lines have entered.
     pub(crate) fn require_unused_tickets(&self, order: &Order, seats: &[SeatIndex]) -> Result<(), Rejection> {
         let is_used = |&seat: &SeatIndex| {
             self.ticket(seat).is_some_and(|ticket| {
-                ticket.presence != Presence::NotEntered
-                    || (self.next_form() >= Form::V10 && self.has_entered(order, seat))
+                ticket.presence != Presence::NotEntered || self.has_entered(order, seat)
             })
         };
         let used: SeatList = seats.iter().copied().filter(is_used).collect();

@@ -3,9 +3,6 @@
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
-use self::v2::EntryV2;
-use self::v3::EntryV3;
-use self::v4::EntryV4;
 use crate::{
     BallotLock, BuyerId, EntryExtension, Form, FormerStart, GroupOffer, GroupWish, HoldId, Listing, OrderId,
     PaymentIntent, RefundId, RequestStamp, Scan, Scanner, SeatIndex, Seats, Sequence, Settings, Terms,
@@ -13,7 +10,6 @@ use crate::{
 };
 
 pub(crate) mod tagged;
-pub(crate) mod v1;
 pub(crate) mod v2;
 pub(crate) mod v3;
 pub(crate) mod v4;
@@ -41,10 +37,10 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// The entry of a deadline that came in an outage of the store, where its form can say that.
+    /// The entry of a deadline that came in an outage of the store.
     #[must_use]
     pub fn in_outage_since(self, away_since: Timestamp) -> Self {
-        Self { store_away_since: Some(away_since), ..self }.into_written()
+        Self { store_away_since: Some(away_since), ..self }
     }
 
     /// Whether it creates a long hold.
@@ -67,18 +63,6 @@ impl Entry {
             Event::TermsChanged { terms } => Some(&mut terms.settings),
             _ => None,
         })
-    }
-
-    /// The entry as it will be read from the journal (I12): without what its form cannot say.
-    pub(crate) fn into_written(self) -> Self {
-        match self.form {
-            Form::V2 => {
-                EntryV4::from(EntryV3::from(EntryV2::from(EntryV3::from(EntryV4::from(self))))).into()
-            }
-            Form::V3 => EntryV4::from(EntryV3::from(EntryV4::from(self))).into(),
-            // What form 4 cannot say is not decided in it.
-            _ => self,
-        }
     }
 }
 

@@ -5,6 +5,8 @@ mod box_office;
 mod door;
 mod groups;
 mod money;
+#[cfg(test)]
+mod old_forms_tests;
 mod resale;
 mod track;
 mod transfers;

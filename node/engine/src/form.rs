@@ -4,14 +4,13 @@ use serde::{Deserialize, Serialize};
 
 /// How an entry or a snapshot is written: its first byte.
 ///
-/// Nodes of two releases may serve side by side. Entries are therefore written in the newest form that all of them read, and
-/// [`crate::evolve`] does for an entry of an old form exactly what a release of that time does. `docs/internals/formats.md` tells how an
-/// entry gets something new.
+/// New entries have the newest form. A journal keeps its older entries, and [`crate::evolve`] does for each of them
+/// exactly what the release that wrote it did. `docs/internals/formats.md` tells how an entry gets something new.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Form(u8);
 
 impl Form {
-    /// Before callers, outages of the store and charges by place. Entries of form 1 are read as if they were of this one.
+    /// Before callers, outages of the store and charges by place.
     pub const V2: Self = Self(2);
     pub const V3: Self = Self(3);
     pub const V4: Self = Self(4);
@@ -28,12 +27,14 @@ impl Form {
     /// As format 11, with further tags.
     pub const V12: Self = Self(12);
 
-    /// The oldest that can still be written.
+    /// The oldest that a journal can have.
     pub const OLDEST: Self = Self::V2;
-    /// The newest that this program knows.
-    pub const NEWEST: Self = Self::V11;
+    /// The oldest that a snapshot can have. It has room for all that older entries say.
+    pub const OLDEST_SNAPSHOT: Self = Self::V5;
+    /// The form of every new entry.
+    pub const NEWEST: Self = Self::V12;
 
-    /// The form of this number, if it can be written.
+    /// The form of this number, if this program reads it.
     #[must_use]
     pub fn new(number: u8) -> Option<Self> {
         Some(Self(number)).filter(|form| (Self::OLDEST..=Self::NEWEST).contains(form))

@@ -1,7 +1,7 @@
-//! A refund can wait for days: at the counter, or for the seller's balance. From format 11 on, it binds only its own seats.
+//! A refund can wait for days: at the counter, or for the seller's balance. It binds only its own seats.
 
 use crate::state::orders::{Order, Refund};
-use crate::{Form, OrderStateName, RefundState, Rejection, SeatIndex, State};
+use crate::{OrderStateName, RefundState, Rejection, SeatIndex, State};
 
 impl State {
     pub(crate) fn list_pending<'s>(&'s self, order: &'s Order) -> impl Iterator<Item = &'s Refund> {
@@ -18,9 +18,7 @@ impl State {
     pub(crate) fn require_unbound(&self, order: &Order, seats: &[SeatIndex]) -> Result<(), Rejection> {
         let is_unbound = match order.state {
             OrderStateName::Refunding => {
-                self.next_form() >= Form::V11
-                    && order.paid_at.is_some()
-                    && !seats.iter().any(|&seat| self.is_refunding(order, seat))
+                order.paid_at.is_some() && !seats.iter().any(|&seat| self.is_refunding(order, seat))
             }
             state => state == OrderStateName::Paid,
         };

@@ -14,7 +14,7 @@
 //! keep their place. Between entries, therefore, nobody who waits for a free seat is eligible (I7).
 //!
 //! A standing area has one waitlist, under its first place. Each waiter is offered one place, the lowest entry number first.
-//! Its waiters may have given one of its places back. From format 10 on, they are passed over for that place during `hold_again_after`.
+//! Its waiters may have given one of its places back. They are passed over for that place during `hold_again_after`.
 //! If the place then stays free, they leave the waitlist, because nobody may wait for an area that has a free place.
 //!
 //! Seats of an allotment are not offered before their release, and neither are companion seats.
@@ -33,7 +33,7 @@ use crate::event::Events;
 use crate::state::slots::BuyerSlot;
 use crate::state::tags::Tags;
 use crate::{Allotment, LimitsOverTime, RefundReason, Settings, State, Timestamp};
-use crate::{CategoryIndex, Chance, Draw, Event, Form, HoldId, Millis, ReturnPolicy, SeatIndex, Seats};
+use crate::{CategoryIndex, Chance, Draw, Event, HoldId, Millis, ReturnPolicy, SeatIndex, Seats};
 
 /// So often somebody is drawn who may not have the seat, before a list is made of those who may. Where half of the waiters may, that is one draw in
 /// 65,536.
@@ -128,7 +128,7 @@ fn pass_on_for_others(mut promotion: Promotion<'_>, seats: &[SeatIndex], former:
 
 #[inline]
 fn lets_rest(state: &State, seats: &[SeatIndex]) -> bool {
-    let has_rests = state.settings().returns.rest_ms_max > Millis(0) && state.next_form() >= Form::V4;
+    let has_rests = state.settings().returns.rest_ms_max > Millis(0);
     // Of a cancelled performance, nothing is to be had any more.
     has_rests && state.cancelled_at.is_none() && !seats.is_empty()
 }
@@ -233,8 +233,8 @@ struct Promotion<'s> {
     /// The allotments of seats after the cause.
     tags: Tags,
     binds_companions: bool,
-    /// The limits that bar waiters from standing places, and groups from any seat. None if no waiter is barred: without either, before format 10, and once
-    /// the sale is over, when all waiters keep their positions.
+    /// The limits that bar waiters from standing places, and groups from any seat. None if no waiter is barred:
+    /// without either, and once the sale is over, when all waiters keep their positions.
     bars: Option<LimitsOverTime>,
     /// The standing places that this entry could offer, and has not.
     unoffered_places: Vec<SeatIndex>,
@@ -257,7 +257,6 @@ impl<'s> Promotion<'s> {
     fn new(state: &'s State, now: Timestamp, chance: Chance, cause: Event, settings: &Settings) -> Self {
         let limits = &settings.limits;
         let has_bars = (!state.layout.standing_areas.is_empty() || state.groups.waiters() > 0)
-            && state.next_form() >= Form::V10
             && !settings.is_sale_over(now);
         Self {
             state,
@@ -305,7 +304,7 @@ impl<'s> Promotion<'s> {
             return;
         }
         let mut seats = Seats::from(seats);
-        if !self.state.settings().returns.is_drawn || self.state.next_form() < Form::V4 {
+        if !self.state.settings().returns.is_drawn {
             return self.offer_in_order(seats);
         }
         seats.retain(|seat| self.is_public(*seat));

@@ -14,7 +14,7 @@ use crate::commands::shape::check_distinct;
 use crate::rejection::require_holder;
 use crate::state::orders::Order;
 use crate::{
-    Form, LimitKind, OrderId, OrderStateName, RefundBy, RefundFee, RefundPolicy, RefundReason, RefundState,
+    LimitKind, OrderId, OrderStateName, RefundBy, RefundFee, RefundPolicy, RefundReason, RefundState,
     RefundStep, ResaleStage,
 };
 use crate::{Rejection, SeatCharge, SeatIndex, SeatList, Seats, Settings, State, Timestamp};
@@ -129,7 +129,6 @@ impl State {
             }
             RefundBy::Admin { fee_minor } => Ok((*fee_minor, RefundReason::Admin)),
             RefundBy::AtProvider { fee_minor } if order.settle_by.is_none() => {
-                self.require_form(Form::V5)?;
                 Ok((*fee_minor, RefundReason::PaidByProvider))
             }
             // Of an order that the business settles itself there is no record to look at.

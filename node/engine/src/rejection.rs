@@ -70,9 +70,6 @@ pub enum Rejection {
     /// The terms were changed since these were made from them.
     #[error("the terms were changed meanwhile")]
     TermsChanged,
-    /// Nodes of an older release read the journal, and could not read what would be written.
-    #[error("older nodes could not read it")]
-    OlderNodes,
     /// A presale is open, and the buyer's grade is not part of it.
     #[error("only members of the presale may buy now")]
     PresaleOnly {
@@ -323,7 +320,6 @@ impl Rejection {
             | Self::SalePaused { .. }
             | Self::SaleNotPaused
             | Self::TermsChanged
-            | Self::OlderNodes
             | Self::PresaleOnly { .. }
             | Self::NotAdmitted { .. }
             | Self::WaitlistNotOpen

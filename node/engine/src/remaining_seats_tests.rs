@@ -142,16 +142,6 @@ fn buyer_has_the_better_terms_until_the_start() {
 }
 
 #[test]
-fn option_needs_format_10() {
-    let mut stage = stage(terms(false));
-    stage.state.write_in_form(Form::V9);
-    buy_with(&mut stage, two_for_one(), &[1, 2], 100);
-    assert_eq!(stage.state.orders.find(ORDER).unwrap().extras, None);
-    let terms = Terms { revision: 1, display_name: "Carmen".into(), start_time: None, settings: terms(true) };
-    assert_eq!(stage.act(Action::ChangeTerms { terms: Box::new(terms) }), Err(Rejection::OlderNodes));
-}
-
-#[test]
 fn companion_seat_is_bought_only_beside_a_place_that_stays_paid() {
     let alone = Err(Rejection::CompanionAlone([(SeatIndex(8), SeatIndex(9))].into()));
     let pay = |hold| Action::BeginPayment {

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::allotment::check_allotments;
 use crate::{
-    Allotment, CategoryIndex, Form, FormerStart, Grade, InvalidSetup, Layout, LongOffers, Millis,
-    RefundPolicy, Rejection, ReturnPolicy, SeatIndex, SeatPrice, TermsExtension, TicketType, Timestamp,
+    Allotment, CategoryIndex, FormerStart, Grade, InvalidSetup, Layout, LongOffers, Millis, RefundPolicy,
+    Rejection, ReturnPolicy, SeatIndex, SeatPrice, TermsExtension, TicketType, Timestamp,
 };
 
 /// The rules of one performance. They change by [`crate::Event::TermsChanged`] alone.
@@ -163,32 +163,6 @@ impl Settings {
     pub fn refund_step_hours(&self) -> &BTreeMap<u32, u32> {
         static NONE: BTreeMap<u32, u32> = BTreeMap::new();
         self.extension.as_ref().map_or(&NONE, |extension| &extension.refund_step_hours)
-    }
-
-    /// The oldest format that can store the extension; none without an extension.
-    #[must_use]
-    pub fn form_of_extension(&self) -> Option<Form> {
-        let extension = self.extension.as_ref()?;
-        Some(
-            if extension.long_offers.is_some()
-                || extension.sign_in_required
-                || extension.is_draft
-                || !extension.relative_times.is_empty()
-                || extension.tax.iter().flat_map(|tax| &tax.rates).any(|rate| rate.basis_point_tenths > 0)
-            {
-                Form::V11
-            } else if extension.remaining_seats_must_qualify
-                || extension.tax.is_some()
-                || !extension.former_starts.is_empty()
-                || !extension.refund_step_hours.is_empty()
-                || extension.transfer_policy.is_some()
-                || extension.resale_policy.is_some()
-            {
-                Form::V10
-            } else {
-                Form::V9
-            },
-        )
     }
 
     #[must_use]

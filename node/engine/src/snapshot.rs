@@ -3,10 +3,6 @@
 mod door;
 mod groups;
 mod handovers;
-pub(crate) mod v1;
-pub(crate) mod v2;
-pub(crate) mod v3;
-pub(crate) mod v4;
 
 use std::sync::Arc;
 
@@ -30,6 +26,7 @@ use crate::{State, Timestamp, check_invariants};
 /// A state without its layout and settings. A snapshot and the entries after it give the same state as all entries (I12).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Snapshot<Requests = AnsweredRequests> {
+    /// The form of the last entry, and at least [`Form::OLDEST_SNAPSHOT`].
     pub(crate) form: Form,
     /// All buyers that anything refers to, in the order in which orders, holds, waitlists, track records, groups, transfers and admissions name them. They
     /// stand before everything else, as in an entry: the rest stays the same whatever the buyers are called.
@@ -173,7 +170,7 @@ impl State {
         let admissions = self.admissions.iter().map(|admission| buyers.number_admission(admission)).collect();
         let blocked = self.seats.iter().filter(|(_, claim)| *claim == Claim::Blocked);
         Snapshot {
-            form: self.form,
+            form: self.form.max(Form::OLDEST_SNAPSHOT),
             buyers: buyers.names,
             sequence: self.sequence,
             holds_accepted: self.holds.accepted(),

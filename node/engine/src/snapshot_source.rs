@@ -3,9 +3,9 @@
 use serde::ser::SerializeSeq;
 use serde::{Serialize, Serializer};
 
-use crate::codec::encode_since_form_5;
+use crate::codec::encode_snapshot_with_room;
 use crate::state::requests::Requests;
-use crate::{Form, Sequence, State, encode_snapshot};
+use crate::{Sequence, State};
 
 /// Room for a request that was answered with a hold.
 const USUAL_REQUEST_BYTES: usize = 64;
@@ -34,12 +34,6 @@ impl SnapshotSource {
         self.0.sequence()
     }
 
-    /// As [`State::form`].
-    #[must_use]
-    pub fn form(&self) -> Form {
-        self.0.form()
-    }
-
     /// As [`State::has_deadlines`].
     #[must_use]
     pub fn has_deadlines(&self) -> bool {
@@ -52,15 +46,12 @@ impl SnapshotSource {
         self.0.records()
     }
 
-    /// The bytes that [`encode_snapshot`] gives. It calls `pause` after each few thousand requests.
+    /// The bytes that [`crate::encode_snapshot`] gives. It calls `pause` after each few thousand requests.
     #[must_use]
     pub fn encode(self, pause: &dyn Fn()) -> Vec<u8> {
         let Self(state) = self;
-        if state.form < Form::V5 {
-            return encode_snapshot(&state.snapshot());
-        }
         let snapshot = state.snapshot_with(BorrowedRequests { requests: &state.requests, pause });
-        encode_since_form_5(&snapshot, state.records() * USUAL_REQUEST_BYTES)
+        encode_snapshot_with_room(&snapshot, state.records() * USUAL_REQUEST_BYTES)
     }
 }
 

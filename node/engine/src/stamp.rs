@@ -7,7 +7,7 @@
 use serde::{Deserialize, Serialize};
 use siphasher::{sip, sip128};
 
-use crate::{Form, RequestId};
+use crate::RequestId;
 
 /// The last bytes of a hashed id. The 96 bits before them are enough to tell a million requests apart.
 const HASHED_MARK: [u8; 4] = *b"hash";
@@ -47,11 +47,8 @@ impl SentStamp {
         Self { sent, hashed_id: sent.id.hashed() }
     }
 
-    /// The stamp of a request as an entry of this form has it.
-    pub(crate) fn in_form(&self, form: Form) -> RequestStamp {
-        if form < Form::V7 {
-            return self.sent;
-        }
+    /// The stamp of a request as an entry has it from form 7 on.
+    pub(crate) fn hashed(&self) -> RequestStamp {
         let RequestStamp { id, fingerprint } = self.sent;
         // With 32 bits, one reuse in four thousand million passes for a retry.
         let salted = sip::SipHasher24::new_with_key(&id.0).hash(&fingerprint.to_le_bytes()) as u32;
@@ -75,8 +72,7 @@ mod tests {
     /// Journals have these: a change would let every retry across an upgrade have a second effect.
     #[test]
     fn the_hashes_are_fixed() {
-        assert_eq!(SentStamp::new(STAMP).in_form(Form::V6), STAMP);
-        let written = SentStamp::new(STAMP).in_form(Form::V7);
+        let written = SentStamp::new(STAMP).hashed();
         assert_eq!(
             (u128::from_be_bytes(written.id.0), written.fingerprint),
             (0xd06fa9b061c07d074f6ecf5d68617368, 2_367_251_318)
@@ -94,7 +90,7 @@ mod tests {
     #[test]
     fn the_same_body_under_another_id_does_not_show_it() {
         let other = RequestStamp { id: RequestId([8; 16]), ..STAMP };
-        let written = |stamp| SentStamp::new(stamp).in_form(Form::V7).fingerprint;
+        let written = |stamp| SentStamp::new(stamp).hashed().fingerprint;
         assert_ne!(written(other), written(STAMP));
     }
 }

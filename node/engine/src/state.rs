@@ -58,10 +58,8 @@ use crate::{
 pub struct State {
     pub(crate) layout: Arc<Layout>,
     pub(crate) terms_in_force: TermsInForce,
-    /// The form of the last entry: the next is not older.
+    /// The form of the last entry, whose rules [`crate::evolve`] follows.
     pub(crate) form: Form,
-    /// The form that new entries are written in.
-    written_form: Form,
     /// The start until the terms are changed. It is in the catalogue, and not in the journal.
     first_start: Option<Timestamp>,
     pub(crate) sequence: Sequence,
@@ -139,7 +137,7 @@ impl State {
         self.holds.burn_before(first);
     }
 
-    /// Gives no new order a number before this one, for the same reason. From form 5 on.
+    /// Gives no new order a number before this one, for the same reason.
     pub fn number_orders_from(&mut self, first: OrderId) {
         self.orders.burn_before(first);
     }
@@ -151,18 +149,12 @@ impl State {
 
     /// The number of the next order.
     pub(crate) fn next_order(&self) -> OrderId {
-        self.orders.next_id(self.next_form() >= Form::V5)
+        self.orders.next_id()
     }
 
     /// The number of the next refund.
     pub(crate) fn next_refund(&self) -> RefundId {
-        self.orders.next_refund_id(self.next_form() >= Form::V5)
-    }
-
-    /// Sets the form that new entries are written in, which is the newest unless this says otherwise: all who read them must know
-    /// it. No entry is older than the one before.
-    pub fn write_in_form(&mut self, form: Form) {
-        self.written_form = form;
+        self.orders.next_refund_id()
     }
 
     /// The form of the last entry.
@@ -180,17 +172,6 @@ impl State {
     #[must_use]
     pub fn start_time(&self) -> Option<Timestamp> {
         self.terms().map_or(self.first_start, |terms| terms.start_time)
-    }
-
-    /// The form of the next entry. An event that older forms do not know may only be decided from its form on.
-    #[must_use]
-    pub fn next_form(&self) -> Form {
-        self.written_form.max(self.form)
-    }
-
-    /// Rejects what only entries from this form on can say, while nodes of an older release read the journal.
-    pub(crate) fn require_form(&self, form: Form) -> Result<(), Rejection> {
-        if self.next_form() < form { Err(Rejection::OlderNodes) } else { Ok(()) }
     }
 
     /// How many holds were accepted ever, offers among them: their numbers go up to this one.
@@ -282,7 +263,6 @@ impl State {
         );
         Self {
             form: Form::OLDEST,
-            written_form: Form::NEWEST,
             first_start: None,
             sequence,
             seats,

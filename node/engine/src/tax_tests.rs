@@ -104,19 +104,6 @@ fn hold_keeps_its_rates_and_an_order_without_any_records_none() {
     assert!(restored == stage.state);
 }
 
-#[test]
-fn rates_need_format_10() {
-    let mut stage = Stage::new(Limits::default());
-    stage.state.write_in_form(Form::V9);
-    let terms = Terms {
-        revision: 1,
-        display_name: "Carmen".into(),
-        start_time: None,
-        settings: taxed(100, &[("VAT", 1)]),
-    };
-    assert_eq!(stage.act(Action::ChangeTerms { terms: Box::new(terms) }), Err(Rejection::OlderNodes));
-}
-
 /// Refunds every seat of random orders, with random fees and an exchange in between.
 #[test]
 fn tax_of_lines_refunds_and_kept_fees_adds_up_in_every_currency() {

@@ -64,6 +64,8 @@ pub(crate) fn settings(limits: Limits) -> Settings {
 pub(crate) struct Stage {
     pub(crate) state: State,
     pub(crate) now: Timestamp,
+    /// The form that decided entries are relabelled with, to test how the entries of an older release are replayed.
+    pub(crate) form: Form,
 }
 
 impl Stage {
@@ -97,14 +99,27 @@ impl Stage {
     }
 
     pub(crate) fn with(layout: Layout, settings: Settings) -> Self {
-        Self { state: State::new(Arc::new(layout), Arc::new(settings)), now: OPENS }
+        Self { state: State::new(Arc::new(layout), Arc::new(settings)), now: OPENS, form: Form::NEWEST }
     }
 
     /// Decides without evolving.
     pub(crate) fn decide(&self, action: Action) -> Result<Decision, Rejection> {
         // Another one for each step, and the same in each run.
         let chance = Chance(self.state.sequence().0);
-        decide(&self.state, self.now, &Command { chance, ..action.into() })
+        self.decide_command(&Command { chance, ..action.into() })
+    }
+
+    /// Decides without evolving. An entry of an older form has only what that form can store.
+    pub(crate) fn decide_command(&self, command: &Command) -> Result<Decision, Rejection> {
+        Ok(match decide(&self.state, self.now, command)? {
+            Decision::Commit(entry) if entry.form != self.form => {
+                let request = if self.form < Form::V7 { command.request } else { entry.request };
+                let extension = entry.extension.filter(|_| self.form >= Form::V9);
+                let bytes = encode_entry(&Entry { form: self.form, request, extension, ..entry });
+                Decision::Commit(decode_entry(&bytes).expect("it was just written"))
+            }
+            decision => decision,
+        })
     }
 
     /// Decides and evolves; the events or the rejection.

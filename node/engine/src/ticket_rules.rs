@@ -11,7 +11,7 @@ impl Settings {
         self.extension.as_ref()?.ticket_rules.get(ticket_type)
     }
 
-    /// Sets the rules of a ticket type that has none yet. Default rules are not stored, so they do not need format 9.
+    /// Sets the rules of a ticket type that has none yet. Default rules are not stored.
     pub fn add_ticket_rules(&mut self, ticket_type: &str, rules: TicketRules) {
         if rules != TicketRules::default() {
             self.extension.get_or_insert_default().ticket_rules.insert(ticket_type.to_owned(), rules);
@@ -65,7 +65,7 @@ impl Settings {
 mod tests {
     use super::*;
     use crate::testing::{Stage, layout, settings};
-    use crate::{Action, Form, Grade, HoldId, Limits, OrderId, Terms, Ticket, TicketChoice, TicketType};
+    use crate::{Action, Grade, HoldId, Limits, OrderId, Terms, Ticket, TicketChoice, TicketType};
 
     /// An ordinary ticket costs 100 and a fee of 7. `guest` is free, and `member` costs 50.
     fn with_rules(guest: TicketRules, member: TicketRules) -> Settings {
@@ -152,10 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn rules_need_format_9() {
-        let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(Form::V8);
-        assert_eq!(stage.act(change_terms(restricted())), Err(Rejection::OlderNodes));
-        stage.must(change_terms(with_rules(TicketRules::default(), TicketRules::default())));
+    fn default_rules_are_not_stored() {
+        assert_eq!(with_rules(TicketRules::default(), TicketRules::default()).extension, None);
     }
 }

@@ -50,7 +50,7 @@ pub struct TicketChoice {
     pub tickets: Box<[Ticket]>,
     /// The buyer's grade, which a restricted type asks for.
     pub grade: Option<Grade>,
-    /// Set if the grade is that of an access code which counts its tickets. Needs format 10.
+    /// Set if the grade is that of an access code which counts its tickets.
     pub code_reservation: Option<u64>,
 }
 

@@ -2,7 +2,7 @@
 
 use crate::state::orders::Order;
 use crate::{
-    BuyerId, Form, Millis, OrderId, Rejection, SeatIndex, SeatList, Settings, State, Timestamp, Transfer,
+    BuyerId, Millis, OrderId, Rejection, SeatIndex, SeatList, Settings, State, Timestamp, Transfer,
     TransferPolicy, TransferRefusal,
 };
 
@@ -72,11 +72,7 @@ impl State {
         seats: &[SeatIndex],
         or_given: bool,
     ) -> Result<(), Rejection> {
-        // Format 10 keeps a dead link, which could open again.
-        let binds = |link: &Transfer| {
-            self.check_link(now, order, link).is_ok()
-                || (self.next_form() < Form::V11 && now.0 < link.deadline_ms)
-        };
+        let binds = |link: &Transfer| self.check_link(now, order, link).is_ok();
         let is_offered = |seat: &SeatIndex| {
             order.transfers().iter().any(|link| link.seats.contains(&seat.0) && binds(link))
         };

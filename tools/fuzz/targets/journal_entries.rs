@@ -40,20 +40,17 @@ mod model_returns;
 mod model_standing;
 
 struct Performance {
-    form: Form,
     layout: Arc<Layout>,
     settings: Arc<Settings>,
 }
 
-/// One for each older format, and the rest for the newest, which has the extensions.
 static PERFORMANCES: LazyLock<Vec<Performance>> = LazyLock::new(|| {
     let performance = |number: u8| {
         let random = &mut StdRng::seed_from_u64(number.into());
-        let form = Form::new(number).unwrap_or(Form::NEWEST);
         let seated = generate::layout(random);
         let layout = model_standing::add_areas(random, seated);
-        let settings = generate::settings_in_form(random, &layout, form);
-        Performance { form, layout: layout.into(), settings: settings.into() }
+        let settings = generate::settings_with_rules(random, &layout);
+        Performance { layout: layout.into(), settings: settings.into() }
     };
     (0..16).map(performance).collect()
 });
@@ -79,7 +76,6 @@ fn check_restore(performance: &Performance, snapshot: Snapshot) {
     let restore =
         |snapshot| State::restore(performance.layout.clone(), performance.settings.clone(), snapshot);
     let Ok(state) = restore(snapshot) else { return };
-    // Only the snapshot of a state is ever encoded. The encoders of old formats rely on that.
     let read = decode_snapshot(&encode_snapshot(&state.snapshot())).expect("it was just written");
     assert_eq!(restore(read).map(|again| again.snapshot()), Ok(state.snapshot()));
 }
@@ -88,23 +84,31 @@ fn seeds() -> Vec<Vec<u8>> {
     let histories = (0..).zip(PERFORMANCES.iter()).flat_map(|(number, performance)| {
         write_history(number, performance).into_iter().map(move |bytes| [&[number], &bytes[..]].concat())
     });
-    histories.collect()
+    histories.chain(list_old_entries().map(|bytes| [&[0], &bytes[..]].concat())).collect()
+}
+
+/// Formats 2 to 4 have their own types of entries. The later ones differ from the newest only in what follows the body.
+fn list_old_entries() -> impl Iterator<Item = Vec<u8>> {
+    let journals: [&[u8]; 3] = [
+        include_bytes!("../../../node/engine/tests/engine/forms/2.bin"),
+        include_bytes!("../../../node/engine/tests/engine/forms/3.bin"),
+        include_bytes!("../../../node/engine/tests/engine/forms/4.bin"),
+    ];
+    journals.into_iter().flat_map(|journal| {
+        let (entries, _snapshot): (Vec<Vec<u8>>, Vec<u8>) = postcard::from_bytes(journal).expect("a journal");
+        entries
+    })
 }
 
 /// The entries of 200 random commands, and a snapshot after every 20.
-fn write_history(seed: u8, Performance { form, layout, settings }: &Performance) -> Vec<Vec<u8>> {
+fn write_history(seed: u8, Performance { layout, settings }: &Performance) -> Vec<Vec<u8>> {
     let random = &mut StdRng::seed_from_u64(seed.into());
     let buyers = generate::buyers(random);
     let mut state = State::new(layout.clone(), settings.clone());
-    state.write_in_form(*form);
     let mut model = model::Model::new(layout.clone(), settings.clone());
-    model.form = *form;
     let mut written = Vec::new();
     for step in 1..=200 {
-        let action = match generate::action(random, &model, &buyers) {
-            Action::RenewOffer { .. } if *form < Form::V3 => continue,
-            action => action,
-        };
+        let action = generate::action(random, &model, &buyers);
         let stamp = RequestStamp { id: RequestId(random.random()), fingerprint: step };
         let command = Command { request: (step % 8 == 0).then_some(stamp), ..action.into() };
         let now = Timestamp(generate::OPENS + 15 * step);

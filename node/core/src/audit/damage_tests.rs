@@ -166,7 +166,7 @@ fn a_rest_while_something_is_due_is_noticed() {
 #[test]
 fn a_damaged_snapshot_is_noticed() {
     let row =
-        SnapshotRow { body: b"\x02garbage".as_slice().into(), ..snapshot(2, &state_after(&three(), 2)) };
+        SnapshotRow { body: b"\x05garbage".as_slice().into(), ..snapshot(2, &state_after(&three(), 2)) };
     assert_violation(replay_with(&row), Rule::Snapshot, 1, "the snapshot of entry 2: malformed");
     let row = snapshot(1, &state_after(&three(), 2));
     assert_violation(replay_with(&row), Rule::Snapshot, 1, "the snapshot of entry 1 is one of entry 2");

@@ -114,12 +114,7 @@ impl Fixture {
 
 /// Writes these records as the journal.
 pub async fn write(store: &dyn Store, info: &PerformanceInfo, records: &[store::JournalRecord]) {
-    let node = NewNode {
-        id: NodeId::from("node-a"),
-        address: "http://node-a:7000".into(),
-        weight: 100,
-        form_max: store::Form::NEWEST,
-    };
+    let node = NewNode { id: NodeId::from("node-a"), address: "http://node-a:7000".into(), weight: 100 };
     let incarnation = store.join(&node, Duration::from_secs(60)).await.unwrap();
     let claimed = store.claim_free(&node.id, incarnation, &[info.bucket]).await.unwrap();
     let entries = records.iter().map(|record| JournalRow {
@@ -128,8 +123,6 @@ pub async fn write(store: &dyn Store, info: &PerformanceInfo, records: &[store::
         epoch: claimed[0].1,
         sequence: record.sequence,
         at: record.at,
-        kind: String::from(record.kind.as_deref().unwrap_or_default()).into(),
-        form: store::Form::NEWEST,
         body: record.body.clone(),
     });
     store

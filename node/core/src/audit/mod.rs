@@ -50,6 +50,8 @@ mod market_for_tests;
 #[cfg(test)]
 mod money_tests;
 #[cfg(test)]
+mod old_forms_tests;
+#[cfg(test)]
 mod random_tests;
 #[cfg(test)]
 mod remaining_seats_tests;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use earlybird_engine::{Entry, Layout, Millis, Settings, Snapshot, State};
+use earlybird_engine::{Entry, Form, Layout, Millis, Settings, Snapshot, State};
 use earlybird_engine::{check_invariants, decode_entry, decode_snapshot, encode_snapshot, evolve};
 use earlybird_persistence as store;
 use earlybird_persistence::{JournalRecord, SnapshotRow, StateHash};
@@ -215,6 +215,10 @@ impl Replay {
         let (Some(engine), Some(hash)) = (&self.engine, self.state_hashes.remove(&self.entries)) else {
             return;
         };
+        // Releases that wrote format 4 hashed a snapshot of that format, which this one cannot encode.
+        if engine.form() == Form::V4 {
+            return;
+        }
         self.findings.require(Rule::Replays, hash.is_of(&encode_snapshot(&engine.snapshot())), || {
             format!(
                 "release {} came to another state here than this one, or its hash is damaged",

@@ -1,6 +1,6 @@
 //! Journals in a store, and performances on sale.
 
-use earlybird_engine::{Command, RequestId, RequestStamp};
+use earlybird_engine::{Command, Form, RequestId, RequestStamp};
 use earlybird_persistence::PerformanceId;
 use earlybird_persistence::testing::execute_on_file;
 use rand::SeedableRng;
@@ -84,7 +84,7 @@ async fn a_garbled_entry_in_the_store_is_reported() {
     let info = fixture.info(&store).await;
     let mut script = Script::new();
     script.hold("ann", &[1]).hold("ben", &[2]).hold("cat", &[3]);
-    script.records[1].body = b"\x01\xff\xff\xff".as_slice().into();
+    script.records[1].body = vec![Form::NEWEST.number(), 0, 0xff, 0xff].into();
     write(&*store, &info, &script.records).await;
     store.close().await;
     let report = fixture.audit().await;

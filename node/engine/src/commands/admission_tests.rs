@@ -143,9 +143,6 @@ fn buyers_are_admitted_only_while_a_phase_with_the_room_is_on_sale() {
     let closed = |opens_at| Err(Rejection::SaleNotOpen { opens_at });
     assert_eq!(stage.act(admit("public", &["ann"])), closed(Some(GENERAL_OPENS)));
     assert_eq!(stage.act(admit("other", &["ann"])), closed(None));
-    stage.state.write_in_form(Form::V8);
-    assert_eq!(stage.act(admit("fans", &["ann"])), Err(Rejection::OlderNodes));
-    stage.state.write_in_form(Form::V9);
     stage.now = GENERAL_OPENS;
     assert_eq!(stage.act(admit("fans", &["ann"])), closed(None));
     stage.must(Action::PauseSale { reason: "".into(), holds_wait: true });
@@ -315,7 +312,7 @@ fn a_postponement_in_a_pause_is_not_counted_twice() {
 fn other_terms_and_format_9_extend_no_admission() {
     for (form, after_ms) in [(Form::V10, 500), (Form::V9, 3_000)] {
         let mut stage = stage();
-        stage.state.write_in_form(form);
+        stage.form = form;
         stage.must(admit("fans", &["ann"]));
         stage.pass(Millis(500));
         open_fans_at(&mut stage, after_ms);

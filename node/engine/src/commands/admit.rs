@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::event::Events;
-use crate::{BuyerId, Event, Form, LimitKind, Millis, Rejection, State, Timestamp};
+use crate::{BuyerId, Event, LimitKind, Millis, Rejection, State, Timestamp};
 
 /// While a performance has this many admissions and the oldest is valid, it admits no further buyer.
 pub const ADMISSIONS_MAX: usize = 1_000_000;
@@ -26,7 +26,6 @@ pub(super) fn decide(
     batch: &AdmissionBatch,
 ) -> Result<Events, Rejection> {
     let AdmissionBatch { room, buyers, ttl } = batch;
-    state.require_form(Form::V9)?;
     state.require_running_sale()?;
     if state.settings().waiting_room_at(true_time) != Some(room) {
         let mut openings = state.settings().phases_of_room(room).map(|phase| phase.opens_at);

@@ -206,16 +206,6 @@ fn a_hold_that_the_box_office_gives_back_does_not_count_against_the_buyer() {
 }
 
 #[test]
-fn older_formats_refuse_allotments_and_the_box_office() {
-    let mut stage = Stage::new(Limits::default());
-    stage.state.write_in_form(Form::V8);
-    assert_eq!(stage.act(access("", "", true, best(1))), Err(Rejection::OlderNodes));
-    let settings = allotting(&[club()], settings(Limits::default()));
-    let terms = Box::new(Terms { revision: 1, display_name: "".into(), start_time: None, settings });
-    assert_eq!(stage.act(Action::ChangeTerms { terms }), Err(Rejection::OlderNodes));
-}
-
-#[test]
 fn a_snapshot_keeps_releases_and_the_origins_of_holds() {
     let mut stage = stage_with(club());
     stage.must(fan(&[0]));

@@ -6,8 +6,8 @@ use crate::best_available::{Wish, choose_in};
 use crate::event::Events;
 use crate::promote::release_and_offer;
 use crate::{
-    AllotmentRefusal, BallotLock, BallotTurn, BuyerId, CategoryIndex, Chance, Event, Form, HoldOrigin,
-    Millis, Rejection, State, Timestamp,
+    AllotmentRefusal, BallotLock, BallotTurn, BuyerId, CategoryIndex, Chance, Event, HoldOrigin, Millis,
+    Rejection, State, Timestamp,
 };
 
 /// A step of a ballot on its allotment.
@@ -64,7 +64,6 @@ pub(super) fn decide(
     chance: Chance,
     request: &BallotRequest,
 ) -> Result<Events, Rejection> {
-    state.require_form(Form::V10)?;
     let own_lock = state.ballot_lock(&request.allotment).filter(|lock| lock.last.ballot == request.ballot);
     let allotments = state.settings().allotments();
     let position =

@@ -4,7 +4,7 @@
 use super::begin_payment::{self, Payment};
 use super::release_hold::usable_hold;
 use crate::event::Events;
-use crate::{BuyerId, Event, Form, HoldId, Millis, Rejection, State, Timestamp};
+use crate::{BuyerId, Event, HoldId, Millis, Rejection, State, Timestamp};
 
 pub(super) fn decide(
     state: &State,
@@ -14,7 +14,6 @@ pub(super) fn decide(
     payment: &Payment<'_>,
     settle_within: Millis,
 ) -> Result<Events, Rejection> {
-    state.require_form(Form::V4)?;
     let hold = usable_hold(state, now, buyer, id)?;
     // No sooner than the hold would have lapsed, so that a declined order leaves no hold behind that nobody pays.
     let deadline = now.plus(settle_within).max(state.lapses_at(now, hold.deadline));
@@ -94,16 +93,17 @@ mod tests {
         let max = 1_800_000;
         let over_time =
             LimitsOverTime { unpaid_seat_time_ms_per_day_max: Millis(max), ..LimitsOverTime::NONE };
-        // An older node reads entries of form 4, and must come to the same as this one.
+        // Entries of form 4 are replayed without that rule.
         let cases = [
-            (Form::V6, 899_999, false),
+            (Form::NEWEST, 899_999, false),
+            (Form::NEWEST, 900_000, true),
             (Form::V6, 900_000, true),
             (Form::V5, 900_000, true),
             (Form::V4, 900_000, false),
         ];
         for (form, settle_within_ms, is_reached) in cases {
             let mut stage = Stage::new(Limits { over_time, ..Limits::default() });
-            stage.state.write_in_form(form);
+            stage.form = form;
             let id = stage.hold("ann", &[1, 2]);
             stage.must(pay(id, 200, settle_within_ms));
             // What comes late is not the buyer's fault.
@@ -124,7 +124,7 @@ mod tests {
             // With the hold's time left, and without.
             for declined_after_ms in [300_000, 800_000] {
                 let mut stage = Stage::new(Limits { over_time, ..Limits::default() });
-                stage.state.write_in_form(form);
+                stage.form = form;
                 let id = stage.hold("ann", &[1, 2]);
                 stage.must(pay(id, 200, 900_000));
                 stage.pass(Millis(declined_after_ms));
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn is_refused_like_any_payment_and_while_older_nodes_could_not_read_it() {
+    fn is_refused_like_any_payment() {
         let mut stage = Stage::new(Limits::default());
         let id = stage.hold("ann", &[1]);
         let currency = "KRW".into();
@@ -174,10 +174,5 @@ mod tests {
         assert_eq!(stage.act(pay(HoldId(2), 100, 1)), Err(Rejection::HoldNotFound));
         stage.pass(Millis(600_000));
         assert_eq!(stage.act(pay(id, 100, u64::MAX)), Err(Rejection::HoldExpired));
-
-        let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(Form::V3);
-        let id = stage.hold("ann", &[1]);
-        assert_eq!(stage.act(pay(id, 100, 1)), Err(Rejection::OlderNodes));
     }
 }

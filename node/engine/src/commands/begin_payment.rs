@@ -6,7 +6,7 @@ use crate::charges::apply_coupon;
 use crate::event::Events;
 use crate::state::holds::Hold;
 use crate::{
-    Action, Answer, BuyerId, CouponMinimum, Event, Form, HoldId, LimitKind, OrderStateName, PaymentFacts,
+    Action, Answer, BuyerId, CouponMinimum, Event, HoldId, LimitKind, OrderStateName, PaymentFacts,
     ProviderRoute, Receipt, Rejection, SeatCharge, State, Ticket, Timestamp,
 };
 
@@ -22,8 +22,6 @@ pub(super) struct Payment<'c> {
     pub(super) payment_key: &'c str,
     /// The coupon that was reserved for it.
     pub(super) coupon: Option<&'c ReservedCoupon>,
-    /// The shop's own reference. It is stored in the entry's extension, not in the event.
-    pub(super) reference: Option<&'c str>,
 }
 
 /// Where nothing is left to pay, there is nobody to ask: the seats are sold in the same entry.
@@ -34,13 +32,7 @@ pub(super) fn decide(
     id: HoldId,
     payment: &Payment<'_>,
 ) -> Result<Events, Rejection> {
-    if payment.reference.is_some() {
-        state.require_form(Form::V9)?;
-    }
     let hold = usable_hold(state, now, buyer, id)?;
-    if payment.coupon.is_some_and(|coupon| coupon.waives_booking_fee) {
-        state.require_form(Form::V9)?;
-    }
     if matches!(payment.chooser, crate::Chooser::Buyer(_)) && !hold.is_box_office() {
         state.require_bought_places(now, hold.buyer, &hold.seats)?;
     }
@@ -92,7 +84,7 @@ pub(super) fn find_coupon_minimum(
         _ => return None,
     };
     let Event::PaymentBegun { hold, charges, .. } = events.first()? else { return None };
-    let seats = state.hold(*hold).filter(|_| state.next_form() >= Form::V10)?.seats;
+    let seats = state.hold(*hold)?.seats;
     CouponMinimum::of_payment(&state.layout, coupon, seats, charges).map(Box::new)
 }
 
@@ -131,9 +123,7 @@ fn charge(state: &State, hold: &Hold, payment: &Payment<'_>) -> Result<(Box<[Sea
 mod tests {
 
     use crate::testing::{Stage, coupon, layout, settings};
-    use crate::{
-        Action, Form, HoldId, LimitKind, Limits, Millis, OrderId, OrderStateName, Receipt, Rejection,
-    };
+    use crate::{Action, HoldId, LimitKind, Limits, Millis, OrderId, OrderStateName, Receipt, Rejection};
     use crate::{Decision, decode_entry, decode_snapshot, encode_entry, encode_snapshot, evolve};
     use crate::{SeatCharge, SeatIndex, SeatStatus, Settings, State, Ticket, TicketType};
 
@@ -220,15 +210,6 @@ mod tests {
         assert_eq!(entry.extension, None);
     }
 
-    #[test]
-    fn reference_is_refused_before_format_9() {
-        let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(Form::V8);
-        let hold = stage.hold("ann", &[1]);
-        assert_eq!(stage.act(pay_with_reference(hold, "A-1")), Err(Rejection::OlderNodes));
-        stage.must(pay("ann", hold, 100));
-    }
-
     /// A database that was restored from a backup has forgotten them, and others have not.
     #[test]
     fn numbers_that_are_left_out_never_come() {
@@ -252,16 +233,6 @@ mod tests {
         let snapshot = decode_snapshot(&encode_snapshot(&state.snapshot())).expect("it was encoded");
         let restored = State::restore(state.layout.clone(), state.settings().clone().into(), snapshot);
         assert!(restored.expect("it is consistent") == *state);
-    }
-
-    #[test]
-    fn beside_older_releases_no_number_is_left_out() {
-        let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(Form::V3);
-        stage.state.number_orders_from(OrderId(1_000));
-        let hold = stage.hold("ann", &[1]);
-        stage.must(pay("ann", hold, 100));
-        assert_eq!(stage.state.last_order(), OrderId(1));
     }
 
     #[test]
@@ -390,17 +361,6 @@ mod tests {
         let order = stage.state.order(OrderId(1)).expect("it was made");
         let parts = order.lines.iter().map(|line| (line.charge.discount_minor, line.charge.fee_minor));
         assert_eq!(parts.collect::<Vec<_>>(), [(10, 0), (30, 0), (0, 7)]);
-    }
-
-    #[test]
-    fn fee_waiver_is_refused_before_format_9() {
-        let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(Form::V8);
-        let mut action = pay_with_coupon(stage.hold("ann", &[1]), 100, 0);
-        if let Action::BeginPayment { coupon: Some(coupon), .. } = &mut action {
-            coupon.waives_booking_fee = true;
-        }
-        assert_eq!(stage.act(action), Err(Rejection::OlderNodes));
     }
 
     /// I13: each declined payment leaves an order behind.

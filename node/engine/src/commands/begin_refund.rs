@@ -4,7 +4,7 @@ use super::refund_account::{self, RefundWish};
 use crate::event::Events;
 use crate::promote::give_back_refunded;
 use crate::state::orders::Order;
-use crate::{Chance, Event, Form, OrderId, RefundQuote, RefundReason, Rejection, State, Timestamp};
+use crate::{Chance, Event, OrderId, RefundQuote, RefundReason, Rejection, State, Timestamp};
 
 pub(super) fn decide(
     state: &State,
@@ -22,8 +22,8 @@ pub(super) fn decide(
     Ok(refund(state, now, chance, id, order, quote, wish.note))
 }
 
-/// The events of a refund. One of nothing is completed in the same entry. So is one that was paid outside, where there is no provider's record to
-/// compare it with, or older nodes would send it to the provider.
+/// The events of a refund. One of nothing is completed in the same entry. So is one that was paid outside, where there
+/// is no provider's record to compare it with.
 pub(super) fn refund(
     state: &State,
     now: Timestamp,
@@ -35,8 +35,7 @@ pub(super) fn refund(
 ) -> Events {
     let RefundQuote { seats, paid_minor: _, fee_minor, amount_minor, reason } = quote;
     let refund = state.next_refund();
-    let is_believed =
-        reason == RefundReason::PaidOutside && (order.settle_by.is_some() || state.next_form() < Form::V5);
+    let is_believed = reason == RefundReason::PaidOutside && order.settle_by.is_some();
     let completion = (amount_minor == 0 || is_believed).then(|| {
         let refunded = Event::Refunded { refund, order: id };
         give_back_refunded(state, now, chance, (refunded, reason), &seats, order.buyer)
@@ -125,16 +124,6 @@ mod tests {
     }
 
     #[test]
-    fn beside_older_releases_no_number_is_left_out() {
-        let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(Form::V4);
-        stage.state.number_refunds_from(RefundId(1_000));
-        stage.buy("ann", &[1]);
-        stage.must(refund(ADMIN, 1, &[]));
-        assert!(stage.state.refund(RefundId(1)).is_some());
-    }
-
-    #[test]
     fn is_for_the_buyer_of_a_paid_order() {
         let mut stage = Stage::new(Limits::default());
         assert_eq!(stage.act(refund(ADMIN, 1, &[])), Err(Rejection::OrderNotFound));
@@ -220,7 +209,7 @@ mod tests {
             let second_minor = (discount_minor + 1) / 2;
             let paid = [300 - (discount_minor - second_minor), 300 - second_minor, 50, 50];
             for portions in &all {
-                let mut stage = Stage { state: bought.state.clone(), now: bought.now };
+                let mut stage = Stage { state: bought.state.clone(), ..bought };
                 for (refund_id, portion) in (1..).zip(portions) {
                     let named: Vec<u32> = (0..4).filter(|seat| portion & (1 << seat) != 0).collect();
                     let expected: i64 = named.iter().map(|&seat| paid[seat as usize]).sum();
@@ -247,9 +236,9 @@ mod tests {
     #[test]
     fn an_order_of_form_2_is_refunded_as_before() {
         let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(Form::V2);
+        stage.form = Form::V2;
         buy_three_for_two(&mut stage);
-        stage.state.write_in_form(Form::V3);
+        stage.form = Form::NEWEST;
         let back = [3, 2, 1].map(|seat| {
             stage.must(refund(ann(), 1, &[seat]));
             let id = RefundId(4 - u64::from(seat));
@@ -296,30 +285,35 @@ mod tests {
         assert_eq!((order.refunded_minor, order.fees_minor), (85, 15));
     }
 
-    /// Older nodes would send it to the provider if it stayed pending.
+    /// The provider has no record of an order that the business settles.
     #[test]
     fn books_what_was_paid_outside_at_once() {
-        for (form, reason) in [(Form::V3, RefundReason::Admin), (Form::V4, RefundReason::PaidOutside)] {
-            let mut stage = Stage::new(Limits::default());
-            stage.state.write_in_form(form);
-            stage.buy("ann", &[1, 2]);
-            stage.must(refund(RefundBy::Outside { fee_minor: 30 }, 1, &[2]));
-            let view = stage.state.refund(RefundId(1)).expect("it began");
-            assert_eq!((view.reason, view.amount_minor, view.state), (reason, 70, &RefundState::Completed));
-            assert_eq!(stage.state.seat_status(SeatIndex(2)), Some(SeatStatus::Free));
-        }
+        let mut stage = Stage::new(Limits::default());
+        let hold = stage.hold("ann", &[1, 2]);
+        stage.must(Action::BeginOutsidePayment {
+            buyer: "ann".into(),
+            hold,
+            tickets: Box::default(),
+            amount_minor: 200,
+            payment_key: "till-1".into(),
+            coupon: None,
+            reference: None,
+            settle_within: Millis(1_000),
+        });
+        stage.must(Action::ConfirmPayment { order: OrderId(1), receipt: Receipt::default() });
+        stage.must(refund(RefundBy::Outside { fee_minor: 30 }, 1, &[2]));
+        let view = stage.state.refund(RefundId(1)).expect("it began");
+        let expected = (RefundReason::PaidOutside, 70, &RefundState::Completed);
+        assert_eq!((view.reason, view.amount_minor, view.state), expected);
+        assert_eq!(stage.state.seat_status(SeatIndex(2)), Some(SeatStatus::Free));
     }
 
-    /// The provider's record has to show it. Older forms have no word for that.
+    /// The provider's record has to show it.
     #[test]
     fn what_the_provider_has_paid_back_waits_for_its_record() {
         let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(Form::V4);
         stage.buy("ann", &[1, 2]);
-        let booking = || refund(RefundBy::AtProvider { fee_minor: 30 }, 1, &[2]);
-        assert_eq!(stage.act(booking()), Err(Rejection::OlderNodes));
-        stage.state.write_in_form(Form::V5);
-        stage.must(booking());
+        stage.must(refund(RefundBy::AtProvider { fee_minor: 30 }, 1, &[2]));
         let view = stage.state.refund(RefundId(1)).expect("it began");
         let expected = (RefundReason::PaidByProvider, 70, &RefundState::Pending);
         assert_eq!((view.reason, view.amount_minor, view.state), expected);

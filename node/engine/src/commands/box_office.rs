@@ -3,7 +3,7 @@
 use super::Action;
 use crate::stamp::SentStamp;
 use crate::state::orders::Order;
-use crate::{Answer, Form, OrderId, OrderOrigin, RequestStamp, SalesChannel, State};
+use crate::{Answer, OrderId, OrderOrigin, RequestStamp, SalesChannel, State};
 
 /// The origin of the order that an action begins. None for an online order from the public sale, and for other actions.
 pub(super) fn origin_of(state: &State, action: &Action) -> Option<Box<OrderOrigin>> {
@@ -34,7 +34,7 @@ pub(super) fn origin_of(state: &State, action: &Action) -> Option<Box<OrderOrigi
 
 /// The first answer to a request that an order remembers, long after its idempotency record is gone (I8).
 pub(super) fn answer_again(state: &State, request: Option<RequestStamp>, action: &Action) -> Option<Answer> {
-    let stamp = SentStamp::new(request?).in_form(Form::V9);
+    let stamp = SentStamp::new(request?).hashed();
     let remembers = |order: &Order| order.extras.as_ref().is_some_and(|extras| extras.has_request(stamp));
     let sold = |(id, order): (OrderId, &Order)| {
         remembers(order).then_some(Answer::PaymentBegun { order: id, amount_minor: order.amount_minor })

@@ -3,7 +3,7 @@
 
 use crate::event::Events;
 use crate::rejection::require_holder;
-use crate::{BuyerId, Event, Form, OrderId, OrderStateName, Rejection, State};
+use crate::{BuyerId, Event, OrderId, OrderStateName, Rejection, State};
 
 /// Returns no events if the order is cancelled already. `buyer` is none for an administrator.
 pub(super) fn decide(
@@ -19,7 +19,6 @@ pub(super) fn decide(
     match order.state {
         OrderStateName::Paying | OrderStateName::Declined if order.is_deposit_cancelled => Ok(Events::new()),
         OrderStateName::Paying if order.deposit_deadline.is_some() => {
-            state.require_form(Form::V9)?;
             Ok([Event::DepositCancelled { order: id, note: note.into() }].into())
         }
         other => Err(Rejection::OrderState(other)),

@@ -6,11 +6,9 @@
 
 use crate::event::Events;
 use crate::promote::limit_and_offer;
-use crate::{Event, Form, Rejection, State, Terms, Timestamp};
+use crate::{Event, Rejection, State, Terms, Timestamp};
 
 pub(super) fn decide(state: &State, now: Timestamp, terms: &Terms) -> Result<Events, Rejection> {
-    let form = if terms.settings.seat_prices.is_empty() { Form::V4 } else { Form::V5 };
-    state.require_form(terms.settings.form_of_extension().unwrap_or(form))?;
     if state.cancelled_at.is_some() {
         return Err(Rejection::PerformanceCancelled);
     }
@@ -29,7 +27,6 @@ pub(super) fn decide(state: &State, now: Timestamp, terms: &Terms) -> Result<Eve
     // Without buyers, a corrected start is no news.
     if postponed.is_none()
         && !state.has_buyers()
-        && state.next_form() >= Form::V11
         && let Some(extension) = &mut terms.settings.extension
     {
         extension.former_starts = state.settings().former_starts().to_vec();
@@ -61,7 +58,7 @@ fn stamp_postponement(state: &State, now: Timestamp, terms: &mut Terms) -> Optio
 #[cfg(test)]
 mod tests {
     use crate::testing::{OPENS, Stage, hold, offers};
-    use crate::{Action, Form, Limits, Millis, RefundBy, RefundFee, RefundPolicy, Rejection, SeatIndex};
+    use crate::{Action, Limits, Millis, RefundBy, RefundFee, RefundPolicy, Rejection, SeatIndex};
     use crate::{SeatPrice, Settings, Terms};
 
     /// The terms of the stage after a change of its settings.
@@ -210,15 +207,9 @@ mod tests {
     }
 
     #[test]
-    fn is_for_performances_that_take_place_and_forms_that_have_a_word_for_it() {
+    fn cancelled_performance_keeps_its_terms() {
         let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(Form::V3);
         let change = changed(&stage, |_| {});
-        assert_eq!(stage.act(change.clone()), Err(Rejection::OlderNodes));
-        stage.state.write_in_form(Form::V4);
-        let seat_prices = vec![(SeatIndex(1), SeatPrice::Amount(40))];
-        let priced = changed(&stage, |settings| settings.seat_prices = seat_prices);
-        assert_eq!(stage.act(priced), Err(Rejection::OlderNodes));
         stage.must(Action::CancelPerformance);
         assert_eq!(stage.act(change), Err(Rejection::PerformanceCancelled));
     }

@@ -2,9 +2,8 @@
 
 use crate::event::Events;
 use crate::{
-    Admission, Conflict, Direction, Event, Form, LimitKind, Reading, Rejection, RequestId,
-    SCANS_PER_BATCH_MAX, Scan, ScannedTicket, Scanner, ScannerId, SeatIndex, State, Timestamp, Verdict,
-    scans_max,
+    Admission, Conflict, Direction, Event, LimitKind, Reading, Rejection, RequestId, SCANS_PER_BATCH_MAX,
+    Scan, ScannedTicket, Scanner, ScannerId, SeatIndex, State, Timestamp, Verdict, scans_max,
 };
 
 /// A request to record scans.
@@ -28,7 +27,6 @@ pub struct ScanInput {
 /// Gives no event if all scans are recorded already.
 pub(super) fn decide(state: &State, now: Timestamp, batch: &ScanBatch) -> Result<Events, Rejection> {
     check_shape(state, &batch.scans)?;
-    state.require_form(Form::V9)?;
     let is_active = batch.scanner.is_none_or(|id| state.require_active_scanner(id, now).is_ok());
     if !is_active && batch.scans.iter().any(|scan| scan.offline_verdict.is_none()) {
         return Err(Rejection::ScannerRevoked);
@@ -107,7 +105,7 @@ impl Judge<'_> {
     fn may_amend(&self, scan: &Scan, is_active: bool) -> bool {
         let is_own = self.scanner.map_or(is_active && scan.scanner == 0, |own| own.number == scan.scanner);
         let has_ended = self.state.scanner(scan.scanner).is_some_and(|maker| !maker.is_active(self.now));
-        is_own || (is_active && has_ended) || self.state.next_form() < Form::V10
+        is_own || (is_active && has_ended)
     }
 
     fn decide_scan(&self, input: &ScanInput) -> Scan {
@@ -154,8 +152,8 @@ impl Judge<'_> {
         let in_batch =
             self.recorded.iter().rfind(|scan| scan.has_passed && scan.reading.seat() == Some(seat));
         let last = in_batch.or_else(|| self.state.door.last_passage(seat))?;
-        let at = if self.state.next_form() >= Form::V10 { last.made_at() } else { last.recorded_at };
-        (last.direction == Direction::Entry).then_some(Admission { at, scanner: last.scanner })
+        (last.direction == Direction::Entry)
+            .then_some(Admission { at: last.made_at(), scanner: last.scanner })
     }
 
     fn serves(&self, seat: SeatIndex) -> bool {

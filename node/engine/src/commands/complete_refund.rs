@@ -4,7 +4,7 @@ use crate::event::Events;
 use crate::promote::give_back_refunded;
 use crate::state::orders::{Order, Refund};
 use crate::{
-    Chance, Event, Form, OrderStateName, RefundId, RefundReason, RefundState, Rejection, SeatIndex, State,
+    Chance, Event, OrderStateName, RefundId, RefundReason, RefundState, Rejection, SeatIndex, State,
     Timestamp, last_exchange_time,
 };
 
@@ -20,11 +20,8 @@ pub(super) fn decide(
 }
 
 /// A refund that a service of the business has refused, and its order, if the money can have gone back after all: nothing else has become
-/// of it since. A node that has no form 5 could not read that.
+/// of it since.
 fn refused_outside(state: &State, id: RefundId) -> Option<(&Refund, &Order)> {
-    if state.next_form() < Form::V5 {
-        return None;
-    }
     let refund = state.orders.find_refund(id)?;
     let order = state.orders.find(refund.order)?;
     let is_refused = matches!(refund.state, RefundState::Failed(_)) && order.settle_by.is_some();
@@ -61,14 +58,13 @@ pub(super) fn pending_refund(state: &State, id: RefundId) -> Result<(&Refund, &O
 mod tests {
     use crate::testing::{Stage, offers, refund_all, seats};
     use crate::{
-        Action, Form, Limits, Millis, OrderId, OrderStateName, Receipt, RefundBy, RefundId, RefundState,
-        Rejection, SeatIndex, SeatStatus,
+        Action, Limits, Millis, OrderId, OrderStateName, Receipt, RefundBy, RefundId, RefundState, Rejection,
+        SeatIndex, SeatStatus,
     };
 
     /// Ann begins to pay for seat 1 to a service of the business.
-    fn begin_outside(form: Form) -> Stage {
+    fn begin_outside() -> Stage {
         let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(form);
         let hold = stage.hold("ann", &[1]);
         stage.must(Action::BeginOutsidePayment {
             buyer: "ann".into(),
@@ -100,28 +96,18 @@ mod tests {
     #[test]
     fn a_service_of_the_business_may_pay_what_it_has_refused() {
         let (order, receipt) = (OrderId(1), Receipt::default());
-        let mut paid = begin_outside(Form::V5);
+        let mut paid = begin_outside();
         paid.must(Action::ConfirmPayment { order, receipt: receipt.clone() });
         paid.must(refund_all(RefundBy::Admin { fee_minor: 0 }, 1));
         check_moved_after_refused(paid, OrderStateName::Paid);
 
         // The money came when ben had the seat.
-        let mut late = begin_outside(Form::V5);
+        let mut late = begin_outside();
         late.pass(Millis(1_000_000));
         late.must(Action::DeclinePayment { order, reason: "late".into() });
         late.hold("ben", &[1]);
         late.must(Action::CaptureLate { order, has_coupon: false, starts_at: None, receipt });
         check_moved_after_refused(late, OrderStateName::Declined);
-    }
-
-    #[test]
-    fn what_a_service_has_refused_stays_refused_while_older_nodes_read_it() {
-        let mut stage = begin_outside(Form::V4);
-        stage.must(Action::ConfirmPayment { order: OrderId(1), receipt: Receipt::default() });
-        stage.must(refund_all(RefundBy::Admin { fee_minor: 0 }, 1));
-        stage.must(Action::FailRefund { refund: RefundId(1), reason: "no such account".into() });
-        let complete = Action::CompleteRefund { refund: RefundId(1) };
-        assert_eq!(stage.act(complete), Err(Rejection::OrderState(OrderStateName::Paid)));
     }
 
     #[test]

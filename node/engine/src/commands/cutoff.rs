@@ -1,4 +1,4 @@
-//! The one rule that bounds holds and payments by the times of the show. From format 11 on.
+//! The one rule that bounds holds and payments by the times of the show.
 //!
 //! - A claim on a listed seat ends by the close of resale, so that its seller has the seat or the money by then (I23).
 //! - A claim that can last days ends by the start, unless it began later: a long hold, a deposit, a payment of the business's own
@@ -6,7 +6,7 @@
 
 use crate::event::Events;
 use crate::state::holds::Hold;
-use crate::{Action, Event, Form, Millis, OrderId, SeatIndex, Seats, State, Timestamp};
+use crate::{Action, Event, Millis, OrderId, SeatIndex, Seats, State, Timestamp};
 
 /// The times as an entry leaves them.
 struct Cutoffs<'s> {
@@ -85,9 +85,6 @@ pub(super) fn may_apply(state: &State, action: &Action) -> bool {
 
 /// Brings the new deadlines of an entry within their cutoffs, and those that new terms or the end of a pause would put beyond them.
 pub(super) fn bound_deadlines(state: &State, now: Timestamp, action: &Action, events: &mut Events) {
-    if state.next_form() < Form::V11 {
-        return;
-    }
     let (cutoffs, waited) = (Cutoffs::after(state, events.first()), now.since(state.hold_time(now)));
     let is_long = match action {
         Action::HoldWithAccess { request, .. } => request.origin.long_until_ms.is_some(),

@@ -77,18 +77,16 @@ fn a_repeated_request_is_not_judged_by_later_terms() {
 }
 
 #[test]
-fn a_caller_is_named_where_the_form_can_say_it() {
+fn entry_names_its_caller_and_has_the_newest_form() {
     let mut stage = Stage::new(Limits::default());
-    for (seat, form, expected) in [(1, Form::V2, ""), (2, Form::V3, "admin:kim")] {
-        stage.state.write_in_form(form);
-        let seats = [SeatIndex(seat)].into_iter().collect();
-        let command = Command { by: caller_name("admin", "kim"), ..Action::Block { seats }.into() };
-        let Ok(Decision::Commit(entry)) = decide(&stage.state, stage.now, &command) else {
-            panic!("the seat is free")
-        };
-        assert_eq!(&*entry.by, expected);
-        evolve(&mut stage.state, &entry, &mut Vec::new());
-    }
+    stage.form = Form::OLDEST;
+    stage.hold("ann", &[2]);
+    let seats = [SeatIndex(1)].into_iter().collect();
+    let command = Command { by: caller_name("admin", "kim"), ..Action::Block { seats }.into() };
+    let Ok(Decision::Commit(entry)) = decide(&stage.state, stage.now, &command) else {
+        panic!("the seat is free")
+    };
+    assert_eq!((&*entry.by, entry.form), ("admin:kim", Form::NEWEST));
 }
 
 #[test]

@@ -2,10 +2,9 @@
 //! not meet another performance.
 
 use crate::event::Events;
-use crate::{Event, Form, Rejection, State};
+use crate::{Event, Rejection, State};
 
 pub(super) fn decide(state: &State) -> Result<Events, Rejection> {
-    state.require_form(Form::V4)?;
     if state.holds.accepted() > 0 || !state.ballot_locks.is_empty() {
         return Err(Rejection::PerformanceInUse);
     }

@@ -127,17 +127,14 @@ fn ticket_enters_once_and_again_after_an_exit_within_one_batch() {
 }
 
 #[test]
-fn orders_of_every_format_have_tickets_but_scans_need_format_9() {
+fn orders_of_every_format_have_tickets() {
     for form in [Form::V2, Form::V3, Form::V4, Form::V8] {
         let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(form);
+        stage.form = form;
         stage.buy("ann", &[1]);
         let code = stage.code(1);
         assert_eq!(code, Reading::Code { seat: SeatIndex(1), issued_at: OPENS });
-        assert_eq!(stage.scan(None, &[input(1, code, In)]), Err(Rejection::OlderNodes));
-        assert_eq!(stage.add_scanner(&[], 1), Err(Rejection::OlderNodes));
-        assert_eq!(stage.act(Action::ReissueTicket { seat: SeatIndex(1) }), Err(Rejection::OlderNodes));
-        stage.state.write_in_form(Form::V9);
+        stage.form = Form::NEWEST;
         assert_eq!(stage.enter(code), Valid);
     }
 }
@@ -287,11 +284,11 @@ fn offline_entry_with_an_old_code_uses_its_line_unless_the_scanner_is_revoked() 
 #[test]
 fn entry_follows_its_line_from_format_10_on() {
     let mut stage = stage();
-    stage.state.write_in_form(Form::V9);
+    stage.form = Form::V9;
     let order = stage.buy("ann", &[1, 2]);
     assert_eq!([1, 2].map(|seat| stage.enter(stage.code(seat))), [Valid; 2]);
     stage.must(swap(None, order, 1, 3));
-    stage.state.write_in_form(Form::V10);
+    stage.form = Form::V10;
     stage.must(swap(None, order, 2, 4));
     assert_eq!((stage.used_seats(), stage.presence(3)), (vec![4], Some(Presence::NotEntered)));
 }
@@ -356,15 +353,13 @@ fn only_the_device_that_made_a_scan_adds_its_offline_verdict() {
 #[test]
 fn entry_time_of_an_offline_scan_is_that_of_its_scanner() {
     let (earlier, later) = (Timestamp(5), OPENS.plus(Millis(5)));
-    for (form, shown, scanned_at, expected) in [
-        (Form::V10, Some(Valid), Some(earlier), earlier),
-        (Form::V10, Some(Valid), Some(later), OPENS),
-        (Form::V10, Some(Valid), None, OPENS),
-        (Form::V10, None, Some(earlier), OPENS),
-        (Form::V9, Some(Valid), Some(earlier), OPENS),
+    for (shown, scanned_at, expected) in [
+        (Some(Valid), Some(earlier), earlier),
+        (Some(Valid), Some(later), OPENS),
+        (Some(Valid), None, OPENS),
+        (None, Some(earlier), OPENS),
     ] {
         let mut stage = stage();
-        stage.state.write_in_form(form);
         stage.buy("ann", &[1]);
         let [first, second] = [1, 2].map(|number| input(number, stage.code(1), In));
         let scans = stage.scan(None, &[ScanInput { scanned_at, offline_verdict: shown, ..first }, second]);
@@ -424,14 +419,12 @@ fn exit_counts_although_its_entry_is_uploaded_later() {
 fn retry_of_a_reissue_names_the_first_ticket_in_every_format() {
     for form in [Form::V9, Form::V10] {
         let mut stage = stage();
-        stage.state.write_in_form(form);
+        stage.form = form;
         stage.buy("ann", &[1]);
         stage.pass(Millis(5));
         let command =
             Command { request: Some(RequestStamp { id: id(1), fingerprint: 0 }), ..reissue(1).into() };
-        let Ok(Decision::Commit(entry)) = decide(&stage.state, stage.now, &command) else {
-            panic!("a ticket")
-        };
+        let Ok(Decision::Commit(entry)) = stage.decide_command(&command) else { panic!("a ticket") };
         let first = Answer::TicketIssued { seat: SeatIndex(1), issued_at: stage.now };
         assert_eq!(evolve(&mut stage.state, &entry, &mut Vec::new()), first);
         stage.pass(Millis(5));

@@ -10,7 +10,7 @@ use crate::promote::give_back_in_exchange;
 use crate::rejection::require_holder;
 use crate::state::orders::Order;
 use crate::{
-    AllotmentRefusal, BuyerId, Chance, Event, ExchangeRefusal, Form, Grade, OrderId, OrderLines, Rejection,
+    AllotmentRefusal, BuyerId, Chance, Event, ExchangeRefusal, Grade, OrderId, OrderLines, Rejection,
     SeatIndex, SeatList, Seats, State, Timestamp,
 };
 
@@ -54,7 +54,6 @@ pub(super) fn check_old_seats<'s>(
     id: OrderId,
     seats: &[SeatIndex],
 ) -> Result<&'s Order, Rejection> {
-    state.require_form(Form::V9)?;
     let order = find_order_with(state, buyer, id, seats)?;
     if order.charges.is_empty() {
         return Err(Rejection::ExchangeNotAllowed(ExchangeRefusal::NoCharges));

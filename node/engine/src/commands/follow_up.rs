@@ -9,7 +9,7 @@ use crate::state::orders::Order;
 use crate::state::seats::Claim;
 use crate::ticket_id::TicketId;
 use crate::{
-    Chance, Event, Form, OrderId, RefundQuote, RefundReason, Rejection, ResaleStage, SeatIndex, Seats, State,
+    Chance, Event, OrderId, RefundQuote, RefundReason, Rejection, ResaleStage, SeatIndex, Seats, State,
     Timestamp,
 };
 
@@ -66,8 +66,7 @@ impl State {
     /// A hold of a listed seat that a pause keeps alive after the close of resale.
     fn find_overdue_hold(&self, now: Timestamp) -> Option<&Hold> {
         let is_due = self.pause.as_ref().is_some_and(|pause| pause.holds_wait)
-            && self.settings().resale_closes_at() <= now
-            && self.next_form() >= Form::V11;
+            && self.settings().resale_closes_at() <= now;
         self.listed_seats().take_while(|_| is_due).find_map(|seat| match self.seats.claim(seat) {
             Claim::Held(slot) if !self.is_with_nobody(seat) => Some(self.holds.get(slot)),
             _ => None,

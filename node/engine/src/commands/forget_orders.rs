@@ -4,7 +4,7 @@
 
 use crate::event::Events;
 use crate::state::orders::Order;
-use crate::{Event, Form, Millis, OrderId, OrderStateName, Rejection, State, Timestamp};
+use crate::{Event, Millis, OrderId, OrderStateName, Rejection, State, Timestamp};
 
 /// The provider captures nothing after some minutes, and a comparison with its books has found what it has by then.
 const DECLINED_KEPT_FOR: Millis = Millis(24 * 3_600_000);
@@ -65,7 +65,6 @@ pub(super) fn decide(state: &State, now: Timestamp, first: OrderId) -> Result<Ev
     if orders.is_empty() {
         return Err(Rejection::NotDue);
     }
-    state.require_form(Form::V6)?;
     Ok([Event::OrdersForgotten { orders: orders.into() }].into())
 }
 
@@ -175,15 +174,5 @@ mod tests {
         stage.buy("ben", &[0]);
         stage.pass(DECLINED_KEPT_FOR);
         assert_eq!(stage.act(FORGET), Err(Rejection::NotDue));
-    }
-
-    #[test]
-    fn needs_a_form_that_knows_it() {
-        let mut stage = new_stage();
-        stage.state.write_in_form(Form::V5);
-        give_up(&mut stage, "ann", 1);
-        stage.buy("ben", &[0]);
-        stage.pass(DECLINED_KEPT_FOR);
-        assert_eq!(stage.act(FORGET), Err(Rejection::OlderNodes));
     }
 }

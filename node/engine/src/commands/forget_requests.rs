@@ -1,12 +1,11 @@
 //! The requests of a sale that is over are forgotten. Only a request makes others outdated, and after the last one there is none.
 
 use crate::event::Events;
-use crate::{Event, Form, Rejection, State, Timestamp};
+use crate::{Event, Rejection, State, Timestamp};
 
 pub(super) fn decide(state: &State, now: Timestamp) -> Result<Events, Rejection> {
     let is_due = state.requests_outdated_at().is_some_and(|outdated_at| outdated_at <= now);
-    // Older forms have no such event.
-    if !is_due || state.next_form() < Form::V4 {
+    if !is_due {
         return Err(Rejection::NotDue);
     }
     Ok([Event::RequestsForgotten].into())
@@ -46,14 +45,5 @@ mod tests {
         let restored = State::restore(layout, settings, stage.state.snapshot()).expect("it is consistent");
         assert_eq!(restored.records(), 0, "its snapshot has none");
         assert!(restored == stage.state, "I12");
-    }
-
-    #[test]
-    fn needs_a_form_that_knows_it() {
-        let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(Form::V3);
-        send_requests(&mut stage);
-        stage.pass(stage.state.settings().limits.request_memory_ms);
-        assert_eq!(stage.act(Action::ForgetRequests), Err(Rejection::NotDue));
     }
 }

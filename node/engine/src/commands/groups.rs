@@ -5,8 +5,7 @@ use super::over_time::Past;
 use crate::event::Events;
 use crate::groups::write_wish;
 use crate::{
-    BuyerId, CategoryIndex, Event, Form, GROUPS_MAX, LimitKind, Rejection, SalePhase, SeatIndex, State,
-    Timestamp,
+    BuyerId, CategoryIndex, Event, GROUPS_MAX, LimitKind, Rejection, SalePhase, SeatIndex, State, Timestamp,
 };
 
 pub(super) fn join(
@@ -16,7 +15,6 @@ pub(super) fn join(
     phase: &SalePhase,
     (category, count): (CategoryIndex, u32),
 ) -> Result<Events, Rejection> {
-    state.require_form(Form::V10)?;
     if !phase.waitlist_open {
         return Err(Rejection::WaitlistNotOpen);
     }

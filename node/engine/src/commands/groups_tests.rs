@@ -118,13 +118,6 @@ fn buyer_has_one_place_in_a_category_until_leaving_or_a_cancellation() {
     assert_eq!(stage.state.counts().waiters, 0);
 }
 
-#[test]
-fn older_formats_have_no_groups() {
-    let mut stage = Stage::new(Limits::default());
-    stage.state.write_in_form(Form::V9);
-    assert_eq!(stage.act(join_group("ann", 2)), Err(Rejection::OlderNodes));
-}
-
 /// A seller's partner joins first, and in both ways.
 #[test]
 fn draw_gives_each_fitting_waiter_one_chance() {

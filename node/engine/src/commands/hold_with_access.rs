@@ -5,9 +5,7 @@ use super::shape::{self, SeatChoice};
 use super::{hold_best_available, long_hold};
 use crate::companions::Candidates;
 use crate::event::Events;
-use crate::{
-    AllotmentRefusal, BuyerId, Form, Grade, HoldOrigin, Rejection, SeatIndex, Seats, State, Timestamp,
-};
+use crate::{AllotmentRefusal, BuyerId, Grade, HoldOrigin, Rejection, SeatIndex, Seats, State, Timestamp};
 
 /// The most seats in one hold of the box office.
 pub const BOX_OFFICE_SEATS_MAX: u32 = 100;
@@ -34,8 +32,7 @@ pub(super) fn decide(
         let (seats, together) =
             choose_for_box_office(state, now, &request.origin.allotment, &request.seats, &[])?;
         // Only the box office can hold seats in a pause, at whose end every deadline is moved by its whole length.
-        let lives_from = if state.next_form() >= Form::V10 { state.hold_time(now) } else { now };
-        let mut events = hold_events(state, lives_from, buyer, seats, together);
+        let mut events = hold_events(state, state.hold_time(now), buyer, seats, together);
         if let Some(until_ms) = request.origin.long_until_ms {
             long_hold::set_deadline(state, now, Timestamp(until_ms), &mut events)?;
         }
@@ -48,7 +45,6 @@ pub(super) fn decide(
     } else {
         Some(find_open(state, true_time, grade, request)?)
     };
-    state.require_form(if request.origin.code_reservation.is_some() { Form::V10 } else { Form::V9 })?;
     match &request.seats {
         SeatChoice::Named(seats) => hold::decide(state, now, true_time, buyer, seats, position),
         SeatChoice::Best(wish) => hold_best_available::decide(state, now, true_time, buyer, wish, position),
@@ -88,7 +84,6 @@ pub(super) fn choose_for_box_office(
     avoided: &[SeatIndex],
 ) -> Result<(Seats, Option<bool>), Rejection> {
     shape::check_choice(state, choice, BOX_OFFICE_SEATS_MAX)?;
-    state.require_form(Form::V9)?;
     if state.settings().is_draft() {
         return Err(Rejection::Draft);
     }

@@ -1,7 +1,7 @@
 //! A long hold: the box office keeps seats for days, for a customer who pays later.
 
 use crate::event::Events;
-use crate::{Event, Form, LimitKind, Millis, Rejection, State, Timestamp};
+use crate::{Event, LimitKind, Millis, Rejection, State, Timestamp};
 
 /// The longest life of a long hold.
 pub const LONG_HOLD_MAX: Millis = Millis(14 * 86_400_000);
@@ -13,7 +13,6 @@ pub(super) fn set_deadline(
     until: Timestamp,
     events: &mut Events,
 ) -> Result<(), Rejection> {
-    state.require_form(Form::V10)?;
     if until <= now {
         return Err(Rejection::HoldExpired);
     }

@@ -5,8 +5,8 @@
 use crate::charges::{portion, spread};
 use crate::event::Events;
 use crate::{
-    Event, Form, LineTax, OrderId, OrderStateName, OrderView, RefundId, RefundReason, RefundState,
-    RefundView, Rejection, Seats, State,
+    Event, LineTax, OrderId, OrderStateName, OrderView, RefundId, RefundReason, RefundState, RefundView,
+    Rejection, Seats, State,
 };
 
 pub(super) fn decide(
@@ -15,7 +15,6 @@ pub(super) fn decide(
     kept_minor: i64,
     lost_minor: i64,
 ) -> Result<Events, Rejection> {
-    state.require_form(Form::V11)?;
     let order = state.orders.find(id).ok_or(Rejection::OrderNotFound)?;
     if order.state == OrderStateName::Refunding {
         return Err(Rejection::OrderState(order.state));

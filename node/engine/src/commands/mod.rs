@@ -114,7 +114,7 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
         // The command has had its effect already: under another request id, or under one that only its order remembers.
         Ok(ref mut events) if events.is_empty() => {
             let answer = box_office::answer_again(state, command.request, &command.action);
-            if answer.is_some() || !needs_record(state, command) {
+            if answer.is_some() || !needs_record(command) {
                 return Ok(Decision::Replay(answer.unwrap_or(Answer::Done)));
             }
             events.push(Event::RequestRecorded);
@@ -144,22 +144,17 @@ pub fn decide(state: &State, now: Timestamp, command: &Command) -> Result<Decisi
         Action::RenewOffer { hold } => state.hold(*hold).map(|offer| offer.created_at),
         _ => None,
     };
-    let mut entry = |extension| Entry {
-        form: state.next_form(),
+    Ok(Decision::Commit(Entry {
+        form: Form::NEWEST,
         sequence: Sequence(state.sequence.0 + 1),
         at: now,
-        request: request.map(|stamp| stamp.in_form(state.next_form())),
+        request: request.map(|stamp| stamp.hashed()),
         // A buyer's own command names no caller, and a clone costs even then.
         by: if command.by.is_empty() { Box::default() } else { command.by.clone() },
         store_away_since,
         extension,
         events: take(events),
-    };
-    // Only old forms leave something out. Asking first spares the others a copy of the entry, which takes a twentieth of a hold's time.
-    if state.next_form() < Form::V4 {
-        return Ok(Decision::Commit(entry(extension).into_written()));
-    }
-    Ok(Decision::Commit(entry(extension)))
+    }))
 }
 
 /// Whether an order remembers a request, as it does long after the idempotency record is gone. [`decide`] then repeats the answer, so
@@ -175,8 +170,8 @@ pub fn is_remembered_by_order(state: &State, request: RequestStamp, action: &Act
 
 /// Whether a command that succeeds without an effect gets an entry, so that its retry cannot have an effect later (I8). A buyer's
 /// command gets none, because no limit would count such entries. It can only cancel a cancelled deposit, which stays cancelled.
-fn needs_record(state: &State, command: &Command) -> bool {
-    command.request.is_some() && command.action.buyer().is_none() && state.next_form() >= Form::V10
+fn needs_record(command: &Command) -> bool {
+    command.request.is_some() && command.action.buyer().is_none()
 }
 
 /// The wish of a command for best available, if too few seats are free for it. Then [`decide`] nearly always ends before the search.
@@ -209,7 +204,7 @@ pub fn lacks_admission(state: &State, now: Timestamp, true_time: Timestamp, acti
     state.find_barring_room(now, true_time, buyer).is_some()
 }
 
-/// The fields that format 9 adds to an entry. None if all have their defaults.
+/// The tagged fields of an entry. None if all have their defaults.
 #[inline(never)]
 fn write_extension(
     state: &State,
@@ -219,18 +214,12 @@ fn write_extension(
     events: &[Event],
     withholds_offers: bool,
 ) -> Option<Box<EntryExtension>> {
-    if state.next_form() < Form::V9 {
-        return None;
-    }
     let closes_early =
         || sale_end::is_over(state, now, events) && !sale_end::is_over(state, true_time, events);
     // The audit needs the true time to know which phase, and so which waiting room, was open.
     let tells_lead = true_time < now && (state.settings().has_waiting_room() || closes_early());
     let tells_deadline = |event: &Event| match event {
-        Event::Held { .. } => {
-            matches!(action, Action::HoldWithAccess { .. } | Action::Ballot(_))
-                && state.next_form() >= Form::V10
-        }
+        Event::Held { .. } => matches!(action, Action::HoldWithAccess { .. } | Action::Ballot(_)),
         _ => event.is_offer() || matches!(event, Event::Extended { .. } | Event::SaleResumed),
     };
     let extension = EntryExtension {
@@ -298,23 +287,10 @@ fn decide_events(
         Action::ExpireHold { hold } => expire_hold::decide(state, now, chance, *hold),
         Action::RenewOffer { .. } if sale_end::is_over(state, true_time, &[]) => Err(Rejection::NotDue),
         Action::RenewOffer { hold } => renew_offer::decide(state, now, *hold),
-        Action::BeginPayment {
-            buyer,
-            hold,
-            tickets,
-            amount_minor,
-            payment_key,
-            coupon,
-            reference,
-            route,
-        } => {
-            if route.is_some() {
-                state.require_form(Form::V10)?;
-            }
-            let (amount_minor, coupon, reference) = (*amount_minor, coupon.as_deref(), reference.as_deref());
+        Action::BeginPayment { buyer, hold, tickets, amount_minor, payment_key, coupon, .. } => {
+            let (amount_minor, coupon) = (*amount_minor, coupon.as_deref());
             let (chooser, tickets) = (crate::Chooser::Buyer(tickets.grade.as_ref()), &*tickets.tickets);
-            let payment =
-                begin_payment::Payment { tickets, chooser, amount_minor, payment_key, coupon, reference };
+            let payment = begin_payment::Payment { tickets, chooser, amount_minor, payment_key, coupon };
             begin_payment::decide(state, now, buyer, *hold, &payment)
         }
         Action::BeginOutsidePayment {
@@ -324,13 +300,12 @@ fn decide_events(
             amount_minor,
             payment_key,
             coupon,
-            reference,
             settle_within,
+            ..
         } => {
-            let (amount_minor, coupon, reference) = (*amount_minor, coupon.as_deref(), reference.as_deref());
+            let (amount_minor, coupon) = (*amount_minor, coupon.as_deref());
             let (chooser, tickets) = (crate::Chooser::Buyer(tickets.grade.as_ref()), &*tickets.tickets);
-            let payment =
-                begin_payment::Payment { tickets, chooser, amount_minor, payment_key, coupon, reference };
+            let payment = begin_payment::Payment { tickets, chooser, amount_minor, payment_key, coupon };
             begin_outside_payment::decide(state, now, buyer, *hold, &payment, *settle_within)
         }
         Action::SellHold(_) | Action::IssueComplimentary(_) | Action::ExchangeSeats(_)
@@ -454,7 +429,7 @@ pub enum Action {
         /// Only this zone.
         zone: Option<ZoneIndex>,
     },
-    /// Hold seats of an allotment, or hold seats at the box office. Needs format 9.
+    /// Hold seats of an allotment, or hold seats at the box office.
     HoldWithAccess {
         buyer: BuyerId,
         /// The buyer's member grade, if any.
@@ -492,9 +467,9 @@ pub enum Action {
         payment_key: Box<str>,
         /// The coupon that was reserved for it, if any. Boxed, because every hold is as large as the largest action.
         coupon: Option<Box<ReservedCoupon>>,
-        /// The shop's own reference for the order. Needs format 9.
+        /// The shop's own reference for the order.
         reference: Option<Box<str>>,
-        /// None for the default route. Needs format 10.
+        /// None for the default route.
         route: Option<Box<ProviderRoute>>,
     },
     /// The same, where no provider is asked: the caller says what becomes of the money.
@@ -511,13 +486,13 @@ pub enum Action {
         /// How long the caller may take, or until the hold lapses if that is longer.
         settle_within: Millis,
     },
-    /// Sell a hold for money that the box office has taken. Needs format 9.
+    /// Sell a hold for money that the box office has taken.
     SellHold(Box<CounterSale>),
-    /// Give free seats away as a paid order of zero. Needs format 9.
+    /// Give free seats away as a paid order of zero.
     IssueComplimentary(Box<Complimentary>),
-    /// Replace seats of a paid order with free seats. Needs format 9.
+    /// Replace seats of a paid order with free seats.
     ExchangeSeats(Box<SeatSwap>),
-    /// The provider has created its object for a payment. Needs format 10.
+    /// The provider has created its object for a payment.
     RecordIntent(Box<PaymentIntent>),
     /// The provider has opened a virtual account for the order and waits for its deposit.
     AwaitDeposit {
@@ -576,7 +551,7 @@ pub enum Action {
         /// The provider's reason.
         reason: Box<str>,
     },
-    /// The provider has paid back fees that the order has as kept. Needs format 11.
+    /// The provider has paid back fees that the order has as kept.
     LoseFees {
         order: OrderId,
         /// All fees of the order, as the caller has read them. They keep a repetition from booking twice.
@@ -597,7 +572,7 @@ pub enum Action {
         buyer: BuyerId,
         seat: SeatIndex,
     },
-    /// Queue for so many seats together in a category. Needs format 10.
+    /// Queue for so many seats together in a category.
     JoinGroup {
         buyer: BuyerId,
         /// The buyer's member grade, if any.
@@ -607,9 +582,9 @@ pub enum Action {
     },
     /// Stop queueing as a group in a category.
     LeaveGroup { buyer: BuyerId, category: CategoryIndex },
-    /// Offer, accept or give back tickets, or cancel their offer. Needs format 10.
+    /// Offer, accept or give back tickets, or cancel their offer.
     Transfer(Box<TransferRequest>),
-    /// Put sold seats on sale again. Needs format 10.
+    /// Put sold seats on sale again.
     ListForResale {
         buyer: BuyerId,
         order: OrderId,
@@ -627,7 +602,7 @@ pub enum Action {
     },
     /// The node's wish: the next step of transfer or resale that is due by [`State::next_follow_up`].
     FollowUp,
-    /// The node's wish: a step of a ballot. Needs format 10.
+    /// The node's wish: a step of a ballot.
     Ballot(Box<BallotRequest>),
     /// Take free seats out of the sale.
     Block { seats: Seats },
@@ -655,7 +630,7 @@ pub enum Action {
         /// All of them, with the revision that follows the one that they were made from.
         terms: Box<Terms>,
     },
-    /// Void the code of a seat's ticket, and issue a new one. Needs format 9, as do the actions below.
+    /// Void the code of a seat's ticket, and issue a new one.
     ReissueTicket { seat: SeatIndex },
     /// Decide and record scans. Their ids make a retry harmless, so the command needs no request.
     CheckIn(Box<ScanBatch>),

@@ -9,10 +9,9 @@
 //! ```
 
 use crate::event::Events;
-use crate::{Event, Form, Rejection, State};
+use crate::{Event, Rejection, State};
 
 pub(super) fn decide(state: &State, reason: &str, holds_wait: bool) -> Result<Events, Rejection> {
-    state.require_form(Form::V4)?;
     match (state.cancelled_at, &state.pause) {
         (Some(_), _) => Err(Rejection::PerformanceCancelled),
         (None, Some(pause)) => Err(Rejection::SalePaused { reason: pause.reason.clone() }),
@@ -23,9 +22,7 @@ pub(super) fn decide(state: &State, reason: &str, holds_wait: bool) -> Result<Ev
 #[cfg(test)]
 mod tests {
     use crate::testing::{Stage, hold, join, offers};
-    use crate::{
-        Action, Form, HoldId, Limits, Millis, OrderId, OrderStateName, Receipt, Rejection, SalePause,
-    };
+    use crate::{Action, HoldId, Limits, Millis, OrderId, OrderStateName, Receipt, Rejection, SalePause};
 
     fn pause() -> Action {
         Action::PauseSale { reason: "a lamp has fallen".into(), holds_wait: false }
@@ -122,14 +119,5 @@ mod tests {
         // What a hold may live in all does not count the pause either.
         stage.must(Action::ExtendHold { buyer: "ann".into(), hold });
         assert_eq!(left(&stage, hold), Some(Millis(600_000)));
-    }
-
-    #[test]
-    fn needs_a_form_that_has_a_word_for_it() {
-        let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(Form::V3);
-        assert_eq!(stage.act(pause()), Err(Rejection::OlderNodes));
-        stage.state.write_in_form(Form::V4);
-        stage.must(pause());
     }
 }

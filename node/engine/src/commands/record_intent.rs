@@ -2,11 +2,10 @@
 
 use super::confirm_payment::paying_order;
 use crate::event::Events;
-use crate::{Event, Form, PaymentIntent, Rejection, State};
+use crate::{Event, PaymentIntent, Rejection, State};
 
 /// An order has one intent at most: a second one could be confirmed too.
 pub(super) fn decide(state: &State, intent: &PaymentIntent) -> Result<Events, Rejection> {
-    state.require_form(Form::V10)?;
     let order = paying_order(state, intent.order_id())?;
     if order.stored_route().is_none_or(|route| route.intent.is_some()) {
         return Err(Rejection::OrderState(order.state));
@@ -73,14 +72,6 @@ mod tests {
         stage.must(Action::DeclinePayment { order: OrderId(1), reason: "no".into() });
         assert_eq!(stage.act(record(1, "pi_2")), Err(Rejection::OrderState(OrderStateName::Declined)));
         assert_eq!(stage.act(record(3, "pi_2")), Err(Rejection::OrderNotFound));
-    }
-
-    #[test]
-    fn route_needs_format_10() {
-        let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(Form::V9);
-        let hold = stage.hold("ann", &[1]);
-        assert_eq!(stage.act(pay(hold)), Err(Rejection::OlderNodes));
     }
 
     #[test]

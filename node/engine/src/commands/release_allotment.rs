@@ -2,7 +2,7 @@
 
 use crate::event::Events;
 use crate::promote::release_and_offer;
-use crate::{Chance, Form, Rejection, State, Timestamp};
+use crate::{Chance, Rejection, State, Timestamp};
 
 pub(super) fn decide(state: &State, now: Timestamp, chance: Chance, id: &str) -> Result<Events, Rejection> {
     if state.cancelled_at.is_some() {
@@ -13,7 +13,6 @@ pub(super) fn decide(state: &State, now: Timestamp, chance: Chance, id: &str) ->
     if state.allotment_released_at(id).is_some() {
         return Ok(Events::new());
     }
-    state.require_form(Form::V9)?;
     state.require_unlocked(id)?;
     Ok(release_and_offer(state, now, chance, allotment))
 }

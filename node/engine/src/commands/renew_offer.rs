@@ -1,9 +1,9 @@
 //! An offer has all of its time again: the store took nothing when it was made, so nobody heard of it while its time ran.
 
 use crate::event::Events;
-use crate::{Event, Form, HoldId, Rejection, State, Timestamp};
+use crate::{Event, HoldId, Rejection, State, Timestamp};
 
-/// In the journal it is an extension, which older releases can read. So it counts as one for the buyer, too.
+/// In the journal it is an extension. So it counts as one for the buyer, too.
 pub(super) fn decide(state: &State, now: Timestamp, id: HoldId) -> Result<Events, Rejection> {
     let hold = state.holds.find(id).ok_or(Rejection::HoldNotFound)?;
     if let Some(order) = hold.paying {
@@ -11,8 +11,7 @@ pub(super) fn decide(state: &State, now: Timestamp, id: HoldId) -> Result<Events
     }
     let deadline =
         state.hold_time(now).plus(state.settings().offer_life(now)).min(state.latest_deadline(now, hold));
-    // An entry of form 2 cannot say that the store was away, without which no lapsed hold goes on.
-    if !hold.is_offer || deadline <= hold.deadline || state.next_form() < Form::V3 {
+    if !hold.is_offer || deadline <= hold.deadline {
         return Err(Rejection::NotDue);
     }
     Ok([Event::Extended { hold: id, deadline }].into())
@@ -21,7 +20,7 @@ pub(super) fn decide(state: &State, now: Timestamp, id: HoldId) -> Result<Events
 #[cfg(test)]
 mod tests {
     use crate::testing::{OPENS, Stage};
-    use crate::{Action, Decision, Event, Form, HoldId, Limits, Millis, Rejection};
+    use crate::{Action, Decision, Event, HoldId, Limits, Millis, Rejection};
 
     const RENEW: Action = Action::RenewOffer { hold: HoldId(2) };
 
@@ -56,14 +55,5 @@ mod tests {
         stage.pass(Millis(1));
         assert_eq!(stage.act(Action::RenewOffer { hold }), Err(Rejection::NotDue));
         assert_eq!(stage.act(Action::RenewOffer { hold: HoldId(1) }), Err(Rejection::HoldNotFound));
-    }
-
-    #[test]
-    fn needs_a_form_that_tells_of_outages() {
-        let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(Form::V2);
-        offer(&mut stage);
-        stage.pass(Millis(1));
-        assert_eq!(stage.act(RENEW), Err(Rejection::NotDue));
     }
 }

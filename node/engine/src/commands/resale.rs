@@ -7,8 +7,8 @@ use crate::promote::give_back_listed;
 use crate::rejection::require_holder;
 use crate::state::orders::Order;
 use crate::{
-    BuyerId, Chance, Event, Form, Listing, OrderId, RefundId, RefundReason, Rejection, ResaleRefusal,
-    ResaleStage, SalesChannel, SeatIndex, SeatList, Seats, State, Timestamp,
+    BuyerId, Chance, Event, Listing, OrderId, RefundId, RefundReason, Rejection, ResaleRefusal, ResaleStage,
+    SalesChannel, SeatIndex, SeatList, Seats, State, Timestamp,
 };
 
 impl State {
@@ -25,7 +25,6 @@ impl State {
     ) -> Result<Listing, Rejection> {
         let refuse = |why| Err(Rejection::ResaleNotAllowed(why));
         shape::check_named(self, seats, BOX_OFFICE_SEATS_MAX)?;
-        self.require_form(Form::V10)?;
         let order = find_order_with(self, Some(buyer), id, seats)?;
         let Some(policy) = self.settings().resale_policy() else { return refuse(ResaleRefusal::Disabled) };
         let closed_at = self.settings().resale_closes_at();

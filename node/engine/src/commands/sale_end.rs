@@ -1,18 +1,17 @@
-//! No offer is made after the last phase has closed (I7), from format 9 on.
+//! No offer is made after the last phase has closed (I7).
 //!
 //! Every command that frees a seat passes through [`withhold_offers`]. The seat stays free and its waiters keep their positions. New terms
 //! that reopen the sale offer every free seat to its first eligible waiter in the same entry, so no other buyer can hold it first.
 
 use crate::event::Events;
-use crate::{Event, Form, State, Timestamp};
+use crate::{Event, State, Timestamp};
 
 /// Whether the sale is over after these events, which may change the terms.
 pub(super) fn is_over(state: &State, time: Timestamp, events: &[Event]) -> bool {
-    state.next_form() >= Form::V9
-        && match events.first() {
-            Some(Event::TermsChanged { terms }) => terms.settings.is_sale_over(time),
-            _ => state.has_withheld_offers || state.settings().is_sale_over(time),
-        }
+    match events.first() {
+        Some(Event::TermsChanged { terms }) => terms.settings.is_sale_over(time),
+        _ => state.has_withheld_offers || state.settings().is_sale_over(time),
+    }
 }
 
 /// Removes the offers if the sale is over. Returns whether there were any. Offers come last in an entry, so the other events keep their
@@ -28,9 +27,7 @@ pub(super) fn withhold_offers(state: &State, true_time: Timestamp, events: &mut 
 #[cfg(test)]
 mod tests {
     use crate::testing::{OPENS, Stage, hold, layout, offers, refund_all, seats, settings};
-    use crate::{
-        Action, Command, Decision, Form, HoldId, Limits, Millis, OrderId, RefundBy, RefundId, Rejection,
-    };
+    use crate::{Action, Command, Decision, HoldId, Limits, Millis, OrderId, RefundBy, RefundId, Rejection};
     use crate::{ReturnPolicy, SeatIndex, SeatStatus, State, Terms, Timestamp, decide};
 
     /// The last phase closes one second after it opens.
@@ -93,17 +90,6 @@ mod tests {
             assert_eq!(offers(&stage.must(free)), []);
             assert_eq!(stage.state.seat_status(SeatIndex(1)), Some(SeatStatus::Free));
             assert_eq!(stage.state.waitlist_position(&"ben".into(), SeatIndex(1)), Some(1));
-        }
-    }
-
-    #[test]
-    fn format_8_still_offers_after_the_close() {
-        for way in WAYS {
-            let mut old = stage(ReturnPolicy::default());
-            old.state.form = Form::V8;
-            old.state.write_in_form(Form::V8);
-            let free = way(&mut old);
-            assert_eq!(offers(&old.must(free)), [("ben", 1)]);
         }
     }
 

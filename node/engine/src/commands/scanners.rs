@@ -1,7 +1,7 @@
 //! Create and revoke scanners.
 
 use crate::event::Events;
-use crate::{Event, Form, LimitKind, Millis, Rejection, SCANNERS_MAX, Scanner, State, Timestamp, ZoneIndex};
+use crate::{Event, LimitKind, Millis, Rejection, SCANNERS_MAX, Scanner, State, Timestamp, ZoneIndex};
 
 /// A request for a scanner.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,7 +23,6 @@ pub(super) fn create(state: &State, now: Timestamp, new: &NewScanner) -> Result<
     let mut zones = new.zones.iter().map(find_zone).collect::<Result<Vec<_>, _>>()?;
     zones.sort_unstable();
     zones.dedup();
-    state.require_form(Form::V9)?;
     if state.scanners().len() >= SCANNERS_MAX {
         return Err(Rejection::LimitReached { limit: LimitKind::Scanners, max: SCANNERS_MAX as u64 });
     }
@@ -43,7 +42,6 @@ pub(super) fn create(state: &State, now: Timestamp, new: &NewScanner) -> Result<
 
 /// Gives no event if the scanner is revoked already.
 pub(super) fn revoke(state: &State, number: u32) -> Result<Events, Rejection> {
-    state.require_form(Form::V9)?;
     let scanner = state.scanner(number).ok_or(Rejection::ScannerNotFound)?;
     Ok(if scanner.is_revoked { Events::new() } else { [Event::ScannerRevoked { number }].into() })
 }

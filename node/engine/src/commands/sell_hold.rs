@@ -4,7 +4,7 @@ use super::begin_payment::Payment;
 use super::{ReservedCoupon, begin_outside_payment};
 use crate::event::Events;
 use crate::{
-    BuyerId, Chooser, Event, Form, HoldId, Millis, Receipt, Rejection, SalesChannel, State, Ticket, Timestamp,
+    BuyerId, Chooser, Event, HoldId, Millis, Receipt, Rejection, SalesChannel, State, Ticket, Timestamp,
 };
 
 /// A sale at the counter. The fields are those of [`super::Action::BeginPayment`].
@@ -21,14 +21,12 @@ pub struct CounterSale {
 }
 
 pub(super) fn decide(state: &State, now: Timestamp, sale: &CounterSale) -> Result<Events, Rejection> {
-    state.require_form(Form::V9)?;
     let payment = Payment {
         tickets: &sale.tickets,
         chooser: Chooser::BoxOffice,
         amount_minor: sale.amount_minor,
         payment_key: "",
         coupon: sale.coupon.as_deref(),
-        reference: sale.reference.as_deref(),
     };
     let mut events = begin_outside_payment::decide(state, now, &sale.buyer, sale.hold, &payment, Millis(0))?;
     // A payment of zero is confirmed already.
@@ -87,12 +85,9 @@ mod tests {
     }
 
     #[test]
-    fn wrong_amount_other_buyer_and_older_format_are_refused() {
+    fn wrong_amount_and_other_buyer_are_refused() {
         let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(Form::V8);
         let hold = stage.hold("ann", &[0]);
-        assert_eq!(stage.act(sell(sale(hold, 100))), Err(Rejection::OlderNodes));
-        stage.state.write_in_form(Form::V9);
         assert!(matches!(stage.act(sell(sale(hold, 0))), Err(Rejection::AmountMismatch { .. })));
         let by_ben = CounterSale { buyer: "ben".into(), ..sale(hold, 100) };
         assert_eq!(stage.act(sell(by_ben)), Err(Rejection::NotHolder));

@@ -216,15 +216,6 @@ fn barred_waiter_is_first_for_another_place_after_a_resale_delay() {
 }
 
 #[test]
-fn format_9_offers_a_place_to_the_waiter_who_gave_it_back() {
-    let mut stage = stage(&[1], |_| ());
-    stage.state.write_in_form(Form::V9);
-    let ann = stage.hold("ann", &[4]);
-    ["ann", "bob"].into_iter().for_each(|buyer| stage.wait(buyer, 4));
-    assert_eq!(offers(&release(&mut stage, "ann", ann)), [("ann", 4)]);
-}
-
-#[test]
 fn refunded_place_goes_past_its_buyer_only_after_their_own_refund() {
     for (by, offered_to) in
         [(RefundBy::Buyer("ann".into()), "bob"), (RefundBy::Admin { fee_minor: 0 }, "ann")]

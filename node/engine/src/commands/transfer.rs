@@ -9,8 +9,8 @@ use crate::rejection::require_holder;
 use crate::state::orders::Order;
 use crate::transfers::require_open_policy;
 use crate::{
-    BuyerId, Chance, Event, Form, OrderId, Rejection, SeatIndex, SeatList, Seats, State, TRANSFER_TTL,
-    Timestamp, Transfer, TransferRefusal,
+    BuyerId, Chance, Event, OrderId, Rejection, SeatIndex, SeatList, Seats, State, TRANSFER_TTL, Timestamp,
+    Transfer, TransferRefusal,
 };
 
 /// A request about the tickets of an order.
@@ -69,7 +69,6 @@ pub(super) fn offer(
     (seats, secret): (&[SeatIndex], &str),
 ) -> Result<Events, Rejection> {
     shape::check_named(state, seats, BOX_OFFICE_SEATS_MAX)?;
-    state.require_form(Form::V10)?;
     let order = find_order_with(state, Some(buyer), id, seats)?;
     let closes_at = require_open_policy(state, now)?;
     state.require_untransferred(now, (id, order), seats, true)?;

@@ -1,8 +1,8 @@
-//! Undo the last entry or exit of a ticket. From format 10 on, a conflict that let a person pass can be undone too. The scan stays
-//! recorded.
+//! Undo the last entry or exit of a ticket. A conflict that let a person pass can be undone too.
+//! The scan stays recorded.
 
 use crate::event::Events;
-use crate::{Event, Form, Rejection, RequestId, Scan, ScannerId, State, Timestamp};
+use crate::{Event, Rejection, RequestId, Scan, ScannerId, State, Timestamp};
 
 /// Gives no event if the scan is undone already. A scanner finds only its own scans.
 pub(super) fn decide(
@@ -11,7 +11,6 @@ pub(super) fn decide(
     scanner: Option<ScannerId>,
     id: RequestId,
 ) -> Result<Events, Rejection> {
-    state.require_form(Form::V9)?;
     let scanner = scanner.map(|id| state.require_active_scanner(id, now)).transpose()?;
     let is_own = |scan: &&Scan| scanner.is_none_or(|scanner| scanner.number == scan.scanner);
     let scan = state.scan(id).filter(is_own).ok_or(Rejection::ScanNotFound)?;
@@ -19,8 +18,7 @@ pub(super) fn decide(
         return Ok(Events::new());
     }
     let last = state.door.present_seat(scan).and_then(|seat| state.door.last_passage(seat));
-    let is_undoable_conflict = scan.has_passed_only_offline() && state.next_form() >= Form::V10;
-    if last.is_none_or(|last| last.id != id) && !is_undoable_conflict {
+    if last.is_none_or(|last| last.id != id) && !scan.has_passed_only_offline() {
         return Err(Rejection::ScanNotUndoable);
     }
     Ok([Event::ScanUndone { scan: Box::new(Scan { is_undone: true, ..*scan }) }].into())

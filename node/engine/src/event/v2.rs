@@ -1,4 +1,4 @@
-//! Journal entries of form 2: before callers, outages of the store and charges by seat. Older nodes beside this one read them.
+//! Journal entries of form 2: before callers, outages of the store and charges by seat.
 
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;

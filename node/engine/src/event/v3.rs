@@ -1,4 +1,4 @@
-//! Journal entries of form 3. Older nodes beside this one read them.
+//! Journal entries of form 3.
 
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -181,7 +181,7 @@ macro_rules! convert_events {
                     | EventV4::Rested { .. }
                     | EventV4::RestEnded { .. }
                     | EventV4::SettlementAwaited { .. } => {
-                        unreachable!("it is decided from form 4 on")
+                        unreachable!("an entry of form 3 has no such event")
                     }
                 }
             }

@@ -1,4 +1,4 @@
-//! Journal entries of form 4: events name their buyers themselves, and single seats have no prices. Older nodes beside this one read them.
+//! Journal entries of form 4: events name their buyers themselves, and single seats have no prices.
 
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
@@ -187,7 +187,7 @@ macro_rules! convert_events {
                     | Event::TransferOffered(_) | Event::TransferCancelled(_) | Event::TransferAccepted { .. } | Event::TransferReturned { .. }
                     | Event::Listed(_) | Event::ListingEnded(_) | Event::ListingRecalled(_) | Event::Resold(_)
                     | Event::BallotLocked(_) | Event::BallotEnded(_) => {
-                        unreachable!("that is not decided in form 4")
+                        unreachable!("an entry of form 4 has no such event")
                     }
                     Event::TermsChanged { terms } => {
                         Self::TermsChanged { terms: Box::new((*terms).into()) }

@@ -4,7 +4,7 @@
 //! joined before that group are served first, which may split the run. Otherwise the group gets the run's first seats. With a draw, each
 //! fitting group and each waiter of a seat in the category has one chance.
 //!
-//! Between entries, no group that may have its seats waits while they are free together (I7). From format 11 on, a group is passed
+//! Between entries, no group that may have its seats waits while they are free together (I7). A group is passed
 //! over for seats that its buyer gave back within `hold_again_after`. If they then stay free, it leaves the queue.
 
 use std::iter::Peekable;
@@ -15,7 +15,7 @@ use hashbrown::{HashMap, HashSet};
 use super::{DRAWS_IN_VAIN_MAX, Promotion};
 use crate::groups::write_wish;
 use crate::state::slots::BuyerSlot;
-use crate::{BOX_OFFICE_SEATS_MAX, CategoryIndex, Draw, Event, Form, GroupOffer, SeatIndex, Seats};
+use crate::{BOX_OFFICE_SEATS_MAX, CategoryIndex, Draw, Event, GroupOffer, SeatIndex, Seats};
 
 type Waiters<'s> = Peekable<Box<dyn Iterator<Item = BuyerSlot> + 's>>;
 
@@ -191,8 +191,7 @@ impl Promotion<'_> {
 
     /// Whether a group may have the first seats of a run.
     fn may_take(&self, slot: BuyerSlot, run: &[SeatIndex], count: u32) -> bool {
-        let is_barred =
-            |&seat: &SeatIndex| self.state.next_form() >= Form::V11 && self.must_leave_to_others(slot, seat);
+        let is_barred = |&seat: &SeatIndex| self.must_leave_to_others(slot, seat);
         self.may_serve(slot, self.state.layout.category_of(run[0]), count)
             && !run[..count as usize].iter().any(is_barred)
     }

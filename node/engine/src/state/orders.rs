@@ -201,10 +201,9 @@ impl Orders {
         self.pages.values().next_back().and_then(|page| page.last()).map_or(OrderId(0), |(id, _)| *id)
     }
 
-    /// The number of the next order. Older releases know no gaps, so `may_skip` says whether they are gone.
-    pub(crate) fn next_id(&self, may_skip: bool) -> OrderId {
-        let last = self.last_id().0;
-        OrderId(if may_skip { last.max(self.burnt) } else { last } + 1)
+    /// The number of the next order.
+    pub(crate) fn next_id(&self) -> OrderId {
+        OrderId(self.last_id().0.max(self.burnt) + 1)
     }
 
     /// Skips all numbers before this one.
@@ -225,10 +224,9 @@ impl Orders {
         last.map_or(RefundId(0), |(id, _)| *id)
     }
 
-    /// The number of the next refund; `may_skip` as of [`Orders::next_id`].
-    pub(crate) fn next_refund_id(&self, may_skip: bool) -> RefundId {
-        let last = self.last_refund_id().0;
-        RefundId(if may_skip { last.max(self.refunds_burnt) } else { last } + 1)
+    /// The number of the next refund.
+    pub(crate) fn next_refund_id(&self) -> RefundId {
+        RefundId(self.last_refund_id().0.max(self.refunds_burnt) + 1)
     }
 
     /// Skips all numbers of refunds before this one.

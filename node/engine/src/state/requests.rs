@@ -101,9 +101,7 @@ impl Requests {
     pub(crate) fn answer_of(&self, stamp: &SentStamp) -> Result<Option<Answer>, Rejection> {
         match self.find_either(stamp.sent.id, || stamp.hashed_id) {
             None => Ok(None),
-            Some(known) if [stamp.sent, stamp.in_form(Form::V7)].contains(&known.stamp) => {
-                Ok(Some(known.recall()))
-            }
+            Some(known) if [stamp.sent, stamp.hashed()].contains(&known.stamp) => Ok(Some(known.recall())),
             Some(_) => Err(Rejection::RequestIdReused),
         }
     }
@@ -291,7 +289,7 @@ mod tests {
     /// Sends a request, and returns whether it was answered before.
     fn is_replayed(stage: &mut Stage, number: u64, action: Action) -> bool {
         let command = Command { request: Some(stamp(number)), ..action.into() };
-        match decide(&stage.state, stage.now, &command).expect("this step is accepted") {
+        match stage.decide_command(&command).expect("this step is accepted") {
             Decision::Replay(_) => true,
             Decision::Commit(entry) => {
                 evolve(&mut stage.state, &entry, &mut Vec::new());
@@ -327,9 +325,9 @@ mod tests {
     fn retries_are_known_across_the_beginning_of_hashed_ids() {
         let (early, late) = (u64::MAX - 1, u64::MAX);
         let mut stage = Stage::new(Limits::default());
-        stage.state.write_in_form(Form::V6);
+        stage.form = Form::V6;
         assert!(!is_replayed(&mut stage, early, hold("ann", &[1])));
-        stage.state.write_in_form(Form::V7);
+        stage.form = Form::V7;
         assert!(!is_replayed(&mut stage, late, hold("ben", &[2])));
         let written = encode_snapshot(&stage.state.snapshot());
         let has_id = |number| written.windows(16).any(|part| part == stamp(number).id.0);
@@ -338,7 +336,7 @@ mod tests {
         let (layout, settings) = (stage.state.layout.clone(), stage.state.terms_in_force.settings.clone());
         let snapshot = decode_snapshot(&written).expect("it was just written");
         let restored = State::restore(layout, settings, snapshot).expect("it is consistent");
-        for mut stage in [Stage { state: restored, now: stage.now }, stage] {
+        for mut stage in [Stage { state: restored, ..stage }, stage] {
             for (number, action) in [(early, hold("ann", &[1])), (late, hold("ben", &[2]))] {
                 assert!(stage.state.has_answered(stamp(number).id));
                 assert!(is_replayed(&mut stage, number, action.clone()));
@@ -396,7 +394,7 @@ mod tests {
         assert_eq!(restored.requests.lengths().0, 1);
         assert!(restored == stage.state, "I12");
         // Both have forgotten what was request 150, so they decide anew.
-        let mut copy = Stage { state: restored, now: stage.now };
+        let mut copy = Stage { state: restored, ..stage };
         for stage in [&mut stage, &mut copy] {
             assert!(!is_replayed(stage, 150, join("eve", 2)));
             assert!(is_replayed(stage, 150, join("eve", 2)));
@@ -414,7 +412,7 @@ mod tests {
         assert!(!is_replayed(&mut stage, 1, join("cat", 2)));
         let (layout, settings) = (stage.state.layout.clone(), stage.state.terms_in_force.settings.clone());
         let restored = State::restore(layout, settings, stage.state.snapshot()).expect("it is consistent");
-        let mut copy = Stage { state: restored, now: stage.now };
+        let mut copy = Stage { state: restored, ..stage };
 
         let mut settings = stage.state.settings().clone();
         settings.limits.request_memory_ms = Millis(2 * limits.request_memory_ms.0);

@@ -2,10 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{PastTerms, Terms};
-use crate::{
-    HoldId, Limits, Millis, OrderId, RefundPolicy, ReturnPolicy, SalePhase, Settings, TicketType, Timestamp,
-};
+use super::Terms;
+use crate::{Limits, Millis, RefundPolicy, ReturnPolicy, SalePhase, Settings, TicketType, Timestamp};
 
 #[derive(Serialize, Deserialize)]
 pub struct SettingsV4 {
@@ -25,13 +23,6 @@ pub struct TermsV4 {
     revision: u64,
     display_name: Box<str>,
     start_time: Option<Timestamp>,
-    settings: SettingsV4,
-}
-
-#[derive(Serialize, Deserialize)]
-pub(crate) struct PastTermsV4 {
-    last_hold: HoldId,
-    last_order: OrderId,
     settings: SettingsV4,
 }
 
@@ -70,22 +61,14 @@ impl From<Settings> for SettingsV4 {
     }
 }
 
-/// Writes the conversions between two types whose fields are the same but for the settings.
-macro_rules! convert_terms {
-    ($old:ident, $new:ident { $($field:ident),* }) => {
-        impl From<$old> for $new {
-            fn from(old: $old) -> Self {
-                Self { $($field: old.$field,)* settings: old.settings.into() }
-            }
-        }
-
-        impl From<$new> for $old {
-            fn from(terms: $new) -> Self {
-                Self { $($field: terms.$field,)* settings: terms.settings.into() }
-            }
-        }
-    };
+impl From<TermsV4> for Terms {
+    fn from(TermsV4 { revision, display_name, start_time, settings }: TermsV4) -> Self {
+        Self { revision, display_name, start_time, settings: settings.into() }
+    }
 }
 
-convert_terms!(TermsV4, Terms { revision, display_name, start_time });
-convert_terms!(PastTermsV4, PastTerms { last_hold, last_order });
+impl From<Terms> for TermsV4 {
+    fn from(Terms { revision, display_name, start_time, settings }: Terms) -> Self {
+        Self { revision, display_name, start_time, settings: settings.into() }
+    }
+}

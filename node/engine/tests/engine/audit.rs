@@ -88,7 +88,7 @@ impl Audit {
             self.note_return(entry.at, event);
             self.event(entry.at, event, settings);
         }
-        if entry.form >= Form::V9 && settings.phases.iter().all(|phase| phase.closes_at <= entry.at) {
+        if settings.phases.iter().all(|phase| phase.closes_at <= entry.at) {
             let is_offer = |event: &Event| matches!(event, Event::Offered { .. });
             assert!(!entry.events.iter().any(is_offer), "I7: no offer after the last phase");
             return;

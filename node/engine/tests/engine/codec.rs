@@ -85,8 +85,9 @@ proptest! {
     fn garbage_never_panics(body in prop::collection::vec(any::<u8>(), 0..300)) {
         for form in 0..=Form::NEWEST.number() + 1 {
             let bytes = [&[form], &body[..]].concat();
-            let is_unknown = form == 0 || form > Form::NEWEST.number();
-            for error in [decode_entry(&bytes).err(), decode_snapshot(&bytes).err()] {
+            let errors = [decode_entry(&bytes).err(), decode_snapshot(&bytes).err()];
+            for (error, oldest) in errors.into_iter().zip([Form::OLDEST, Form::OLDEST_SNAPSHOT]) {
+                let is_unknown = !(oldest.number()..=Form::NEWEST.number()).contains(&form);
                 prop_assert_eq!(error == Some(CodecError::UnknownForm(form)), is_unknown);
             }
         }

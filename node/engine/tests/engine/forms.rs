@@ -1,4 +1,4 @@
-//! Older forms of entries and snapshots: read, written and evolved as by the releases that had no newer one.
+//! Older forms of entries are read, written and evolved as by the releases that had no newer one.
 
 use std::sync::Arc;
 
@@ -51,31 +51,35 @@ fn settings() -> Settings {
     }
 }
 
-/// A journal and a snapshot of its end, written by a release that had no newer form, with every kind of event that it had. If
-/// this fails, nodes of that release cannot serve beside this one.
+/// `written` is a journal with every kind of event that its release had, and that release's snapshot of the end.
+/// `snapshot` is the same snapshot as release 0.4.0 reads it, in form 5. Neither may be recorded again.
 #[track_caller]
-fn check_form(form: Form, written: &[u8]) {
-    let (entries, snapshot): (Vec<Vec<u8>>, Vec<u8>) =
+fn check_form(form: Form, written: &[u8], snapshot: &[u8]) {
+    let (entries, old_snapshot): (Vec<Vec<u8>>, Vec<u8>) =
         postcard::from_bytes(written).expect("it was written once");
+    assert_eq!(decode_snapshot(&old_snapshot), Err(CodecError::UnknownForm(form.number())));
     let (layout, settings) = (Arc::new(layout()), Arc::new(settings()));
     let mut state = State::new(layout.clone(), settings.clone());
     for bytes in &entries {
+        // I12: a snapshot before any entry, and that entry, give the state of the journal.
+        let before = decode_snapshot(&state.copy_for_snapshot().encode(&|| ())).expect("it was just written");
+        let mut restored =
+            State::restore(layout.clone(), settings.clone(), before).expect("it is consistent");
         let entry = decode_entry(bytes).expect("an entry of an old form");
         assert_eq!(entry.form, form);
         assert_eq!(&encode_entry(&entry), bytes, "{entry:?}");
         evolve(&mut state, &entry, &mut Vec::new());
+        evolve(&mut restored, &entry, &mut Vec::new());
+        assert!(restored == state, "{entry:?}");
     }
     assert_eq!(encode_snapshot(&state.snapshot()), snapshot);
-    let restored =
-        State::restore(layout, settings, decode_snapshot(&snapshot).expect("a snapshot of an old form"));
-    assert!(restored.expect("it is consistent") == state);
 }
 
 #[test]
 fn old_forms_are_what_they_were() {
-    check_form(Form::V2, include_bytes!("forms/2.bin"));
-    check_form(Form::V3, include_bytes!("forms/3.bin"));
-    check_form(Form::V4, include_bytes!("forms/4.bin"));
+    check_form(Form::V2, include_bytes!("forms/2.bin"), include_bytes!("forms/2.snapshot"));
+    check_form(Form::V3, include_bytes!("forms/3.bin"), include_bytes!("forms/3.snapshot"));
+    check_form(Form::V4, include_bytes!("forms/4.bin"), include_bytes!("forms/4.snapshot"));
 }
 
 /// Bytes as a release writes them that has no newer form: ann holds a seat, the terms change, and somebody else moves the money of order 1.
@@ -106,47 +110,22 @@ fn entries_of_form_4_are_what_they_were() {
     }
 }
 
-/// The same of a snapshot: ben and ann have a hold each, and cat let one lapse.
-#[test]
-fn snapshots_of_form_4_are_what_they_were() {
-    let buyers = [2, 3, b'a', b'n', b'n', 3, b'b', b'e', b'n'];
-    let holds = [2, 1, 1, 1, 3, 110, 10, 0, 0, 0, 2, 0, 1, 4, 110, 10, 0, 0, 0];
-    let nothing = [0; 6];
-    let track_record = [1, 3, b'c', b'a', b't', 5, 1, 1, 5, 9, 1, 6, 7, 0];
-    let bytes = [&[4, 7, 3][..], &buyers, &holds, &nothing, &track_record, &[0; 4]].concat();
-    let snapshot = decode_snapshot(&bytes).expect("it was written once");
-    let state = State::restore(Arc::new(layout()), Arc::new(settings()), snapshot).expect("it is consistent");
-    let holders = [1, 2].map(|hold| state.hold(HoldId(hold)).expect("it is there").buyer.clone());
-    assert_eq!(holders, ["ben", "ann"].map(BuyerId::from));
-    assert_eq!(encode_snapshot(&state.snapshot()), bytes);
-}
-
 fn list_forms() -> impl Iterator<Item = Form> {
     (Form::OLDEST.number()..).map_while(Form::new)
 }
 
-/// Entries are written in the form that the state is told, and no entry is older than the one before.
+/// So a replay comes to the bytes that an older release has hashed.
 #[test]
-fn a_new_form_begins_once() {
-    let mut state = State::new(Arc::new(layout()), Arc::new(settings()));
-    let forms = list_forms().chain([Form::V2]).map(|form| {
-        state.write_in_form(form);
-        let seats = [SeatIndex(state.sequence().0 as u32)].into_iter().collect();
-        let command = Command::from(Action::Block { seats });
-        let Ok(Decision::Commit(entry)) = decide(&state, Timestamp(0), &command) else {
-            panic!("it is free")
-        };
-        evolve(&mut state, &entry, &mut Vec::new());
-        (encode_entry(&entry)[0], encode_snapshot(&state.snapshot())[0])
-    });
-    let expected = list_forms().chain([Form::NEWEST]).map(|form| (form.number(), form.number()));
-    assert_eq!(Vec::from_iter(forms), Vec::from_iter(expected));
+fn snapshot_has_the_form_of_its_last_entry_and_at_least_form_5() {
+    for form in list_forms() {
+        let written = write_sale(form, ["ann", "ben", "cat"]);
+        assert_eq!((written[4][0], written[5][0]), (form.number(), form.number().max(5)));
+    }
 }
 
 /// What each command of a short sale is written as, and the snapshot after them: ann holds a seat that ben and cat wait for.
 fn write_sale(form: Form, [ann, ben, cat]: [&str; 3]) -> Vec<Vec<u8>> {
     let mut state = State::new(Arc::new(layout()), Arc::new(settings()));
-    state.write_in_form(form);
     let seat = SeatIndex(3);
     let join = |buyer: &str| Action::JoinWaitlist { buyer: buyer.into(), grade: None, seat };
     let actions = [
@@ -161,6 +140,7 @@ fn write_sale(form: Form, [ann, ben, cat]: [&str; 3]) -> Vec<Vec<u8>> {
         let Ok(Decision::Commit(entry)) = decide(&state, Timestamp(at), &Command::from(action)) else {
             panic!("it is allowed")
         };
+        let entry = Entry { form, ..entry };
         evolve(&mut state, &entry, &mut Vec::new());
         written.push(encode_entry(&entry));
     }

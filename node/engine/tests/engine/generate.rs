@@ -105,21 +105,10 @@ pub(crate) fn settings(random: &mut StdRng, layout: &Layout) -> Settings {
     }
 }
 
-/// Without what journals of an older form do not have.
-pub(crate) fn settings_in_form(random: &mut StdRng, layout: &Layout, form: Form) -> Settings {
+pub(crate) fn settings_with_rules(random: &mut StdRng, layout: &Layout) -> Settings {
     let mut settings = settings(random, layout);
-    if form >= Form::V9 {
-        add_ticket_rules(random, &mut settings);
-    }
-    if form < Form::V5 {
-        settings.seat_prices.clear();
-    }
-    if form >= Form::V4 {
-        return settings;
-    }
-    let refunds = RefundPolicy { schedule: None, ..settings.refunds };
-    let returns = ReturnPolicy::default();
-    Settings { ticket_types: Vec::new(), booking_fee_minor: 0, refunds, returns, ..settings }
+    add_ticket_rules(random, &mut settings);
+    settings
 }
 
 fn add_ticket_rules(random: &mut StdRng, settings: &mut Settings) {
@@ -238,13 +227,11 @@ fn terms(random: &mut StdRng, model: &Model) -> Terms {
     let phases =
         if random.random_bool(if has_end { 0.3 } else { 0.1 }) { other.phases } else { old.phases.clone() };
     let mut settings = Settings { phases, limits, returns: old.returns, ..other };
-    if model.form >= Form::V9 {
-        add_ticket_rules(random, &mut settings);
-    }
-    if model.form >= Form::V9 && random.random_bool(0.8) {
+    add_ticket_rules(random, &mut settings);
+    if random.random_bool(0.8) {
         settings.extension.get_or_insert_default().exchanges_max = random.random_range(1..=3);
     }
-    if model.form >= Form::V9 && random.random_bool(0.15) {
+    if random.random_bool(0.15) {
         super::model_admissions::add_rooms(random, &mut settings);
     }
     let revision = model.revision + u64::from(random.random_bool(0.95));
@@ -470,8 +457,7 @@ fn tickets(random: &mut StdRng, hold: Option<&Hold>) -> Box<[Ticket]> {
 fn coupon(random: &mut StdRng, model: &Model, hold: Option<&Hold>, tickets: &[Ticket]) -> ReservedCoupon {
     let all = (0..model.layout.categories.len() as u16).map(CategoryIndex);
     let categories: Box<[CategoryIndex]> = all.filter(|_| random.random_bool(0.7)).collect();
-    // Now and then a waiver comes before format 9, which refuses it.
-    let waives_booking_fee = random.random_bool(if model.form >= Form::V9 { 0.4 } else { 0.02 });
+    let waives_booking_fee = random.random_bool(0.4);
     let applied = CouponUse { coupon: Box::default(), discount_minor: 0 };
     let terms = ReservedCoupon {
         applied,

@@ -86,7 +86,7 @@ fn engine_model_and_audit_agree() {
         );
         assert!(tally.replays > EVENTS_OF_EACH_KIND_MIN, "I8 was tried {} times", tally.replays);
         // All but AmountOverflow, which small prices cannot reach: `begin_payment` has a test of it.
-        assert_eq!(tally.rejections.len(), 58, "some rejection never happened");
+        assert_eq!(tally.rejections.len(), 57, "some rejection never happened");
     }
 }
 
@@ -103,8 +103,7 @@ impl Drop for Whereabouts {
 
 fn run_world(seed: u64, world: u64, tally: &mut Tally) {
     let mut whereabouts = Whereabouts(seed, world, 0);
-    let mut world =
-        World::new(StdRng::seed_from_u64(seed.wrapping_mul(1_000_003).wrapping_add(world)), world);
+    let mut world = World::new(StdRng::seed_from_u64(seed.wrapping_mul(1_000_003).wrapping_add(world)));
     for step in 0..COMMANDS_PER_WORLD {
         whereabouts.2 = step;
         world.step(tally);
@@ -136,14 +135,11 @@ struct World {
 }
 
 impl World {
-    fn new(mut random: StdRng, world: u64) -> Self {
+    fn new(mut random: StdRng) -> Self {
         let seated = generate::layout(&mut random);
         let layout = Arc::new(crate::model_standing::add_areas(&mut random, seated));
-        // Until the first restart, which is where the newest form begins.
-        let form = [Form::V2, Form::V5, Form::V3, Form::V4][world as usize % 4];
-        let settings = Arc::new(generate::settings_in_form(&mut random, &layout, form));
+        let settings = Arc::new(generate::settings_with_rules(&mut random, &layout));
         let mut state = State::with_seed(layout.clone(), settings.clone(), random.random());
-        state.write_in_form(form);
         let copy = state.fork();
         let snapshot = encode_snapshot(&state.snapshot());
         let buyers = generate::buyers(&mut random);
@@ -171,7 +167,6 @@ impl World {
                 tally.taken_early += 1;
             }
         }
-        self.model.form = self.state.next_form();
         self.model.luck = match &decision {
             Ok(Decision::Commit(entry)) => Luck::of(&entry.events),
             _ => Luck::default(),
@@ -240,11 +235,7 @@ impl World {
     fn next_command(&mut self) -> Command {
         let random = &mut self.random;
         let again = self.sent.iter().rev().take(40).collect::<Vec<_>>().choose(random).copied().cloned();
-        let action = match generate::action(random, &self.model, &self.buyers) {
-            // The oldest form has no words for it.
-            Action::RenewOffer { hold } if self.state.next_form() < Form::V3 => Action::ExpireHold { hold },
-            action => action,
-        };
+        let action = generate::action(random, &self.model, &self.buyers);
         let command = match (again, random.random_range(0..100)) {
             (Some(again), 0..8) => again,
             (Some(Command { request: Some(stamp), .. }), 8..10) => Command {

@@ -9,9 +9,6 @@ use super::model_over_time::TrackRecord;
 use super::model_returns::Luck;
 use super::model_standing::seats_of_waitlist;
 
-/// How many outdated requests an entry forgets at most.
-const FORGOTTEN_PER_ENTRY_MAX: usize = 8;
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Seat {
     Free,
@@ -29,7 +26,7 @@ pub(crate) struct Hold {
     pub(crate) created_at: Timestamp,
     pub(crate) extensions: u32,
     pub(crate) is_offer: bool,
-    /// Whether a pause of the sale has ended while it lived, from form 6 on.
+    /// Whether a pause of the sale has ended while it lived.
     pub(crate) was_paused: bool,
     pub(crate) order: Option<OrderId>,
     /// Those that it was made under: it keeps its prices.
@@ -43,12 +40,10 @@ pub(crate) struct Order {
     pub(crate) seats: Seats,
     pub(crate) seats_left: Seats,
     pub(crate) amount_minor: i64,
-    /// What was paid for each seat; nothing where the entry is of form 2.
+    /// What was paid for each seat.
     pub(crate) paid: Vec<(SeatIndex, i64)>,
     /// The booking fee of each of `seats`.
     pub(crate) booking_fees: Vec<i64>,
-    /// Those of its hold.
-    pub(crate) terms: Arc<Settings>,
     /// What was promised when its payment began.
     pub(crate) refunds: RefundPolicy,
     pub(crate) refunded_minor: i64,
@@ -59,7 +54,7 @@ pub(crate) struct Order {
     /// Where no provider is asked.
     pub(crate) settle_by: Option<Timestamp>,
     pub(crate) captured_late: bool,
-    /// For refunds that nobody asked for, from form 4 on.
+    /// For refunds that nobody asked for.
     pub(crate) accounts_given: u32,
     pub(crate) state: OrderStateName,
     pub(crate) decline_reason: Option<Box<str>>,
@@ -108,10 +103,8 @@ pub(crate) struct Model {
     pub(crate) revision: u64,
     /// When the performance begins, by the last change.
     pub(crate) begins_at: Option<Timestamp>,
-    /// The form of the entry that is being decided.
-    pub(crate) form: Form,
     pub(crate) track_records: Vec<TrackRecord>,
-    /// What chance has decided in that entry.
+    /// What chance has decided in the entry of the current command.
     pub(crate) luck: Luck,
     /// The last admission of each buyer.
     pub(crate) turns: Vec<Turn>,
@@ -126,8 +119,7 @@ pub(crate) enum Outcome {
 impl Model {
     pub(crate) fn new(layout: Arc<Layout>, settings: Arc<Settings>) -> Self {
         let seats = vec![Seat::Free; layout.seats.len()];
-        let (holds, orders, refunds, queue, answered) = Default::default();
-        let (form, track_records) = (Form::NEWEST, Vec::new());
+        let (holds, orders, refunds, queue, answered, track_records) = Default::default();
         Self {
             layout,
             settings,
@@ -145,7 +137,6 @@ impl Model {
             pause: None,
             revision: 0,
             begins_at: None,
-            form,
             track_records,
             luck: Luck::default(),
             turns: Vec::new(),
@@ -165,8 +156,7 @@ impl Model {
         }
         let is_done =
             self.is_cancelled_already(&command.action) || self.is_admitted_already(now, &command.action);
-        let is_recorded =
-            self.form >= Form::V10 && command.request.is_some() && command.action.buyer().is_none();
+        let is_recorded = command.request.is_some() && command.action.buyer().is_none();
         if is_done && !is_recorded {
             return Ok(Outcome::Replay(Answer::Done));
         }
@@ -185,13 +175,9 @@ impl Model {
         }
         let limits = self.settings.limits;
         let is_old = |at: Timestamp| now.since(at) >= limits.request_memory_ms;
-        let forgotten_max = match (self.form >= Form::V4, command.request) {
-            (true, Some(_)) => usize::MAX,
-            // Only requests make others outdated.
-            (true, None) => 0,
-            (false, _) => FORGOTTEN_PER_ENTRY_MAX,
-        };
-        let old = self.answered.iter().take(forgotten_max).take_while(|(_, at, _)| is_old(*at)).count();
+        // Only requests make others outdated.
+        let old =
+            self.answered.iter().take_while(|(_, at, _)| command.request.is_some() && is_old(*at)).count();
         self.answered.drain(..old);
         let max = limits.requests_remembered_max as usize;
         if let Some(stamp) = command.request.filter(|_| max > 0) {
@@ -200,7 +186,7 @@ impl Model {
                     matches!(answer, Answer::PaymentBegun { .. } | Answer::RefundBegun { .. })
                 };
                 let other = self.answered.iter().position(|(_, _, answer)| !is_about_money(answer));
-                self.answered.remove(other.filter(|_| self.form >= Form::V4).unwrap_or(0));
+                self.answered.remove(other.unwrap_or(0));
             }
             self.answered.push((stamp, now, answer.clone()));
         }
@@ -273,7 +259,7 @@ impl Model {
 
     /// Whether offers have ended.
     pub(crate) fn is_sale_over(&self, now: Timestamp) -> bool {
-        self.form >= Form::V9 && self.settings.phases.iter().all(|phase| phase.closes_at <= now)
+        self.settings.phases.iter().all(|phase| phase.closes_at <= now)
     }
 
     pub(crate) fn phase(&self, now: Timestamp, grade: Option<&Grade>) -> Result<SalePhase, Rejection> {
@@ -455,7 +441,7 @@ impl Model {
             .exchanges
             .iter()
             .any(|(at, new, _)| *at >= refund.began_at && new.iter().any(|seat| refund.seats.contains(seat)));
-        (self.form >= Form::V5 && is_refused && is_there && !has_moved).then_some(state)
+        (is_refused && is_there && !has_moved).then_some(state)
     }
 
     pub(crate) fn free_hold(&mut self, now: Timestamp, at: usize) {

@@ -9,11 +9,8 @@ use super::model_best;
 use super::model_standing::seats_of_waitlist;
 
 /// The answer to an extension, when the time of holds has stood still for `waited`.
-fn extended(hold: &Hold, form: Form, waited: Millis) -> Answer {
+fn extended(hold: &Hold, waited: Millis) -> Answer {
     let Hold { id: hold, seats, deadline, is_offer, .. } = hold.clone();
-    if form < Form::V9 {
-        return Answer::Extended { hold, seats, deadline };
-    }
     Answer::ExtendedUntil { hold, seats, expires_at: deadline.plus(waited), is_offer }
 }
 
@@ -45,7 +42,6 @@ impl Model {
                 (&tickets.tickets, Chooser::Buyer(tickets.grade.as_ref())),
                 (*amount_minor, coupon.as_deref()),
             ),
-            Action::BeginOutsidePayment { .. } if self.form < Form::V4 => Err(Rejection::OlderNodes),
             Action::BeginOutsidePayment {
                 buyer, hold, tickets, amount_minor, coupon, settle_within, ..
             } => {
@@ -61,15 +57,10 @@ impl Model {
                     (*amount_minor, coupon.as_deref()),
                 )?;
                 let order = self.orders.last_mut().expect("it has begun");
-                let start = self.begins_at.filter(|start| now < *start && self.form >= Form::V11);
+                let start = self.begins_at.filter(|start| now < *start);
                 order.settle_by =
                     Some(lapses_at.max(now.plus(*settle_within).min(start.unwrap_or(Timestamp(u64::MAX)))));
                 Ok(answer)
-            }
-            Action::SellHold(_) | Action::IssueComplimentary(_) | Action::ExchangeSeats(_)
-                if self.form < Form::V9 =>
-            {
-                Err(Rejection::OlderNodes)
             }
             Action::SellHold(sale) => self.sell_hold(now, sale),
             Action::IssueComplimentary(gift) => match &gift.seats {
@@ -114,19 +105,6 @@ impl Model {
             Action::RecordIntent(_) => unreachable!("the histories have no routes"),
             // The model remembers few. These commands have tests of their own.
             Action::ForgetRequests | Action::ForgetOrders { .. } => Err(Rejection::NotDue),
-            Action::PauseSale { .. } | Action::ChangeTerms { .. } | Action::DeletePerformance
-                if self.form < Form::V4 =>
-            {
-                Err(Rejection::OlderNodes)
-            }
-            Action::ChangeTerms { terms }
-                if self.form < Form::V5 && !terms.settings.seat_prices.is_empty() =>
-            {
-                Err(Rejection::OlderNodes)
-            }
-            Action::ChangeTerms { terms } if self.form < Form::V9 && terms.settings.extension.is_some() => {
-                Err(Rejection::OlderNodes)
-            }
             Action::DeletePerformance if self.holds_accepted > 0 => Err(Rejection::PerformanceInUse),
             Action::DeletePerformance => {
                 self.deleted = true;
@@ -155,11 +133,7 @@ impl Model {
                 self.offer(now, waited_for);
                 self.dismiss_barred_waiters(now);
                 let (sequence, revision) = (earlybird_engine::Sequence(self.sequence + 1), self.revision);
-                Ok(if self.form < Form::V10 {
-                    Answer::Done
-                } else {
-                    Answer::TermsChanged { sequence, revision }
-                })
+                Ok(Answer::TermsChanged { sequence, revision })
             }
             Action::PauseSale { reason, holds_wait } => match &self.pause {
                 Some(SalePause { reason, .. }) => Err(Rejection::SalePaused { reason: reason.clone() }),
@@ -199,7 +173,7 @@ impl Model {
     fn resume(&mut self, now: Timestamp) -> Result<Answer, Rejection> {
         let pause = self.pause.take().ok_or(Rejection::SaleNotPaused)?;
         for hold in &mut self.holds {
-            hold.was_paused = self.form >= Form::V6;
+            hold.was_paused = true;
         }
         for turn in &mut self.turns {
             let lost = now.since(pause.since.max(turn.runs_from));
@@ -210,7 +184,7 @@ impl Model {
             for hold in &mut self.holds {
                 hold.deadline.0 += length;
                 // It stays known since when seats rest.
-                if !hold.buyer.is_nobody() || self.form < Form::V5 {
+                if !hold.buyer.is_nobody() {
                     hold.created_at = Timestamp((hold.created_at.0 + length).min(now.0));
                 }
             }
@@ -288,7 +262,7 @@ impl Model {
         }
         hold.deadline = deadline;
         hold.extensions += 1;
-        Ok(extended(hold, self.form, waited))
+        Ok(extended(hold, waited))
     }
 
     fn expire(&mut self, now: Timestamp, hold: HoldId) -> Result<Answer, Rejection> {
@@ -321,7 +295,7 @@ impl Model {
         }
         hold.deadline = deadline;
         hold.extensions += 1;
-        Ok(extended(hold, self.form, waited))
+        Ok(extended(hold, waited))
     }
 
     fn join(

@@ -91,7 +91,7 @@ impl Model {
     pub(crate) fn postpone_turns(&mut self, now: Timestamp, room_on_sale: Option<&str>) {
         let time = self.pause.as_ref().map_or(now, |pause| pause.since);
         let mut turns = self.turns.clone();
-        for turn in turns.iter_mut().filter(|_| self.form >= Form::V10) {
+        for turn in &mut turns {
             let Some(remaining) = self.remaining(now, &turn.room, &turn.buyer) else { continue };
             if time < turn.runs_from || room_on_sale == Some(&*turn.room) {
                 let next = self.rooms().find(|(phase, room)| *room == &*turn.room && now < phase.closes_at);
@@ -115,9 +115,6 @@ impl Model {
     }
 
     fn require_room_on_sale(&self, now: Timestamp, room: &str) -> Result<(), Rejection> {
-        if self.form < Form::V9 {
-            return Err(Rejection::OlderNodes);
-        }
         if let Err(stopped @ (Rejection::PerformanceCancelled | Rejection::SalePaused { .. })) =
             self.phase(now, None)
         {

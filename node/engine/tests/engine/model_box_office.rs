@@ -53,7 +53,6 @@ impl Model {
             seats_left: seats.clone(),
             amount_minor: 0,
             paid: seats.iter().map(|seat| (*seat, 0)).collect(),
-            terms: self.settings.clone(),
             booking_fees: vec![0; seats.len()],
             refunds: self.settings.refunds.clone(),
             refunded_minor: 0,
@@ -95,9 +94,6 @@ impl Model {
         let foreign: SeatList = old.iter().copied().filter(|seat| !order.seats_left.contains(seat)).collect();
         if !foreign.is_empty() {
             return Err(Rejection::SeatNotInOrder(foreign));
-        }
-        if order.paid.is_empty() {
-            return Err(Rejection::ExchangeNotAllowed(ExchangeRefusal::NoCharges));
         }
         if swap.buyer.is_some() {
             self.check_buyers_exchange(now, &order, swap, &new)?;

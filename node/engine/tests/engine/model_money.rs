@@ -8,7 +8,7 @@ use super::model_pricing::check_chooser;
 impl Model {
     /// A payment of the business's own service ends by the start, but not before its hold.
     pub(crate) fn shorten_settlements(&mut self, now: Timestamp) {
-        let Some(start) = self.begins_at.filter(|_| self.form >= Form::V11) else { return };
+        let Some(start) = self.begins_at else { return };
         let waited = now.since(self.hold_time(now));
         for order in self
             .orders
@@ -32,9 +32,6 @@ impl Model {
         (amount_minor, coupon): (i64, Option<&ReservedCoupon>),
     ) -> Result<Answer, Rejection> {
         let at = self.usable(now, buyer, hold)?;
-        if self.form < Form::V9 && coupon.is_some_and(|coupon| coupon.waives_booking_fee) {
-            return Err(Rejection::OlderNodes);
-        }
         let (seats, terms) = (self.holds[at].seats.clone(), self.holds[at].terms.clone());
         self.check_tickets(&terms, &seats, tickets)?;
         check_chooser(&terms, &seats, tickets, chooser)?;
@@ -70,7 +67,7 @@ impl Model {
             let full_minor = self.price(&terms, &[*seat], tickets) + fee_minor;
             (*seat, full_minor - place.map_or(0, |place| off(place + 1) - off(place)))
         });
-        let paid = if self.form == Form::V2 { Vec::new() } else { paid.collect() };
+        let paid = paid.collect();
         let order = OrderId(self.orders.len() as u64 + 1);
         self.holds[at].order = Some(order);
         self.orders.push(Order {
@@ -81,7 +78,6 @@ impl Model {
             amount_minor: expected_minor,
             paid,
             booking_fees,
-            terms,
             refunds: self.settings.refunds.clone(),
             refunded_minor: 0,
             fees_minor: 0,
@@ -179,9 +175,6 @@ impl Model {
         }
         if order.state != OrderStateName::Paying || order.deposit_deadline.is_none() {
             return Err(Rejection::OrderState(order.state));
-        }
-        if self.form < Form::V9 {
-            return Err(Rejection::OlderNodes);
         }
         self.order_in(id, OrderStateName::Paying)?.is_deposit_cancelled = true;
         Ok(Answer::Done)

@@ -45,23 +45,18 @@ impl Model {
     }
 
     pub(crate) fn count_unpaid_hold(&mut self, now: Timestamp, at: usize) {
-        if self.form < Form::V4 {
-            return;
-        }
         let hold = self.holds[at].clone();
         if hold.buyer.is_nobody() {
             return;
         }
         self.bar_seats(now, &hold.buyer, &hold.seats);
-        if hold.was_paused || (self.pause.is_some() && self.form >= Form::V6) {
+        if hold.was_paused || self.pause.is_some() {
             return;
         }
         let id = hold.id;
         let of_hold = || self.orders.iter().filter(move |order| order.hold == id);
-        let settle_by = |order: &Order| match self.form {
-            Form::V4 => None,
-            Form::V5 => order.settle_by,
-            _ => order.settle_by.filter(|_| order.decline_reason.as_deref() == Some("NOT_SETTLED")),
+        let settle_by = |order: &Order| {
+            order.settle_by.filter(|_| order.decline_reason.as_deref() == Some("NOT_SETTLED"))
         };
         let declined_now = of_hold().filter(|order| order.declined_at == Some(now));
         let deadline = declined_now.filter_map(settle_by).fold(hold.deadline, Ord::max);
@@ -77,11 +72,9 @@ impl Model {
     }
 
     pub(crate) fn bar_seats(&mut self, now: Timestamp, buyer: &BuyerId, seats: &[SeatIndex]) {
-        if self.form >= Form::V4 {
-            let record = self.record_mut(now, buyer);
-            record.given_back.retain(|(seat, _)| !seats.contains(seat));
-            record.given_back.extend(seats.iter().map(|&seat| (seat, now)));
-        }
+        let record = self.record_mut(now, buyer);
+        record.given_back.retain(|(seat, _)| !seats.contains(seat));
+        record.given_back.extend(seats.iter().map(|&seat| (seat, now)));
     }
 
     /// Commands about money do not count.
@@ -96,9 +89,6 @@ impl Model {
             Action::IssueComplimentary(gift) => &gift.buyer,
             _ => return,
         };
-        if self.form < Form::V4 {
-            return;
-        }
         let gives_back = matches!(command.action, Action::LeaveWaitlist { .. });
         if !gives_back && self.record_of(buyer).is_none() {
             return;
@@ -154,8 +144,7 @@ impl Model {
 
     /// Whether a waiter is passed over for a standing place.
     pub(crate) fn is_barred_from_place(&self, now: Timestamp, buyer: &BuyerId, place: SeatIndex) -> bool {
-        self.form >= Form::V10
-            && self.layout.standing_area_of(place).is_some()
+        self.layout.standing_area_of(place).is_some()
             && self.barred(now, buyer).iter().any(|(barred, _)| *barred == place)
     }
 

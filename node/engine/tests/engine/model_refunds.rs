@@ -32,7 +32,7 @@ impl Model {
             }
             let order = &mut self.orders[id.0 as usize - 1];
             order.last_sequence = self.sequence + 1;
-            order.accounts_given += u32::from(self.form >= Form::V4);
+            order.accounts_given += 1;
             return Ok(Answer::RefundBegun { refund, order: id, amount_minor });
         }
         if let Some(deadline) = order.deposit_deadline.filter(|_| order.state == OrderStateName::Paying) {
@@ -70,7 +70,7 @@ impl Model {
             refund.reason == RefundReason::LateCapture || refund.seats.iter().any(|seat| seats.contains(seat))
         };
         match self.orders[id.0 as usize - 1].state {
-            OrderStateName::Refunding => self.form >= Form::V11 && !self.list_pending(id).any(binds),
+            OrderStateName::Refunding => !self.list_pending(id).any(binds),
             state => state == OrderStateName::Paid,
         }
     }
@@ -86,20 +86,7 @@ impl Model {
     }
 
     fn paid_for(&self, order: &Order, going: &[SeatIndex]) -> i64 {
-        if order.paid.is_empty() {
-            return self.share_of_payment(order, going);
-        }
         order.paid.iter().filter(|(seat, _)| going.contains(seat)).map(|(_, paid_minor)| paid_minor).sum()
-    }
-
-    /// In form 2, what was paid for the seats that stay is rounded down; the rest was paid for those that go.
-    fn share_of_payment(&self, order: &Order, going: &[SeatIndex]) -> i64 {
-        let staying: Vec<_> = order.seats_left.iter().copied().filter(|seat| !going.contains(seat)).collect();
-        let all = self.price(&order.terms, &order.seats, &[]);
-        let paid = |seats: &[SeatIndex]| {
-            if all == 0 { 0 } else { order.amount_minor * self.price(&order.terms, seats, &[]) / all }
-        };
-        paid(&order.seats_left) - paid(&staying)
     }
 
     fn terms(
@@ -127,7 +114,6 @@ impl Model {
             RefundBy::AtProvider { fee_minor } if self.orders[id.0 as usize - 1].settle_by.is_some() => {
                 return Ok((*fee_minor, RefundReason::PaidOutside));
             }
-            RefundBy::AtProvider { .. } if self.form < Form::V5 => return Err(Rejection::OlderNodes),
             RefundBy::AtProvider { fee_minor } => return Ok((*fee_minor, RefundReason::PaidByProvider)),
             RefundBy::Buyer(_) => {}
         }
@@ -157,7 +143,7 @@ impl Model {
                 (_, Some(fee_minor), _) => Ok(fee_minor.min(paid_minor)),
                 (_, _, RefundFee::BasisPoints(points)) => Ok(paid_minor * i64::from(points) / 10_000),
                 (_, _, RefundFee::PerSeatMinor(fee)) => {
-                    let paid = self.paid_by_seat(order).into_iter().filter(|(seat, _)| seats.contains(seat));
+                    let paid = order.paid.iter().copied().filter(|(seat, _)| seats.contains(seat));
                     Ok(paid.map(|(_, paid_minor)| fee.min(paid_minor)).sum::<i64>().min(paid_minor))
                 }
             }
@@ -188,7 +174,7 @@ impl Model {
             if is_too_late || today + u64::from(step.days_before_start_min) > start.max(today) {
                 continue;
             }
-            let paid = self.paid_by_seat(order).into_iter().zip(order.booking_fees.iter().copied());
+            let paid = order.paid.iter().copied().zip(order.booking_fees.iter().copied());
             let kept = paid.filter(|((seat, _), _)| seats.contains(seat));
             return Some(
                 kept.map(|((_, paid_minor), booking_fee_minor)| {
@@ -211,21 +197,6 @@ impl Model {
         None
     }
 
-    /// What was paid for each seat. In form 2 the discount is spread over all seats.
-    fn paid_by_seat(&self, order: &Order) -> Vec<(SeatIndex, i64)> {
-        if !order.paid.is_empty() {
-            return order.paid.clone();
-        }
-        let price = |seats: &[SeatIndex]| self.price(&order.terms, seats, &[]);
-        let discount_minor = order.coupon.as_ref().map_or(0, |coupon| coupon.discount_minor);
-        let off = |count: usize| match price(&order.seats) {
-            0 => 0,
-            all => discount_minor * price(&order.seats[..count]) / all,
-        };
-        let seats = order.seats.iter().enumerate();
-        seats.map(|(place, seat)| (*seat, price(&[*seat]) - (off(place + 1) - off(place)))).collect()
-    }
-
     pub(crate) fn refund(
         &mut self,
         now: Timestamp,
@@ -243,15 +214,14 @@ impl Model {
             seats,
             amount_minor,
             fee_minor,
-            // Older forms have no word for it.
-            reason: if is_outside && self.form < Form::V4 { RefundReason::Admin } else { reason },
+            reason,
             note: note.into(),
             state: RefundState::Pending,
             began_at: now,
             settled_at: None,
         });
         let refund = RefundId(self.refunds.len() as u64);
-        let has_record = self.form >= Form::V5 && self.orders[id.0 as usize - 1].settle_by.is_none();
+        let has_record = self.orders[id.0 as usize - 1].settle_by.is_none();
         if amount_minor == 0 || (is_outside && !has_record) {
             self.complete_refund(now, refund)?;
         }

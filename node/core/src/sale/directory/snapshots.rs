@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use earlybird_engine::{Form, SnapshotSource, Timestamp};
+use earlybird_engine::{SnapshotSource, Timestamp};
 use earlybird_persistence::{AppendError, Incarnation, SaleStore, Sequence, SnapshotRow, StateHash};
 use futures::FutureExt as _;
 use tokio::sync::mpsc;
@@ -109,12 +109,10 @@ async fn store_state(
             (state.copy_for_snapshot(), last_at)
         }
     };
-    let (sequence, form, rests, records) =
-        (state.sequence(), state.form(), !state.has_deadlines(), state.records());
+    let (sequence, rests, records) = (state.sequence(), !state.has_deadlines(), state.records());
     let pause = || machine.pause_thread(PAUSE);
     let body = Bytes::from(state.encode(&pause));
-    let state_hash =
-        (form >= Form::V4).then(|| StateHash::with_pauses(&body, env!("CARGO_PKG_VERSION"), &pause));
+    let state_hash = Some(StateHash::with_pauses(&body, env!("CARGO_PKG_VERSION"), &pause));
     let row = SnapshotRow {
         performance: info.id.clone(),
         bucket: info.bucket,
