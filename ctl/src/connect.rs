@@ -165,7 +165,6 @@ mod tests {
             ("second", "Bearer second"),
             ("", "Bearer first"),
             ("\u{feff}marked\r\n", "Bearer marked"),
-            ("u\0t\0f\0\n\0", "Bearer utf"),
         ] {
             std::fs::write(&file, written).expect("a file");
             let request = node.patient(());

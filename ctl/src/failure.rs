@@ -44,9 +44,16 @@ impl Failure {
         Self::Usage(what.to_string())
     }
 
-    /// Tells the person, and gives the exit code.
-    pub(crate) fn report(&self) -> ExitCode {
+    /// Prints the failure, and gives the exit code. If no node has answered, `endpoint` may be the cause.
+    pub(crate) fn report(&self, endpoint: &str) -> ExitCode {
         eprintln!("earlybirdctl: {self}");
+        if matches!(self, Self::Unreachable(_) | Self::Foreign(_)) {
+            eprintln!(
+                "Check that --endpoint {} is a node's gRPC port (grpc.listen, 50051 by default), with https:// only \
+                 if that port uses TLS.",
+                escape_controls(endpoint)
+            );
+        }
         ExitCode::from(match self {
             Self::Failed(_) | Self::Refused(..) | Self::NotFound(..) | Self::Foreign(_) => 1,
             Self::Usage(_) => 2,

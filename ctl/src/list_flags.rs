@@ -1,7 +1,9 @@
 //! The flags that all commands with a list share, and the notes that they print about it.
 
-use clap::{Args, ValueEnum, value_parser};
+use clap::{Args, value_parser};
 use earlybird_tables::{ListOptions, TableError, TableReport, TextEncoding, escape_controls};
+
+const ENCODING_FLAGS: &str = "--encoding cp949 or --encoding cp1252";
 
 /// Where the table is in a file.
 #[derive(Clone, Debug, Default, Args)]
@@ -29,9 +31,9 @@ impl TableFlags {
 pub(crate) struct ListFlags {
     #[command(flatten)]
     table: TableFlags,
-    /// Encoding of a text file without a byte order mark [default: detected]
-    #[arg(long, value_enum, ignore_case = true)]
-    encoding: Option<EncodingName>,
+    /// Encoding of a text file without a byte order mark, such as utf-8, cp949 or cp1252 [default: detected]
+    #[arg(long, value_name = "NAME")]
+    encoding: Option<TextEncoding>,
     /// Also reads the rows that look like totals or notes
     #[arg(long)]
     all_rows: bool,
@@ -39,47 +41,22 @@ pub(crate) struct ListFlags {
 
 impl ListFlags {
     pub(crate) fn to_options(&self) -> ListOptions {
-        ListOptions {
-            encoding: self.encoding.map(Into::into),
-            reads_all_rows: self.all_rows,
-            ..self.table.to_options()
-        }
-    }
-}
-
-#[derive(Clone, Copy, Debug, ValueEnum)]
-enum EncodingName {
-    #[value(name = "utf-8", alias = "utf8")]
-    Utf8,
-    #[value(alias = "euc-kr")]
-    Cp949,
-    #[value(alias = "windows-1252", alias = "latin1")]
-    Cp1252,
-}
-
-impl From<EncodingName> for TextEncoding {
-    fn from(name: EncodingName) -> Self {
-        match name {
-            EncodingName::Utf8 => Self::Utf8,
-            EncodingName::Cp949 => Self::Cp949,
-            EncodingName::Cp1252 => Self::Cp1252,
-        }
+        ListOptions { encoding: self.encoding, reads_all_rows: self.all_rows, ..self.table.to_options() }
     }
 }
 
 /// The error, with the flag of [`ListFlags`] that its own text does not name.
 pub(crate) fn describe_list_error(error: &TableError) -> String {
     match error {
-        TableError::Encoding { .. } => {
-            format!("{error}, or name its encoding with --encoding cp949 or --encoding cp1252")
-        }
+        TableError::Encoding(_) => format!("{error}, or name its encoding with {ENCODING_FLAGS}"),
         _ => error.to_string(),
     }
 }
 
-/// The notes of a report, with the flag that reads the rows which were left out.
+/// The notes of a report, with the flags that change how the list is read.
 pub(crate) fn list_notes<const N: usize>(report: TableReport<N>) -> Vec<String> {
     let mut notes = report.notes;
+    notes.extend(report.has_guessed_encoding.then(|| format!("{ENCODING_FLAGS} overrides the guess")));
     notes.extend(report.has_summary_rows.then(|| "--all-rows reads totals and notes too".to_owned()));
     notes
 }

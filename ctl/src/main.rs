@@ -26,7 +26,6 @@ mod rows;
 mod sale_file;
 mod seat_names;
 mod spelling;
-mod wrong_port;
 
 use std::process::ExitCode;
 
@@ -40,13 +39,13 @@ fn main() -> ExitCode {
         return code;
     }
     let cli = Cli::read();
+    let endpoint = cli.connection.endpoint.clone();
     let runtime = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
         Ok(runtime) => runtime,
-        Err(error) => return Failure::failed(error).report(),
+        Err(error) => return Failure::failed(error).report(&endpoint),
     };
-    let connection = cli.connection.clone();
     match runtime.block_on(commands::run(cli)) {
         Ok(()) => ExitCode::SUCCESS,
-        Err(failure) => runtime.block_on(wrong_port::explain(&connection, failure)).report(),
+        Err(failure) => failure.report(&endpoint),
     }
 }

@@ -62,7 +62,6 @@ struct WantedSale<'f> {
     ballots: Vec<WantedBallot<'f>>,
     /// The changes as people read them, by the name of each resource that has amounts or relative times.
     readable: HashMap<String, Vec<FieldChange>>,
-    stores_relative_times: bool,
 }
 
 pub(crate) async fn apply(
@@ -95,12 +94,7 @@ async fn check_file<'f>(
     connection: &Connection,
     file: &'f SaleFile,
 ) -> Result<(Node, WantedSale<'f>), Failure> {
-    let mut review = Review {
-        faults: file.faults.clone(),
-        notes: Vec::new(),
-        can_validate: true,
-        can_validate_codes: true,
-    };
+    let mut review = Review { faults: file.faults.clone(), notes: Vec::new(), can_validate: true };
     let compared = async {
         let on = Node::connect(connection).await?;
         let sale = compare_sale(&on, file, &mut review).await?;
@@ -124,7 +118,6 @@ async fn compare_sale<'f>(
     file: &'f SaleFile,
     review: &mut Review,
 ) -> Result<WantedSale<'f>, Failure> {
-    review.can_validate_codes = super::catalog::read_seller(on, "").await?.is_some();
     let mut venue = compare_venue(on, file, review).await?;
     let mut hosts = HostVenues::new(&mut venue);
     let (mut performances, mut readable) = (Vec::new(), HashMap::new());
@@ -166,17 +159,7 @@ async fn compare_sale<'f>(
         ballots.push(compare_ballot(on, (file, section), &performances, review).await?);
     }
     check_sign_in(on, &performances, &ballots, review).await?;
-    Ok(WantedSale {
-        venue,
-        rooms,
-        performances,
-        show,
-        code_sets,
-        campaigns,
-        ballots,
-        readable,
-        stores_relative_times: review.can_validate_codes,
-    })
+    Ok(WantedSale { venue, rooms, performances, show, code_sets, campaigns, ballots, readable })
 }
 
 fn list_changes(sale: &WantedSale<'_>) -> (Changes, Summary) {
@@ -216,7 +199,7 @@ async fn put_sale(on: &Node, mut sale: WantedSale<'_>) -> Result<(), Failure> {
         }
         for performance in sale.performances {
             let name = performance.name.clone();
-            put_performance(on, performance, sale.stores_relative_times).await?;
+            put_performance(on, performance).await?;
             done.push(name);
         }
         if let Some(show) = sale.show {

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use earlybird_proto::names::organiser_of;
 use earlybird_proto::v1::{
-    GetPerformanceRequest, GetSellerRequest, GetVenueRequest, ListPerformancesRequest, Performance, Seller,
+    GetPerformanceRequest, GetSellerRequest, GetVenueRequest, ListPerformancesRequest, Performance,
 };
 use jiff::tz::TimeZone;
 
@@ -24,7 +24,6 @@ pub(super) async fn read_performances(on: &Node) -> Result<Vec<Performance>, Fai
     read_performances_from(on, None).await
 }
 
-/// A node of an older release ignores the time.
 pub(super) async fn read_performances_from(
     on: &Node,
     from_time: Option<prost_types::Timestamp>,
@@ -55,18 +54,10 @@ impl VenueZones {
     }
 }
 
-/// None from a node of an earlier release.
-pub(super) async fn read_seller(on: &Node, organiser: &str) -> Result<Option<Seller>, Failure> {
-    match on.call(GetSellerRequest { organiser: organiser.to_owned(), as_shown: true }).await {
-        Err(status)
-            if matches!(status.code(), tonic::Code::Unimplemented | tonic::Code::PermissionDenied) =>
-        {
-            Ok(None)
-        }
-        answer => Ok(Some(answer?)),
-    }
-}
-
+/// None if the seller has no time zone, or the token may not read the seller.
 pub(super) async fn read_seller_zone(on: &Node, organiser: &str) -> Result<Option<String>, Failure> {
-    Ok(read_seller(on, organiser).await?.map(|seller| seller.time_zone).filter(|zone| !zone.is_empty()))
+    match on.call(GetSellerRequest { organiser: organiser.to_owned(), as_shown: true }).await {
+        Err(status) if status.code() == tonic::Code::PermissionDenied => Ok(None),
+        answer => Ok(Some(answer?.time_zone).filter(|zone| !zone.is_empty())),
+    }
 }

@@ -41,10 +41,7 @@ pub(super) async fn orders(on: &Node, output: Output, filter: OrderFilter) -> Re
         Some(Target::Show { name, .. }) => request.show = name,
         None => {}
     }
-    let mut orders = read_first(on, filter.rows, request.clone()).await?;
-    // A node of an older release ignores these filters.
-    orders.retain(|order| request.channels.is_empty() || request.channels.contains(&order.channel));
-    orders.retain(|order| request.reference.is_empty() || order.reference == request.reference);
+    let orders = read_first(on, filter.rows, request).await?;
 
     let (mut venues, mut seats, mut zones) = (HashMap::new(), HashMap::new(), VenueZones::default());
     let mut rows = Vec::new();

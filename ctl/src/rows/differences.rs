@@ -19,7 +19,6 @@ struct DifferenceRow {
     kind: &'static str,
     /// Empty when there is no order.
     order: String,
-    /// Empty of nodes of older releases.
     payment_order_id: String,
     payment_key: String,
     ours_minor: i64,

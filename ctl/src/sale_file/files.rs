@@ -40,4 +40,5 @@ pub(super) fn find_beside(sale_file: &str, name: &str) -> Result<PathBuf, String
     Ok(if exact.exists() { exact } else { folder.join(name.replace('\\', "/")) })
 }
 
-pub(super) const BACKSLASH_ADVICE: &str = "a backslash in double quotes starts an escape; write a path with / or in single quotes, as in 'plans\\hall.json'";
+const BACKSLASH_ADVICE: &str = "a backslash in double quotes starts an escape; write a path with / or in single \
+                                quotes, as in 'plans\\hall.json'";

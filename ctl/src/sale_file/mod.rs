@@ -3,7 +3,7 @@
 //! Its fields are those of the API, so a file can say whatever the API can, and what a node refuses has its line in the file.
 //!
 //! ```text
-//! text ──mistyped, syntax──► tree ──performances──► one table for each resource ──fields──► messages of the API
+//! text ──syntax──► tree ──performances──► one table for each resource ──fields──► messages of the API
 //! ```
 
 mod compare;
@@ -12,7 +12,6 @@ mod fields;
 mod files;
 mod ids;
 mod list_options;
-mod mistyped;
 mod performances;
 mod refund_steps;
 mod seat_selections;

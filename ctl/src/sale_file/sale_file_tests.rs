@@ -239,20 +239,11 @@ fn differences_are_told_by_their_fields() {
 fn all_errors_are_listed_once_with_their_lines_and_causes() {
     let lines = [
         ("id = \"Carmen 2\"", "write an id such as \"carmen-2\""),
-        (
-            "prices = [{ category = \"R\", amount_minor = 90,000 }]",
-            "90,000 is not a valid value: write a whole number without",
-        ),
         ("booking_fee_minor = 2.50", "a whole number of minor units"),
         ("ticket_types = [{ name = \"child\", prices = [{ category = \"R\" }] }]", "amount_minor is missing"),
-        ("display_name = “Carmen”", "straight quotes"),
-        ("currency_code = KRW", "as in \"KRW\""),
-        ("start_time = 2027-02-30 19:30", "2027-02-30 19:30 is not a valid time: the day does not exist"),
-        ("limits = 2027-03-03 19.30", "such as 2027-05-01 19:30"),
+        ("start_time = '2027-02-30 19:30'", "2027-02-30 19:30 is not a valid time: the day does not exist"),
         ("refund_policy = { fee_basis_points = 1, fee_per_seat_minor = 4 }", "exclude each other"),
         ("seat_prices = [{ seats = [1], category = \"R\", amount_minor = 4 }]", "exclude each other"),
-        ("return_policy = { draw = True }", "true or false"),
-        ("venue = \"C:\\Users\\hall.json\"", "in single quotes"),
         ("seating_plan = \"hall.json\"", "there is no field `seating_plan`"),
         ("\"\\u001b[2J\" = 1", "there is no field `\\u{1b}[2J`"),
     ];
@@ -261,26 +252,35 @@ fn all_errors_are_listed_once_with_their_lines_and_causes() {
     for (index, (told, (_, cause))) in wrong.lines().zip(lines).enumerate() {
         assert!(told.starts_with(&format!("carmen.toml:{}: ", index + 5)) && told.contains(cause), "{wrong}");
     }
-    assert!(wrong.ends_with("\n14 errors; nothing was changed"), "{wrong}");
+    assert!(wrong.ends_with("\n8 errors; nothing was changed"), "{wrong}");
+}
+
+#[test]
+fn broken_toml_is_refused_with_its_line_and_cause() {
+    for (line, cause) in [
+        ("currency_code = KRW", "must be quoted"),
+        ("display_name = “Carmen”", "must be quoted"),
+        ("prices = [{ amount_minor = 90,000 }]", "90000"),
+        ("start_time = 2027-02-30 19:30", "invalid date"),
+        ("draft = True", "expected `true`"),
+        (r#"seating_plan = "plans\hall.json""#, r"'plans\hall.json'"),
+        ("front = { x = 1 y = 2 }", "expected `,`"),
+        ("id = 'barn'", "duplicate key"),
+        ("capacity =\u{a0}1", r"capacity =\u{a0}1"),
+    ] {
+        let wrong = parse(&format!("{HALL}{line}\n")).expect_err(line);
+        assert!(wrong.starts_with("carmen.toml:4: not valid TOML: ") && wrong.contains(cause), "{wrong}");
+        assert!(wrong.ends_with("\n1 error; nothing was changed"), "{wrong}");
+    }
 }
 
 #[test]
 fn broken_structure_is_refused_with_advice() {
     for (text, expected) in [
-        ("[performances]\nid = \"a\"\n[performances]\nid = \"b\"\n", "double brackets"),
         ("[[show]]\nid = \"a\"\n", "4: a file has one show"),
         ("[[defaults]]\n", "4: a table is needed"),
         ("[defaults]\nid = \"a\"\n", "5: id cannot have a default"),
         ("[[performances]]\nid = \"a\"\ndates = []\n", "6: a list of times is needed"),
-        ("[[performances]]\nid = \"a\"\ndates = [\n2027-05-01 19:30\n2027-05-02 19:30\n]\n", "put a comma"),
-        ("[[performances]]\nid ＝ \"a\"\n", "U+FF1D"),
-        ("```\n", "remove the ``` lines"),
-        ("[show]\nid = \"a\"\nid = \"b\"\n", "remove one of the two"),
-        ("front = { x = 1, y = 2\n", "write { key = value"),
-        ("front = { x = 1 y = 2 }\n", "write { key = value"),
-        ("front = { x = 1, y = 2\n\n[show]\nid = \"a\"\n", "the { of line 4 is still open"),
-        ("[[performances]]\ndates = [2027-05-01 19:30\n\nid = \"a\"\n", "the [ of line 5 is still open"),
-        ("[show]\nid = \"a\"\n[show]\n", "under one heading"),
         ("[show]\nid = \"a\"\nage_min = \"8\"\n", "remove the quotes"),
         ("[[performances]]\nid = \"a\"\n[[performances]]\nid = \"a\"\n", "7: the id \"a\" is used on line 5"),
         (
@@ -296,20 +296,6 @@ fn broken_structure_is_refused_with_advice() {
 }
 
 #[test]
-fn punctuation_in_texts_and_comments_is_kept() {
-    for (typed, expected) in [
-        (r#""a = 1,000 # [\"b\"] \\""#, r#"a = 1,000 # ["b"] \"#),
-        (r"'C:\new' # it's 19:30", r"C:\new"),
-        ("\"\"\"a\n\"b\" = c\"\"\"\"", "a\n\"b\" = c\""),
-        ("''", ""),
-        ("\u{a0}'a\u{a0}b'\u{200b}", "a\u{a0}b"),
-    ] {
-        let text = format!("{HALL}[[performances]]\ndisplay_name = {typed}\nid = \"a\"\n");
-        assert_eq!(performances(&text)[0].1.display_name, expected);
-    }
-}
-
-#[test]
 fn times_are_read_on_the_venues_clocks() {
     let file = |time: &str| {
         format!(
@@ -321,7 +307,7 @@ fn times_are_read_on_the_venues_clocks() {
         ("2027-05-01 19:30", "2027-05-01T17:30:00Z"),
         ("2027-05-01T19:30", "2027-05-01T17:30:00Z"),
         ("\"2027-05-01 19:30:00\"", "2027-05-01T17:30:00Z"),
-        ("2027-5-1 9:30", "2027-05-01T07:30:00Z"),
+        ("'2027-5-1 9:30'", "2027-05-01T07:30:00Z"),
         ("2027-05-01 19:30+09:00", "2027-05-01T10:30:00Z"),
         // The clocks show it twice.
         ("2027-10-31T02:30:00", "2027-10-31T00:30:00Z"),
@@ -333,7 +319,7 @@ fn times_are_read_on_the_venues_clocks() {
         wrong.starts_with("carmen.toml:6: 2027-03-28T02:30:00 does not exist in Europe/Berlin"),
         "{wrong}"
     );
-    assert!(parse(&file("01/05/2027 19:30")).expect_err("ambiguous").contains("such as 2027-05-01 19:30"));
+    assert!(parse(&file("'01/05/2027 19:30'")).expect_err("ambiguous").contains("such as 2027-05-01 19:30"));
 }
 
 #[test]

@@ -5,14 +5,21 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use serde_json::value::RawValue;
-use toml_edit::{Document, Item, TableLike, TomlError, Value};
+use toml_edit::{Document, Item, TableLike, Value};
+use toml_parser::Source;
+use toml_parser::lexer::TokenKind::{Comma, Dot, Equals, LeftSquareBracket};
 
 use super::faults::{Faults, Origin};
-use super::mistyped::{MARKER, check_values};
 use super::tree::{Content, Tree};
 
+/// Most keys, list items and tables in a file. The parser needs up to about 1 KiB of memory for each.
+const VALUES_MAX: usize = 500_000;
 /// A refund table is three levels deep.
 const JSON_DEPTH_MAX: usize = 8;
+
+/// The parser's messages describe the grammar, which says little to someone who typed `90,000` or a Windows path.
+const VALUE_EXAMPLES: &str =
+    r#"values look like "Carmen", 90000, 2027-05-01 19:30, true or 'plans\hall.json'"#;
 
 /// Finds the line of a byte offset without counting from the start each time.
 struct LineIndex {
@@ -39,60 +46,28 @@ impl LineIndex {
     }
 }
 
-/// None if the structure of the file is broken.
+/// None if the text is not TOML. The parser stops at its first error.
 pub(super) fn parse_toml(file: &str, text: &str, faults: &mut Faults) -> Option<Rc<Tree>> {
-    let checked = check_values(text);
-    let checked =
-        checked.map_err(|(line, message)| faults.add(&Origin { file: file.into(), line }, message)).ok()?;
-    let lines = LineIndex::new(file, &checked.text);
-    let document = Document::parse(checked.text.as_str());
-    let mut last_line = usize::MAX;
-    if let Err(error) = &document {
-        let offset = error.span().map_or(0, |span| span.start);
-        last_line = lines.at_offset(offset).line;
-        let mut message = explain(error, &checked.text, offset);
-        if let Some((bracket, line)) = checked.open_brackets.get(&last_line) {
-            message = format!("{message}; the {bracket} of line {line} is still open here");
-        }
-        faults.add(&lines.at_offset(offset), message);
+    let lines = LineIndex::new(file, text);
+    let tokens = Source::new(text).lex();
+    let mut separators =
+        tokens.filter(|token| matches!(token.kind(), Equals | Comma | LeftSquareBracket | Dot));
+    if let Some(excess) = separators.nth(VALUES_MAX) {
+        let message = format!("the file has more than {VALUES_MAX} values; split it, or use [defaults]");
+        faults.add(&lines.at_offset(excess.span().start()), message);
+        return None;
     }
-    // After a broken structure, keys may have been taken for values.
-    for (line, message) in checked.faults.iter().filter(|(line, _)| *line <= last_line) {
-        faults.add(&lines.at_line(*line), message);
+    match Document::parse(text) {
+        Ok(document) => Some(read_table(document.as_table(), lines.at_line(1), &lines)),
+        Err(error) => {
+            let origin = lines.at_span(error.span(), &lines.at_line(1));
+            // Debug notation shows a no-break space or an invisible character.
+            let line = text.lines().nth(origin.line - 1).unwrap_or_default().trim_ascii();
+            faults
+                .add(&origin, format!("not valid TOML: {}, in {line:?}; {VALUE_EXAMPLES}", error.message()));
+            None
+        }
     }
-    Some(read_table(document.ok()?.as_table(), lines.at_line(1), &lines))
-}
-
-/// The parser's message, with the usual remedy.
-fn explain(error: &TomlError, text: &str, offset: usize) -> String {
-    let (before, rest) = text.split_at_checked(offset).unwrap_or_default();
-    let line = text[before.rfind('\n').map_or(0, |end| end + 1)..].trim_start();
-    let is_heading = line.starts_with('[');
-    let message = error.message().trim().replace('\n', ", ");
-    let advice = match rest.chars().next() {
-        Some(found) if !found.is_ascii() || (found.is_control() && found != '\n') => {
-            format!("the character {found:?} (U+{:04X}) is allowed only inside quotes", u32::from(found))
-        }
-        _ if line.starts_with('`') => "remove the ``` lines around the text".to_owned(),
-        _ if message.contains("duplicate key") && is_heading && line.contains("performances") => {
-            "a table appears once; start each performance with [[performances]], in double brackets"
-                .to_owned()
-        }
-        _ if message.contains("duplicate key") && is_heading => {
-            "a table appears once; put its keys under one heading".to_owned()
-        }
-        _ if message.contains("duplicate key") => {
-            "a key appears once in a table; remove one of the two".to_owned()
-        }
-        _ if message.contains("inline table") || message.contains("between key-value pairs") => {
-            "write { key = value, key = value }".to_owned()
-        }
-        _ if message.contains("array") && !is_heading => {
-            "put a comma between the items of a list, and ] after the last".to_owned()
-        }
-        _ => "write each line as key = value, [table] or # comment".to_owned(),
-    };
-    if message.is_empty() { advice } else { format!("{message}: {advice}") }
 }
 
 fn read_table(table: &dyn TableLike, origin: Origin, lines: &LineIndex) -> Rc<Tree> {
@@ -118,7 +93,6 @@ fn read_table(table: &dyn TableLike, origin: Origin, lines: &LineIndex) -> Rc<Tr
 fn read_value(value: &Value, outer: &Origin, lines: &LineIndex) -> Rc<Tree> {
     let origin = lines.at_span(value.span(), outer);
     let content = match value {
-        Value::String(text) if text.value() == MARKER => Content::Reported,
         Value::String(text) => Content::Text(text.value().clone()),
         Value::Integer(number) => Content::Integer(*number.value()),
         Value::Float(number) => Content::Float(*number.value()),

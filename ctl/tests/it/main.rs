@@ -171,13 +171,23 @@ fn unreadable_member_list_is_refused_before_anything_is_sent() {
             "line 3: birth_date \"03/04/1990\" is ambiguous",
             "--date-format=dmy",
         ),
-        (b"id,grade\nann,A\xc7\xc3O\n", "--encoding cp949 or --encoding cp1252", "--encoding=cp1252"),
+        (b"id,name\nann,\xc1lvaro Ruiz\n", "--encoding cp949 or --encoding cp1252", "--encoding=cp1252"),
         (b"Kunde\x1b,grade\nann,vip\n", r#"line 1 has ["Kunde\u{1b}", "grade"]"#, "--id-column=kunde"),
         (b"Member,\nName,Card\nAnn,m1\n", "the header is in doubt", "--column=member_id=card"),
     ] {
         std::fs::write(&file, content).expect("a file");
         check_unsent(&import, USAGE, says);
         check_unsent(&[&import[..], &[remedy]].concat(), UNREACHABLE, "cannot reach");
+    }
+}
+
+#[test]
+fn guessed_encoding_is_shown_with_a_sample_and_its_flag() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let file = folder.path().join("members.csv");
+    std::fs::write(&file, b"id,name\nann,Anna M\xfcller\n").expect("a file");
+    for says in [r#"the text is read as windows-1252, as in ["Anna Müller"]"#, "--encoding cp949"] {
+        check_unsent(&["members", "import", file.to_str().expect("text")], UNREACHABLE, says);
     }
 }
 

@@ -18,12 +18,14 @@ fn serve(answer: &'static [u8]) -> String {
 }
 
 #[test]
-fn another_kind_of_server_is_named() {
-    for (answer, says) in [
-        (&b"HTTP/1.1 400 Bad Request\r\ncontent-length: 0\r\n\r\n"[..], "is an HTTP/1 server"),
-        (b"\x15\x03\x03\x00\x02\x02\x32", "expects TLS; use --endpoint https://127.0.0.1:"),
-        (b"SSH-2.0-OpenSSH_9.2\r\n", "answers in another protocol"),
+fn another_kind_of_server_gets_its_address_and_the_right_port_named() {
+    for answer in [
+        &b"HTTP/1.1 400 Bad Request\r\ncontent-length: 0\r\n\r\n"[..],
+        b"\x15\x03\x03\x00\x02\x02\x32",
+        b"SSH-2.0-OpenSSH_9.2\r\n",
     ] {
-        check(&["--endpoint", &format!("http://{}", serve(answer)), "list"], UNREACHABLE, says);
+        let endpoint = format!("http://{}", serve(answer));
+        let says = format!("--endpoint {endpoint} is a node's gRPC port (grpc.listen, 50051 by default)");
+        check(&["--endpoint", &endpoint, "list"], UNREACHABLE, &says);
     }
 }

@@ -1,7 +1,8 @@
 //! Tells what kind of file a plan is, by its content.
 
 use earlybird_tables::ListOptions;
-use earlybird_text::encoding::{decode_text, detect_unicode};
+use earlybird_text::encoding::decode_text;
+use encoding_rs::Encoding;
 
 use crate::bounds::PLAN_BYTES_MAX;
 use crate::error::PlanError;
@@ -29,7 +30,7 @@ pub(crate) fn read_plan(
         return Err(PlanError::unsupported("a picture"));
     }
     // Zero bytes are the other half of ASCII characters in UTF-16.
-    let content = &file[detect_unicode(file).map_or(0, |(_, mark_bytes)| mark_bytes)..];
+    let content = &file[Encoding::for_bom(file).map_or(0, |(_, mark_bytes)| mark_bytes)..];
     let mut signs = content.iter().filter(|byte| !byte.is_ascii_whitespace() && **byte != 0);
     match (signs.next(), signs.next()) {
         (None, _) => {

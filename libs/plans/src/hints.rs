@@ -1,4 +1,4 @@
-//! Facts about a hall that an operator names, so that the import need not guess them. Format 9 stores these messages.
+//! Facts about a hall that an operator names, so that the import need not guess them. These messages are stored.
 
 use prost::{Message, Oneof};
 use serde::Serialize;

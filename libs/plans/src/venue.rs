@@ -19,10 +19,10 @@ pub struct Venue {
     pub row_labels: Vec<Box<str>>,
     /// Labels of the seats, by [`SeatIndex`].
     pub seat_labels: Vec<SeatLabel>,
-    /// Shapes and texts beside the seats. They are stored apart, because older releases cannot read a venue that has them.
+    /// Shapes and texts beside the seats. They are stored apart from the serialised fields.
     #[serde(skip)]
     pub areas: Vec<VenueArea>,
-    /// Fields that format 8 does not have.
+    /// Stored after the serialised fields.
     #[serde(skip)]
     pub extension: Option<Box<VenueExtension>>,
 }
@@ -46,7 +46,7 @@ pub struct SeatLabel {
 #[from(Layout)]
 pub struct SharedLayout(pub Arc<Layout>);
 
-/// Fields of a venue that format 8 does not have.
+/// Fields of a venue that are stored as protobuf, so that more can be added.
 #[derive(Clone, PartialEq, Eq, Message, Serialize)]
 pub struct VenueExtension {
     /// As the plan or the import request named them.
@@ -61,7 +61,7 @@ pub struct VenueExtension {
     /// Ascending by seat.
     #[prost(message, repeated, tag = "21")]
     pub companions: Vec<Companion>,
-    /// The seats that a seat list marks as wheelchair places, ascending. Needs format 10.
+    /// The seats that a seat list marks as wheelchair places, ascending.
     #[prost(uint32, repeated, tag = "22")]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub wheelchair_seats: Vec<u32>,

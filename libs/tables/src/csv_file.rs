@@ -2,32 +2,62 @@
 
 use std::io::{self, BufRead as _, BufReader, Read, Seek};
 
-use encoding_rs::Encoding;
+use encoding_rs::{Encoding, UTF_8};
 
 use crate::cell::{COLUMNS_MAX, Cell, RawRow};
-use crate::code_page::detect_encoding;
 use crate::columns::TableQuery;
 use crate::decode::{DecodedText, StreamEnd};
+use crate::encoding::{find_stated_encoding, guess_encoding};
 use crate::error::TableError;
 use crate::header::{Header, read_first_rows};
 
 /// Without this limit, one unclosed quote would load the rest of the file into memory.
 const ROW_BYTES_MAX: usize = 1 << 20;
 
-/// Calls `visit` for every row that is not empty. Returns the header and the separator.
+/// The note on a guessed encoding quotes this many cells.
+const SAMPLES_MAX: usize = 3;
+
+/// How a CSV file was read.
+pub(crate) struct CsvReport<const N: usize> {
+    pub(crate) header: Header<N>,
+    pub(crate) separator: u8,
+    /// Names a guessed code page, with samples by which the user can check the guess.
+    pub(crate) encoding_note: Option<String>,
+}
+
+/// Calls `visit` for every row that is not empty.
 pub(crate) fn read_rows<const N: usize, E: From<TableError>>(
     mut file: impl Read + Seek,
     query: &TableQuery<'_, N>,
     mut visit: impl FnMut(&Header<N>, RawRow) -> Result<(), E>,
-) -> Result<(Header<N>, u8), E> {
-    let encoding = detect_encoding(&mut file, query.options.encoding)?;
+) -> Result<CsvReport<N>, E> {
+    let stated = find_stated_encoding(&mut file, query.options.encoding).map_err(TableError::from)?;
+    let encoding = stated.map_or_else(|| guess_encoding(&mut file), Ok)?;
+    let is_guessed = stated.is_none() && encoding != UTF_8;
     let declared = declared_separator(&mut file, encoding).map_err(TableError::from)?;
     let (separator, header) = find_header(&mut file, encoding, declared, query)?;
     let mut rows = CsvRows::open(&mut file, encoding, separator, declared.is_some())?;
+    let mut samples = Vec::new();
     while let Some(row) = rows.next_row()? {
+        if is_guessed {
+            add_samples(&row, &mut samples);
+        }
         visit(&header, row)?;
     }
-    Ok((header, separator))
+    let encoding_note = is_guessed.then(|| {
+        let name = encoding.name();
+        format!("the text is read as {name}, as in {samples:?}; if that is wrong, save the file as UTF-8")
+    });
+    Ok(CsvReport { header, separator, encoding_note })
+}
+
+/// Collects the first different texts that depend on the encoding.
+fn add_samples(row: &RawRow, samples: &mut Vec<String>) {
+    for text in row.cells.iter().filter_map(|cell| cell.text().ok()) {
+        if samples.len() < SAMPLES_MAX && !text.is_ascii() && !samples.iter().any(|sample| sample == text) {
+            samples.push(text.to_owned());
+        }
+    }
 }
 
 /// The separator is the declared one, or else the one under which a row names the most columns.
@@ -114,10 +144,8 @@ impl<R: Read + Seek> CsvRows<R> {
                     ));
                 }
                 Some(StreamEnd::Malformed { line }) => {
-                    return Err(TableError::Encoding {
-                        line,
-                        cause: format!("is not valid {}", self.encoding.name()),
-                    });
+                    let name = self.encoding.name();
+                    return Err(TableError::Encoding(format!("line {line} is not valid {name}")));
                 }
             }
             let mut cells: Vec<Cell> = self.record.iter().take(COLUMNS_MAX).map(read_cell).collect();

@@ -18,8 +18,8 @@ pub enum TableError {
     Io(#[from] std::io::Error),
     #[error("the file has no rows")]
     Empty,
-    #[error("line {line} {cause}; save the file as UTF-8")]
-    Encoding { line: u64, cause: String },
+    #[error("{0}; save the file as UTF-8")]
+    Encoding(String),
     #[error("{0}; save the table as xlsx or CSV")]
     Format(String),
     /// No row names all required columns.

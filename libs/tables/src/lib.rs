@@ -9,10 +9,10 @@
 //! ```
 
 mod cell;
-mod code_page;
 mod columns;
 mod csv_file;
 mod decode;
+mod encoding;
 mod error;
 mod escape;
 mod header;
@@ -32,8 +32,8 @@ mod xlsx_file;
 mod xlsx_sheet;
 
 pub use cell::{Cell, TableRow, parse_yes_or_no};
-pub use code_page::TextEncoding;
 pub use columns::{Column, ListKind};
+pub use encoding::TextEncoding;
 pub use error::{RowFault, TableError};
 pub use escape::{escape_controls, is_terminal_control, quote_csv_text};
 pub use notes::Notes;

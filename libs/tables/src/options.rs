@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::code_page::TextEncoding;
+use crate::encoding::TextEncoding;
 
 /// Each default means that the reader decides from the content.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

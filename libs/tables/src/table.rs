@@ -4,6 +4,7 @@ use std::io::{Read, Seek};
 
 use crate::cell::{RawRow, TableRow};
 use crate::columns::{ListKind, TableQuery};
+use crate::csv_file::CsvReport;
 use crate::error::TableError;
 use crate::header::Header;
 use crate::options::ListOptions;
@@ -19,6 +20,8 @@ pub struct TableReport<const N: usize> {
     pub notes: Vec<String>,
     /// Whether totals or notes were left out, which [`ListOptions::reads_all_rows`] would read.
     pub has_summary_rows: bool,
+    /// Whether a code page was guessed, which [`ListOptions::encoding`] would override. A note names it.
+    pub has_guessed_encoding: bool,
     /// The id of each row that was taken for a total, a note or a heading, up to [`crate::SKIPPED_KEYS_MAX`].
     pub skipped_keys: Vec<String>,
     pub(crate) header_line: u64,
@@ -61,21 +64,22 @@ fn read_rows<const N: usize, E: From<TableError>>(
     let is_xlsx = is_xlsx(&mut file, query.kind.bytes_max)?;
     let mut filter = RowFilter::new(query, !is_xlsx);
     let visit_raw = |header: &Header<N>, row: RawRow| filter.take(header, row)?.map_or(Ok(()), &mut visit);
-    let (header, sheet_notes, decimal_mark) = if is_xlsx {
+    let (header, file_notes, decimal_mark) = if is_xlsx {
         let (header, notes) = xlsx_file::read_rows(file, query, visit_raw)?;
         (header, notes, '.')
     } else {
-        let (header, separator) = csv_file::read_rows(file, query, visit_raw)?;
-        (header, Vec::new(), if separator == b';' { ',' } else { '.' })
+        let CsvReport { header, separator, encoding_note } = csv_file::read_rows(file, query, visit_raw)?;
+        (header, Vec::from_iter(encoding_note), if separator == b';' { ',' } else { '.' })
     };
     Ok(TableReport {
         has_columns: header.positions.map(|position| position.is_some()),
         has_summary_rows: filter.has_summary_rows,
+        has_guessed_encoding: !is_xlsx && !file_notes.is_empty(),
         skipped_keys: std::mem::take(&mut filter.skipped_keys),
         header_line: header.row.line,
         first_note_line: filter.first_note_line,
         decimal_mark,
-        notes: [sheet_notes, filter.into_notes(&header)].concat(),
+        notes: [file_notes, filter.into_notes(&header)].concat(),
     })
 }
 

@@ -2,7 +2,7 @@
 
 use std::io::{Cursor, Write as _};
 
-use encoding_rs::{EUC_KR, SHIFT_JIS, WINDOWS_1251, WINDOWS_1252};
+use encoding_rs::{EUC_KR, Encoding, SHIFT_JIS, UTF_8, WINDOWS_1251, WINDOWS_1252};
 
 use super::*;
 
@@ -132,25 +132,51 @@ fn header_is_found_in_its_usual_forms() {
     }
 }
 
+fn save_seat(encoding: &'static Encoding, category: &str) -> Vec<u8> {
+    encoding.encode(&format!("row,seat,category\r\nA,1,{category}\r\n")).0.into_owned()
+}
+
 #[test]
-fn code_page_is_told_by_evidence() {
-    for (encoding, category, expected) in [
-        (EUC_KR, "R석", "2 /A/1/R석"),
-        (WINDOWS_1252, "Größe", "2 /A/1/Größe"),
-        (WINDOWS_1252, "Ángel’s", "2 /A/1/Ángel’s"),
-        (WINDOWS_1252, "Café", "2 /A/1/Café"),
-        (
-            WINDOWS_1252,
-            "AÇÃO",
-            "line 2 can be Korean (CP949) or Western (CP1252) text; save the file as UTF-8",
-        ),
-        (WINDOWS_1251, "Партер", "line 2 is not UTF-8, and the file does not look like"),
-        (SHIFT_JIS, "指定席", "line 2 is not UTF-8, and the file does not look like"),
+fn one_word_shows_a_korean_or_western_code_page() {
+    for (encoding, words) in [
+        (EUC_KR, &["R석", "1층", "가", "김민준", "허희철", "홍훈", "똠방각하"][..]),
+        (WINDOWS_1252, &["Größe", "Ángel’s", "Café", "AÇÃO", "Ibáñez", "£20", "O’Brien", "Anaïs Bœuf"]),
     ] {
-        let found = read(encoding.encode(&format!("row,seat,category\nA,1,{category}\n")).0);
-        assert!(found.starts_with(expected), "{found}");
+        for word in words {
+            let (file, name) = (save_seat(encoding, word), encoding.name());
+            assert_eq!(read(&file), format!("2 /A/1/{word}"));
+            assert!(notes(file)[0].starts_with(&format!("the text is read as {name}, as in [{word:?}]")));
+        }
     }
-    assert!(read(b"row,seat\n\xc3\xa9,1\n\xe9,2").starts_with("line 3 is not UTF-8, although"));
+    assert!(notes(save_seat(UTF_8, "R석")).is_empty());
+}
+
+#[test]
+fn text_that_fits_two_code_pages_needs_a_named_encoding() {
+    for (encoding, name, word) in [
+        (EUC_KR, "CP949", "A석"),
+        (WINDOWS_1252, "latin1", "Álvaro Ruiz"),
+        (WINDOWS_1251, "cp1251", "Партер"),
+        (SHIFT_JIS, "shift_jis", "指定席"),
+    ] {
+        let file = encoding.encode(&format!("id\n{word}\n")).0.into_owned();
+        let refusal = read_ids(&file, &ListOptions::default());
+        assert!(refusal.starts_with("the text can be Korean (CP949) or "), "{refusal}");
+        let options = ListOptions { encoding: Some(name.parse().unwrap()), ..ListOptions::default() };
+        assert_eq!(read_ids(&file, &options), word);
+    }
+}
+
+#[test]
+fn encoding_is_guessed_from_the_first_text_outside_ascii() {
+    let ascii = format!("id\n{}", "ann\n".repeat(30_000));
+    let late = read_ids(EUC_KR.encode(&format!("{ascii}김민준\n")).0, &ListOptions::default());
+    assert!(late.contains("ann 김민준; the text is read as EUC-KR"));
+    let damaged = [format!("id\n{}", "Zoé\n".repeat(30_000)).as_bytes(), b"Zo\xe9\n"].concat();
+    assert_eq!(
+        read_ids(damaged, &ListOptions::default()),
+        "line 30002 is not valid UTF-8; save the file as UTF-8"
+    );
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Reads a text file that an operator has saved: UTF-8 or UTF-16, with or without a byte order mark.
+//! Reads a text file that an operator has saved: UTF-8, or UTF-16 with a byte order mark.
 
 use std::io::{self, Read as _};
 use std::path::Path;

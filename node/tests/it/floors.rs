@@ -57,7 +57,7 @@ const PERSISTENCE_LAYERS: Layers = &[
 
 const CTL_LAYERS: Layers = &[
     &["commands"],
-    &["confirm", "connect", "rows", "wrong_port"],
+    &["confirm", "connect", "rows"],
     &["cli"],
     &["code_list", "kafka", "sale_file"],
     &["credential_file", "member_list", "output", "period", "seat_names"],

@@ -55,7 +55,7 @@ pub(super) async fn compare_campaign<'f>(
         wanted.performances = find_scope(on, file, section, &wanted.performances, review).await?;
     }
     respell_campaign(&mut wanted, &before);
-    // A node of an earlier release cannot validate a campaign, so the most likely omissions are found here.
+    // The node validates a campaign only in a file without errors, so the likely omissions are found here.
     if wanted.discount.is_none() && !wanted.waives_booking_fee && !section.has_field("percent_basis_points") {
         section.add_fault(
             &mut review.faults,
@@ -83,11 +83,7 @@ pub(super) async fn validate_campaign(
     review: &mut Review,
 ) -> Result<(), Failure> {
     // After another error, the node would only repeat it.
-    if !review.can_validate
-        || !review.can_validate_codes
-        || campaign.changes.is_empty()
-        || !review.faults.is_empty()
-    {
+    if !review.can_validate || campaign.changes.is_empty() || !review.faults.is_empty() {
         return Ok(());
     }
     let name = |one: &WantedCampaign<'_>| Campaign { name: one.name.clone(), ..one.wanted.clone() };

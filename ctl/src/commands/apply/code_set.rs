@@ -55,7 +55,7 @@ pub(super) async fn compare_codes<'f>(
             first.code
         ));
     }
-    if review.can_validate && review.can_validate_codes && review.faults.is_empty() {
+    if review.can_validate && review.faults.is_empty() {
         validate_codes(on, section, &wanted, earlier, review).await?;
     }
     let mut new_keys = BTreeSet::new();
@@ -64,7 +64,7 @@ pub(super) async fn compare_codes<'f>(
     Ok(Wanted { section, name, exists: !present.is_empty(), wanted, changes })
 }
 
-/// A node of an earlier release cannot validate codes.
+/// The node validates codes only in a file without errors, so the likely mistakes are found here.
 fn check_terms(section: &Section, wanted: &CreateAccessCodesRequest, review: &mut Review) {
     if wanted.grade.trim().is_empty() {
         section.add_fault(&mut review.faults, "grade", "a grade is needed, such as grade = \"fan\"");

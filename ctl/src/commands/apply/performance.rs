@@ -157,9 +157,7 @@ pub(super) async fn compare_performance<'f>(
     let mut update_mask = mask(&changes);
     update_mask.paths.retain(|field| !is_fixed(field));
     if review.can_validate && !update_mask.paths.is_empty() {
-        if review.can_validate_codes {
-            add_relative_times(section, &wanted, &mut update_mask);
-        }
+        add_relative_times(section, &wanted, &mut update_mask);
         let mut performance = Performance { name: name.clone(), ..wanted.clone() };
         // The file's waiting rooms may not exist yet, so `check_named_rooms` checks them.
         performance.phases.iter_mut().for_each(|phase| phase.waiting_room.clear());
@@ -193,11 +191,7 @@ pub(super) async fn compare_performance<'f>(
     Ok((Wanted { section, name, exists, wanted, changes }, readable))
 }
 
-pub(super) async fn put_performance(
-    on: &Node,
-    performance: WantedPerformance<'_>,
-    stores_relative_times: bool,
-) -> Result<(), Failure> {
+pub(super) async fn put_performance(on: &Node, performance: WantedPerformance<'_>) -> Result<(), Failure> {
     let Wanted { section, exists, wanted, changes, .. } = performance;
     if changes.is_empty() {
         return Ok(());
@@ -212,9 +206,7 @@ pub(super) async fn put_performance(
         return created.map(drop).map_err(|status| late_refusal(section, status));
     }
     let update = async |performance: Performance, mut update_mask: FieldMask| {
-        if stores_relative_times {
-            add_relative_times(section, &performance, &mut update_mask);
-        }
+        add_relative_times(section, &performance, &mut update_mask);
         let request = UpdatePerformanceRequest {
             performance: Some(performance),
             update_mask: Some(update_mask),

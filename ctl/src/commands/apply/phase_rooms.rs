@@ -73,7 +73,7 @@ pub(super) async fn find_room(on: &Node, name: &str) -> Result<Option<WaitingRoo
     match on.call(GetWaitingRoomRequest { name: name.to_owned() }).await {
         Ok(found) => Ok(Some(found)),
         Err(status) => match status.code() {
-            Code::NotFound | Code::InvalidArgument | Code::PermissionDenied | Code::Unimplemented => Ok(None),
+            Code::NotFound | Code::InvalidArgument | Code::PermissionDenied => Ok(None),
             _ => Err(status.into()),
         },
     }

@@ -24,10 +24,8 @@ pub(super) struct Review {
     pub(super) faults: Faults,
     /// Warnings, and the front of a new venue.
     pub(super) notes: Vec<String>,
-    /// False once the node has declined to validate.
+    /// False once the node has refused to validate for this token.
     pub(super) can_validate: bool,
-    /// False for a node of an earlier release, which also has no relative times.
-    pub(super) can_validate_codes: bool,
 }
 
 impl Review {
@@ -58,11 +56,11 @@ impl Review {
         let Err(status) = answer else { return Ok(()) };
         match status.code() {
             _ if status.source().is_some() => return Err(status.into()),
-            // An earlier release does not have the methods, and a token without the role `admin` can still make a dry run.
-            Code::Unimplemented | Code::PermissionDenied => {
+            // A token without the role `admin` can still make a dry run.
+            Code::PermissionDenied => {
                 self.can_validate = false;
                 self.notes.push(
-                    "warning: the node has not validated the values: it runs an earlier release, or the token lacks the permission"
+                    "warning: the node has not validated the values, because the token lacks the permission"
                         .to_owned(),
                 );
             }

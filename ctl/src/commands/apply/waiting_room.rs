@@ -8,7 +8,6 @@ use earlybird_proto::v1::{
     WaitingRoomStatus,
 };
 use prost_types::Timestamp;
-use tonic::Code;
 
 use super::steps::{Review, Wanted, late_refusal, mask};
 use crate::commands::waiting_rooms::read_status;
@@ -29,16 +28,7 @@ pub(super) async fn compare_room<'f>(
 ) -> Result<WantedRoom<'f>, Failure> {
     let name = format!("{WAITING_ROOMS}{}", section.id);
     let found = on.call(GetWaitingRoomRequest { name: name.clone() }).await;
-    let present = if found.as_ref().is_err_and(|status| status.code() == Code::Unimplemented) {
-        section.add_fault(
-            &mut review.faults,
-            "id",
-            "the node runs an earlier release, without waiting rooms",
-        );
-        None
-    } else {
-        review.take_found(section, found)?
-    };
+    let present = review.take_found(section, found)?;
     let (exists, before) = (present.is_some(), present.unwrap_or_default());
     let status = if exists { read_status(on, &name).await? } else { WaitingRoomStatus::default() };
     let served: Vec<&Performance> = performances

@@ -141,7 +141,7 @@ async fn all_errors_are_listed_and_nothing_is_changed() {
         ("title = \"Carmen\"", "title = \"\""),
         ("\"club.json\"\n\n", "\"club.json\"\nfront = \"Moon\"\n"),
         ("2027-05-02 14:00", "2027-03-02 14:00"),
-        ("2_000", "2,000"),
+        ("2_000", "20.00"),
     ];
     let causes = [
         ("KRW", "ISO 4217"),
@@ -149,7 +149,7 @@ async fn all_errors_are_listed_and_nothing_is_changed() {
         ("prices = [", "no price for category \"R\""),
         ("title", "show.title"),
         ("phases", "must be after open_time (in carmen-20270302-1400)"),
-        ("2_000", "without separators"),
+        ("2_000", "a whole number of minor units"),
     ];
     office.refuse(&[&edits[..3], &edits[4..]].concat(), 2, &causes).await;
     office.refuse(&edits[..2], 1, &causes[..3]).await;

@@ -287,20 +287,18 @@ async fn mistyped_names_get_a_suggestion() {
 }
 
 #[tokio::test]
-async fn ports_of_other_services_are_named() {
+async fn port_of_another_service_gets_the_grpc_port_named() {
     let (server, web) = (Server::start().await, provider(1.0).await);
-    let mut ports = vec![
-        (server.http().to_owned(), "port for metrics"),
-        (web.url().replace("http://", ""), "a web server without gRPC"),
-    ];
+    let mut endpoints = vec![format!("http://{}", server.http()), web.url().to_owned()];
     if !skips_postgres().expect("PostgreSQL may be left out") {
         let port = TempPostgres::shared().expect("PostgreSQL").port();
-        ports.push((format!("127.0.0.1:{port}"), "is a PostgreSQL server"));
+        endpoints.push(format!("http://127.0.0.1:{port}"));
     }
-    for (address, expected) in ports {
-        let output = run(&format!("http://{address}"), &["list"]).await;
+    for endpoint in endpoints {
+        let output = run(&endpoint, &["list"]).await;
         let said = String::from_utf8_lossy(&output.stderr);
-        assert!(!output.status.success() && said.contains(expected), "{said}");
+        let advice = format!("--endpoint {endpoint} is a node's gRPC port");
+        assert!(!output.status.success() && said.contains(&advice), "{said}");
     }
 }
 

@@ -1,0 +1,70 @@
+//! Detects the encoding of a CSV file.
+
+use std::io::{self, BufRead as _, BufReader, Read, Seek};
+use std::str::FromStr;
+
+use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
+use encoding_rs::{BIG5, EUC_KR, Encoding, GBK, SHIFT_JIS, WINDOWS_1250, WINDOWS_1251, WINDOWS_1252};
+
+use crate::error::TableError;
+
+/// The detector is slow, so it reads only this much after the first byte outside ASCII.
+const EXAMINED_BYTES_MAX: usize = 64 << 10;
+
+/// Code pages in which a short text is often valid Korean too.
+const RIVALS_OF_KOREAN: [&Encoding; 5] = [WINDOWS_1250, WINDOWS_1251, GBK, BIG5, SHIFT_JIS];
+
+/// An encoding that a user has named, such as `cp949` or `windows-1250`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TextEncoding(&'static Encoding);
+
+impl FromStr for TextEncoding {
+    type Err = &'static str;
+
+    fn from_str(name: &str) -> Result<Self, Self::Err> {
+        // The Encoding Standard knows this code page only by its other names.
+        let label = if name.eq_ignore_ascii_case("cp949") { "windows-949" } else { name };
+        let encoding = Encoding::for_label_no_replacement(label.as_bytes());
+        encoding.map(Self).ok_or("expected an encoding such as utf-8, cp949 or cp1252")
+    }
+}
+
+/// The encoding that a byte order mark shows, or else the one that the user has named.
+pub(crate) fn find_stated_encoding(
+    file: &mut (impl Read + Seek),
+    named: Option<TextEncoding>,
+) -> io::Result<Option<&'static Encoding>> {
+    let mut start = Vec::new();
+    file.take(3).read_to_end(&mut start)?;
+    file.rewind()?;
+    Ok(Encoding::for_bom(&start).map(|(encoding, _)| encoding).or(named.map(|named| named.0)))
+}
+
+/// Guesses the encoding from the content.
+///
+/// Without a hint, the detector takes `1층` for Cyrillic and `Ibáñez` for Central European text. With the hint of a
+/// Korean website, it takes `Größe` for Korean. So the guess without a hint chooses the hint.
+pub(crate) fn guess_encoding(file: impl Read) -> Result<&'static Encoding, TableError> {
+    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
+    let mut file = BufReader::new(file);
+    let mut examined_bytes = 0;
+    while examined_bytes < EXAMINED_BYTES_MAX {
+        let chunk = file.fill_buf()?;
+        let length = chunk.len();
+        let has_left_ascii = detector.feed(chunk, length == 0);
+        if length == 0 {
+            break;
+        }
+        examined_bytes += if has_left_ascii { length } else { 0 };
+        file.consume(length);
+    }
+    let guess = |domain: Option<&str>| detector.guess(domain.map(str::as_bytes), Utf8Detection::Allow);
+    let [unhinted, in_korea, in_france] = [None, Some("kr"), Some("fr")].map(guess);
+    if unhinted == WINDOWS_1252 || in_korea != EUC_KR {
+        Ok(in_france)
+    } else if RIVALS_OF_KOREAN.contains(&unhinted) && in_france != EUC_KR {
+        Err(TableError::Encoding(format!("the text can be Korean (CP949) or {}", in_france.name())))
+    } else {
+        Ok(EUC_KR)
+    }
+}
