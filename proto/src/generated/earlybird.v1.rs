@@ -8,7 +8,8 @@ pub struct TaxRate {
     /// Hundredths of a percent of the net amount: 1900 is 19%. From 0, for tax-free, to 10,000.
     #[prost(uint32, tag = "2")]
     pub basis_points: u32,
-    /// The third decimal of the percentage, 0 to 9: 8.875% is 887 basis points and 5 tenths. It needs format 11, and 1 to 9,999 basis points.
+    /// The third decimal of the percentage, 0 to 9: 8.875% is 887 basis points and 5 tenths. It needs 1 to 9,999 basis
+    /// points.
     #[prost(uint32, tag = "3")]
     pub basis_point_tenths: u32,
 }
@@ -265,7 +266,7 @@ pub struct ImportVenueRequest {
     /// Overrides the wheelchair categories that the plan names, or that would be guessed.
     #[prost(string, repeated, tag = "5")]
     pub wheelchair_categories: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Standing areas in addition to those of the file. With at least one, `seating_plan` may be empty. Needs format version 9.
+    /// Standing areas in addition to those of the file. With at least one, `seating_plan` may be empty.
     #[prost(message, repeated, tag = "6")]
     pub standing_areas: ::prost::alloc::vec::Vec<StandingArea>,
     /// Headings of a seat list that the import does not know, each as `FIELD=HEADING`, such as `seat=Chair`. The fields are `zone`, `row`,
@@ -496,7 +497,7 @@ pub struct Performance {
     /// Changes with each `UpdatePerformance`. Set by the server.
     #[prost(string, tag = "23")]
     pub etag: ::prost::alloc::string::String,
-    /// Seats that are set aside for a fan club, a partner or the house; at most 32 allotments. A seat is in at most one. Needs format version 9.
+    /// Seats that are set aside for a fan club, a partner or the house; at most 32 allotments. A seat is in at most one.
     #[prost(message, repeated, tag = "24")]
     pub allotments: ::prost::alloc::vec::Vec<Allotment>,
     /// From this time on, companion seats are sold like other seats. Until then, or always if it is not set, a companion seat can be held only
@@ -519,30 +520,31 @@ pub struct Performance {
     /// The name of the rate of booking fees; empty for the rate of each fee's ticket.
     #[prost(string, tag = "30")]
     pub fee_tax_rate: ::prost::alloc::string::String,
-    /// The last ten values that `start_time` had before, the oldest first. An update adds none while no seat is held or sold.
-    /// Recorded from format version 10 on. Set by the server.
+    /// The last ten values that `start_time` had before, the oldest first. An update adds none while no seat is held or
+    /// sold. Changes from before release 0.3.0 are missing. Set by the server.
     #[prost(message, repeated, tag = "31")]
     pub former_starts: ::prost::alloc::vec::Vec<FormerStart>,
-    /// Lets buyers give tickets to other buyers; not set for no transfers. Needs format version 10.
+    /// Lets buyers give tickets to other buyers; not set for no transfers.
     #[prost(message, optional, tag = "32")]
     pub transfer_policy: ::core::option::Option<TransferPolicy>,
-    /// Lets buyers resell seats at the organiser's price; not set for no resale. Needs format version 10.
+    /// Lets buyers resell seats at the organiser's price; not set for no resale.
     #[prost(message, optional, tag = "33")]
     pub resale_policy: ::core::option::Option<ResalePolicy>,
-    /// Makes waitlist offers longer while the start is far away: one hour for each day until `start_time`, at most this long, and at least
-    /// `limits.offer_ttl`. 1 s to 24 h; not set for `offer_ttl` alone. Needs format version 11.
+    /// Makes waitlist offers longer while the start is far away: one hour for each day until `start_time`, at most this
+    /// long, and at least `limits.offer_ttl`. 1 s to 24 h; not set for `offer_ttl` alone.
     #[prost(message, optional, tag = "34")]
     pub offer_ttl_max: ::core::option::Option<::prost_types::Duration>,
-    /// Tells shops to let only accounts queue, apply and hold seats, and only one of each mailbox: see `CheckSessionResponse.duplicate`. A
-    /// performance can join a waiting room only if the room's other dates have the same value. Needs format version 11.
+    /// Tells shops to let only accounts queue, apply and hold seats, and only one of each mailbox: see
+    /// `CheckSessionResponse.duplicate`. A performance can join a waiting room only if the room's other dates have the
+    /// same value.
     #[prost(bool, tag = "35")]
     pub sign_in_required: bool,
-    /// A draft takes no holds, and is `PERFORMANCE_NOT_FOUND` for all but administrators and cashiers. An update to false publishes it,
-    /// which is final. Needs format version 11.
+    /// A draft takes no holds, and is `PERFORMANCE_NOT_FOUND` for all but administrators and cashiers. An update to false
+    /// publishes it, which is final.
     #[prost(bool, tag = "36")]
     pub draft: bool,
-    /// The times that follow `start_time` through updates, postponements and copies. The server fills in each of them that is not set. A time
-    /// that a request sets to another value becomes fixed, and loses its entry. Stored from format version 11 on.
+    /// The times that follow `start_time` through updates, postponements and copies. The server fills in each of them that
+    /// is not set. A time that a request sets to another value becomes fixed, and loses its entry.
     #[prost(message, repeated, tag = "37")]
     pub relative_times: ::prost::alloc::vec::Vec<RelativeTime>,
 }
@@ -654,9 +656,10 @@ pub struct RefundPolicy {
     /// Where the `Venue` has one, that is the default, and another is refused; else it must be set with them.
     #[prost(string, tag = "7")]
     pub time_zone: ::prost::alloc::string::String,
-    /// A buyer may keep only seats that could be bought without those that go back: no companion seat without its wheelchair place, and no
-    /// discount below its coupon's `spend_min_minor`. Otherwise the refund fails with `REFUND_NOT_ALLOWED`, whose metadata `seats` names the
-    /// seats that must go back too. It also applies to a buyer's exchange. Needs format version 10.
+    /// A buyer may keep only seats that could be bought without those that go back: no companion seat without its
+    /// wheelchair place, and no discount below its coupon's `spend_min_minor`. Otherwise the refund fails with
+    /// `REFUND_NOT_ALLOWED`, whose metadata `seats` names the seats that must go back too. It also applies to a buyer's
+    /// exchange.
     #[prost(bool, tag = "8")]
     pub remaining_seats_must_qualify: bool,
     /// What is kept of what was paid for the seats, and never more than that; nothing when not set.
@@ -695,7 +698,7 @@ pub struct RefundStep {
     /// Whether the booking fee goes back as well.
     #[prost(bool, tag = "5")]
     pub booking_fee_returned: bool,
-    /// It fits until so many hours after the payment; 0 has no such end. Needs format version 10.
+    /// It fits until so many hours after the payment; 0 has no such end.
     #[prost(uint32, tag = "6")]
     pub hours_after_payment_max: u32,
 }
@@ -1145,7 +1148,7 @@ pub mod catalog_client {
         /// `import_report` of the response has the front that was chosen, and warnings.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`) names the field of the plan that is wrong, with its path;
-        /// `ALREADY_EXISTS` (`VENUE_EXISTS`: also if that one was deleted); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// `ALREADY_EXISTS` (`VENUE_EXISTS`: also if that one was deleted).
         pub async fn import_venue(
             &mut self,
             request: impl tonic::IntoRequest<super::ImportVenueRequest>,
@@ -1156,7 +1159,7 @@ pub mod catalog_client {
         }
         /// Reads a file as `ImportVenue` does, and stores nothing. It needs the role `admin`, and ignores `venue_id` and `request_id`.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`).
         pub async fn preview_venue(
             &mut self,
             request: impl tonic::IntoRequest<super::ImportVenueRequest>,
@@ -1181,8 +1184,8 @@ pub mod catalog_client {
         /// afterwards. Its seats never change: another seating plan is another venue. Nor do the terms of
         /// its performances: where refund fees depend on the day, update their `refund_policy` without a `time_zone`.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`) with the fields; `NOT_FOUND` (`VENUE_NOT_FOUND`); `ABORTED` (`ETAG_MISMATCH`);
-        /// `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`) with the fields; `NOT_FOUND` (`VENUE_NOT_FOUND`); `ABORTED`
+        /// (`ETAG_MISMATCH`).
         pub async fn update_venue(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateVenueRequest>,
@@ -1193,8 +1196,8 @@ pub mod catalog_client {
         }
         /// Deletes a venue at which there are no performances, but for deleted ones: from then on it is `NOT_FOUND`. Its name is not given again.
         ///
-        /// Errors: `NOT_FOUND` (`VENUE_NOT_FOUND`); `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION` (`VENUE_IN_USE`, metadata
-        /// `performance`; `OLDER_NODES`).
+        /// Errors: `NOT_FOUND` (`VENUE_NOT_FOUND`); `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION` (`VENUE_IN_USE`,
+        /// metadata `performance`).
         pub async fn delete_venue(
             &mut self,
             request: impl tonic::IntoRequest<super::DeleteVenueRequest>,
@@ -1234,8 +1237,7 @@ pub mod catalog_client {
         /// Creates a performance at a venue.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_PERFORMANCE`) with the field; `NOT_FOUND` (`VENUE_NOT_FOUND`);
-        /// `ALREADY_EXISTS` (`PERFORMANCE_EXISTS`); `FAILED_PRECONDITION` (`OLDER_NODES`: they do not know `ticket_types`, `seat_prices` and
-        /// `booking_fee_minor`).
+        /// `ALREADY_EXISTS` (`PERFORMANCE_EXISTS`).
         pub async fn create_performance(
             &mut self,
             request: impl tonic::IntoRequest<super::CreatePerformanceRequest>,
@@ -1302,9 +1304,9 @@ pub mod catalog_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/GetSeller", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Changes fields of a seller's profile. Needs format version 11.
+        /// Changes fields of a seller's profile.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the fields; `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the fields; `ABORTED` (`ETAG_MISMATCH`).
         pub async fn update_seller(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateSellerRequest>,
@@ -1313,9 +1315,9 @@ pub mod catalog_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Catalog/UpdateSeller", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Stores a logo or a poster. The same file gets the same name, so a retry is harmless. Needs format version 11.
+        /// Stores a logo or a poster. The same file gets the same name, so a retry is harmless.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the cause; `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the cause.
         pub async fn upload_picture(
             &mut self,
             request: impl tonic::IntoRequest<super::UploadPictureRequest>,
@@ -1381,10 +1383,10 @@ pub struct Show {
     /// Changes with each `UpdateShow`. Set by the server.
     #[prost(string, tag = "11")]
     pub etag: ::prost::alloc::string::String,
-    /// Plain text for buyers, in which an empty line starts a paragraph; at most 5,000 characters. Needs format version 11.
+    /// Plain text for buyers, in which an empty line starts a paragraph; at most 5,000 characters.
     #[prost(string, tag = "12")]
     pub description: ::prost::alloc::string::String,
-    /// `pictures/{picture}` of `UploadPicture`. Needs format version 11.
+    /// `pictures/{picture}` of `UploadPicture`.
     #[prost(string, tag = "13")]
     pub poster: ::prost::alloc::string::String,
 }
@@ -2045,8 +2047,8 @@ pub mod waitlist_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Queues for a seat that is taken, or as a group. A group fails with `NOT_ENOUGH_SEATS` if the venue has no such seats together, and with
-        /// `OLDER_NODES` before format version 10.
+        /// Queues for a seat that is taken, or as a group. A group fails with `NOT_ENOUGH_SEATS` if the venue has no such
+        /// seats together.
         ///
         /// Errors: `FAILED_PRECONDITION` (`SEAT_FREE`: hold it; `SEAT_BLOCKED`, `SEAT_GIVEN_BACK`, `ALREADY_HOLDER`, `WAITLIST_NOT_OPEN`,
         /// `SALE_NOT_OPEN`, `PRESALE_ONLY`, `SALE_PAUSED`, `PERFORMANCE_CANCELLED`, `NOT_ADMITTED`); `ALREADY_EXISTS` (`ALREADY_WAITING`);
@@ -2675,9 +2677,9 @@ pub struct PayHoldRequest {
     /// ticket.
     #[prost(message, repeated, tag = "7")]
     pub tickets: ::prost::alloc::vec::Vec<Ticket>,
-    /// The shop's own reference for the order, such as its order number; at most 200 characters without control characters, or empty.
-    /// `ListOrders` finds the order by it. It need not be unique. It must not contain personal data, because erasure keeps it.
-    /// Before the cluster writes format version 9, a request with a reference fails with `OLDER_NODES`.
+    /// The shop's own reference for the order, such as its order number; at most 200 characters without control
+    /// characters, or empty. `ListOrders` finds the order by it. It need not be unique. It must not contain personal data,
+    /// because erasure keeps it.
     #[prost(string, tag = "8")]
     pub reference: ::prost::alloc::string::String,
     /// The buyer's grade, as in `HoldSeatsRequest`. It matters only for a ticket type with `grades`.
@@ -3302,8 +3304,7 @@ pub mod orders_client {
         /// `PAYING` until `SettlePayment` says what became of the money. If nobody has said it by `settle_deadline`, the order is `DECLINED` with
         /// the reason `NOT_SETTLED`, and its seats come back. Where nothing is to be paid, it is `PAID` at once.
         ///
-        /// Needs the role `bff` or `admin`. Errors: those of `PayHold`, without `PAYMENT_DECLINED` and `PAYMENT_UNKNOWN`; `FAILED_PRECONDITION`
-        /// (`OLDER_NODES`).
+        /// Needs the role `bff` or `admin`. Errors: those of `PayHold`, without `PAYMENT_DECLINED` and `PAYMENT_UNKNOWN`.
         pub async fn begin_payment(
             &mut self,
             request: impl tonic::IntoRequest<super::BeginPaymentRequest>,
@@ -3417,8 +3418,8 @@ pub mod orders_client {
         ///
         /// Cancelling a cancelled order changes nothing and returns the order. An administrator's call is recorded in the admin log.
         ///
-        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION` (`ORDER_STATE`: the order awaits
-        /// no deposit; `OLDER_NODES`).
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION` (`ORDER_STATE`:
+        /// the order awaits no deposit).
         pub async fn cancel_deposit(
             &mut self,
             request: impl tonic::IntoRequest<super::CancelDepositRequest>,
@@ -3433,8 +3434,9 @@ pub mod orders_client {
         /// A buyer may exchange while the sale is open, for seats of the same price, `exchanges_max` times. The box office may exchange at any
         /// price and any time.
         ///
-        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION` (`EXCHANGE_NOT_ALLOWED`, metadata
-        /// `cause`; `ORDER_STATE`: the order is not paid, or an old seat is being refunded; `OLDER_NODES`); those of `HoldSeats` for the new seats.
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION`
+        /// (`EXCHANGE_NOT_ALLOWED`, metadata `cause`; `ORDER_STATE`: the order is not paid, or an old seat is being refunded);
+        /// those of `HoldSeats` for the new seats.
         pub async fn exchange_seats(
             &mut self,
             request: impl tonic::IntoRequest<super::ExchangeSeatsRequest>,
@@ -3514,14 +3516,14 @@ pub struct SeatMap {
     /// rest, and may be a moment behind on some nodes.
     #[prost(string, tag = "7")]
     pub performance_etag: ::prost::alloc::string::String,
-    /// How many seats are free in each zone and category, in the order of the plan: enough for a first screen, without `ListSeats`. None
-    /// if a plan has more than 1,000 of these, or the performance's owner is of an older release.
+    /// How many seats are free in each zone and category, in the order of the plan: enough for a first screen, without
+    /// `ListSeats`. None if a plan has more than 1,000 of these.
     #[prost(message, repeated, tag = "8")]
     pub free_seats: ::prost::alloc::vec::Vec<FreeSeats>,
-    /// When seats are sold, as in `Performance`. None if the performance's owner is of an older release.
+    /// When seats are sold, as in `Performance`.
     #[prost(message, repeated, tag = "9")]
     pub phases: ::prost::alloc::vec::Vec<SalePhase>,
-    /// Whether the performance will not take place. Not told if its owner is of an older release.
+    /// Whether the performance will not take place.
     #[prost(bool, tag = "10")]
     pub cancelled: bool,
 }
@@ -4366,8 +4368,8 @@ pub struct AuditReport {
     #[prost(message, repeated, tag = "9")]
     pub callers: ::prost::alloc::vec::Vec<AuditCaller>,
 }
-/// A frontend or an administrator whom entries of the journal name. What buyers do for themselves names no caller, nor what was
-/// written by releases before form 3 of the journal, or while tokens were not checked.
+/// A frontend or an administrator whom entries of the journal name. What buyers do for themselves names no caller, nor
+/// what was written by release 0.1.0 in format 2, or while tokens were not checked.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct AuditCaller {
     /// Its role, `bff`, `cashier` or `admin`, and the subject of its token, such as `admin:kim`.
@@ -4746,8 +4748,8 @@ pub mod admin_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Admin/UnblockSeats", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Deletes a performance of which nobody has ever held a seat: from then on it is `NOT_FOUND`. Its name is not given again.
-        /// `FAILED_PRECONDITION` (`PERFORMANCE_IN_USE`: cancel it instead; `OLDER_NODES`).
+        /// Deletes a performance of which nobody has ever held a seat: from then on it is `NOT_FOUND`. Its name is not given
+        /// again. `FAILED_PRECONDITION` (`PERFORMANCE_IN_USE`: cancel it instead).
         pub async fn delete_performance(
             &mut self,
             request: impl tonic::IntoRequest<super::DeletePerformanceRequest>,
@@ -4763,7 +4765,7 @@ pub mod admin_client {
         /// What is held can be paid, extended and given back as before, and a seat that comes back is offered to who waits for it. Frontends
         /// hear of it from `WatchSeatMap` within a second.
         ///
-        /// Errors: `FAILED_PRECONDITION` (`SALE_PAUSED`: it is paused already; `PERFORMANCE_CANCELLED`; `OLDER_NODES`).
+        /// Errors: `FAILED_PRECONDITION` (`SALE_PAUSED`: it is paused already; `PERFORMANCE_CANCELLED`).
         pub async fn pause_sale(
             &mut self,
             request: impl tonic::IntoRequest<super::PauseSaleRequest>,
@@ -4793,8 +4795,8 @@ pub mod admin_client {
         /// Who has more seats than a new limit allows keeps them; who may have more now is offered what they wait for. Venue, currency and
         /// `hold_ack` cannot change.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_PERFORMANCE`) with the fields; `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION`
-        /// (`PERFORMANCE_CANCELLED`, `OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_PERFORMANCE`) with the fields; `ABORTED` (`ETAG_MISMATCH`);
+        /// `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`).
         pub async fn update_performance(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdatePerformanceRequest>,
@@ -4812,8 +4814,8 @@ pub mod admin_client {
         /// - an allotment's opening within a day before the former start, if it is after that of the first phase;
         /// - the close of refunds.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`, `INVALID_PERFORMANCE`); `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION`
-        /// (`PERFORMANCE_CANCELLED`, `OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`, `INVALID_PERFORMANCE`); `ABORTED` (`ETAG_MISMATCH`);
+        /// `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`).
         pub async fn postpone_performance(
             &mut self,
             request: impl tonic::IntoRequest<super::PostponePerformanceRequest>,
@@ -6020,9 +6022,8 @@ pub mod coupons_client {
         }
         /// Creates a campaign. Needs the role `admin`.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the field; `ALREADY_EXISTS` (`CAMPAIGN_EXISTS`, `CODE_EXISTS`);
-        /// `FAILED_PRECONDITION` (`OLDER_NODES`): `promo_code`, `discounted_seats_max` and `waives_booking_fee` need format version 9, and
-        /// `orders_max` needs version 10.
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the field; `ALREADY_EXISTS` (`CAMPAIGN_EXISTS`,
+        /// `CODE_EXISTS`).
         pub async fn create_campaign(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateCampaignRequest>,
@@ -7751,7 +7752,7 @@ pub mod order_contact {
         Own = 1,
         /// None were stored, so they are those of the buyer's contact.
         Buyer = 2,
-        /// As `BUYER`, and none can be stored before format version 11.
+        /// Never returned. The value stays so that generated clients still compile.
         OlderFormat = 3,
     }
     impl Source {
@@ -8059,8 +8060,7 @@ pub struct AcceptTransferRequest {
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "4")]
     pub request_id: ::prost::alloc::string::String,
-    /// The recipient's own contact for these tickets. All tickets that a buyer id has of one order share an address. Before format version 11,
-    /// it changes the buyer's contact.
+    /// The recipient's own contact for these tickets. All tickets that a buyer id has of one order share an address.
     #[prost(message, optional, tag = "5")]
     pub contact: ::core::option::Option<ContactDetails>,
 }
@@ -8258,7 +8258,7 @@ pub mod tickets_client {
         /// entered, but its buyer can then still not refund or exchange it. A retry gets the first answer, or `TICKET_NOT_FOUND` if that ticket
         /// has become void.
         ///
-        /// Errors: `NOT_FOUND` (`TICKET_NOT_FOUND`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `NOT_FOUND` (`TICKET_NOT_FOUND`).
         pub async fn reissue_ticket(
             &mut self,
             request: impl tonic::IntoRequest<super::ReissueTicketRequest>,
@@ -8858,8 +8858,7 @@ pub mod check_ins_client {
     )]
     use tonic::codegen::*;
     use tonic::codegen::http::Uri;
-    /// The door. Scans are entries of the performance's journal, in the order in which they reach its owner. Mutations fail with
-    /// `FAILED_PRECONDITION` (`OLDER_NODES`) before format version 9.
+    /// The door. Scans are entries of the performance's journal, in the order in which they reach its owner.
     ///
     /// The token of a `Scanner` may call `CheckIn`, `UndoCheckIn` and `GetScannerTable` for its performance, also on the browser port.
     #[derive(Debug, Clone)]
@@ -10413,9 +10412,8 @@ pub mod access_codes_client {
         }
         /// Adds codes to a set, all or none. The set exists from its first codes on.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`CODE_EXISTS`): another set of the organiser has one of the codes. A
-        /// code that this set already has stays as it is. `FAILED_PRECONDITION` (`OLDER_NODES`): `tickets_max` and `frees_when_unused` need
-        /// format version 10.
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`CODE_EXISTS`): another set of the organiser has
+        /// one of the codes. A code that this set already has stays as it is.
         pub async fn create_access_codes(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateAccessCodesRequest>,
@@ -10519,8 +10517,7 @@ pub struct SellHoldRequest {
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "8")]
     pub request_id: ::prost::alloc::string::String,
-    /// The order's own contact. An empty field keeps the value of the hold's contact, or else uses the buyer's. Before format version 11, it
-    /// changes the buyer's contact.
+    /// The order's own contact. An empty field keeps the value of the hold's contact, or else uses the buyer's.
     #[prost(message, optional, tag = "9")]
     pub contact: ::core::option::Option<ContactDetails>,
 }
@@ -10815,8 +10812,8 @@ pub mod box_office_client {
         /// Keeps free seats for a customer who pays later, such as one on the telephone. It is a hold with `box_office` that lasts up to 14 days,
         /// is always durable, and cannot be extended. `SellHold` sells it, and `Seating.ReleaseHold` ends it.
         ///
-        /// Errors: those of `Seating.HoldSeats` and `Seating.HoldBestAvailable` with `box_office`; `FAILED_PRECONDITION` (`HOLD_EXPIRED`:
-        /// `expire_time` has passed; `OLDER_NODES`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `hold_total_max`).
+        /// Errors: those of `Seating.HoldSeats` and `Seating.HoldBestAvailable` with `box_office`; `FAILED_PRECONDITION`
+        /// (`HOLD_EXPIRED`: `expire_time` has passed); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `hold_total_max`).
         pub async fn create_long_hold(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateLongHoldRequest>,
@@ -11418,8 +11415,8 @@ pub mod waiting_rooms_client {
         }
         /// Creates a room. Repeating the call with the same values returns the room.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a `draw_time` if the node's beacon relay does not serve the configured chain;
-        /// `ALREADY_EXISTS` (`WAITING_ROOM_EXISTS`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a `draw_time` if the node's beacon relay does not serve the
+        /// configured chain; `ALREADY_EXISTS` (`WAITING_ROOM_EXISTS`).
         pub async fn create_waiting_room(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateWaitingRoomRequest>,
@@ -12101,7 +12098,7 @@ pub mod ballots_client {
         }
         /// Creates a ballot. A repetition with the same settings returns it.
         ///
-        /// Errors: `ALREADY_EXISTS` (`BALLOT_EXISTS`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `ALREADY_EXISTS` (`BALLOT_EXISTS`).
         pub async fn create_ballot(
             &mut self,
             request: impl tonic::IntoRequest<super::CreateBallotRequest>,
@@ -12501,7 +12498,7 @@ pub struct CompleteSignInResponse {
     /// Changes when the account's sessions end; 0 for a session that was opened without this field.
     #[prost(uint64, tag = "3")]
     pub generation: u64,
-    /// Shows that the browser has signed in with this address, and opens nothing. Keep it beyond the session. Empty before format version 11.
+    /// Shows that the browser has signed in with this address, and opens nothing. Keep it beyond the session.
     #[prost(string, tag = "4")]
     pub browser_proof: ::prost::alloc::string::String,
 }
@@ -12687,8 +12684,8 @@ pub mod sign_in_client {
         /// Mails a code. While one is valid, it mails that code again, so a stranger's request voids nothing. After five messages in an hour, it
         /// sends one in five minutes, and still succeeds while the code is valid. The response is the same whether the address is known or not.
         ///
-        /// Errors: `RESOURCE_EXHAUSTED` (`LIMIT_REACHED` with `RetryInfo`: `sign_ins_per_address`, `wrong_codes`, `sign_ins_per_minute_max`);
-        /// `FAILED_PRECONDITION` (`MAIL_OFF`, `OLDER_NODES`).
+        /// Errors: `RESOURCE_EXHAUSTED` (`LIMIT_REACHED` with `RetryInfo`: `sign_ins_per_address`, `wrong_codes`,
+        /// `sign_ins_per_minute_max`); `FAILED_PRECONDITION` (`MAIL_OFF`).
         pub async fn begin_sign_in(
             &mut self,
             request: impl tonic::IntoRequest<super::BeginSignInRequest>,
@@ -12718,8 +12715,6 @@ pub mod sign_in_client {
         /// Returns the buyer of an identity that the caller has verified, such as one of OpenID Connect. At its first sign-in, an identity gets
         /// the buyer of its `verified_email`, or a new one. It keeps that buyer. If that has no address, it gets a later one that no other
         /// account has. The call needs no mail server.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
         pub async fn sign_in_with_identity(
             &mut self,
             request: impl tonic::IntoRequest<super::SignInWithIdentityRequest>,
@@ -12746,8 +12741,6 @@ pub mod sign_in_client {
             crate::unary_client::decode_reply(reply.await)
         }
         /// Ends all sessions of an account. It changes nothing if this session has ended already.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
         pub async fn end_sessions(
             &mut self,
             request: impl tonic::IntoRequest<super::EndSessionsRequest>,
@@ -12762,7 +12755,7 @@ pub mod sign_in_client {
         /// Moves an account and the orders of its address to a new address, tells the former one, and ends all sessions. Returns a new session.
         /// If the response is lost, sign in again.
         ///
-        /// Errors: `FAILED_PRECONDITION` (`SESSION_ENDED`, `SIGN_IN_CODE_INVALID`, `OLDER_NODES`); `ALREADY_EXISTS` (`ADDRESS_TAKEN`).
+        /// Errors: `FAILED_PRECONDITION` (`SESSION_ENDED`, `SIGN_IN_CODE_INVALID`); `ALREADY_EXISTS` (`ADDRESS_TAKEN`).
         pub async fn change_address(
             &mut self,
             request: impl tonic::IntoRequest<super::ChangeAddressRequest>,
@@ -13011,7 +13004,7 @@ pub mod staff_client {
         /// Creates an account, and mails an invitation. An address has one account for each organiser. A repetition returns it, and mails
         /// nothing.
         ///
-        /// Errors: `ALREADY_EXISTS` (`STAFF_EXISTS`); `FAILED_PRECONDITION` (`MAIL_OFF`, `OLDER_NODES`); `RESOURCE_EXHAUSTED`
+        /// Errors: `ALREADY_EXISTS` (`STAFF_EXISTS`); `FAILED_PRECONDITION` (`MAIL_OFF`); `RESOURCE_EXHAUSTED`
         /// (`LIMIT_REACHED`: `staff`).
         pub async fn invite_staff(
             &mut self,
@@ -13950,8 +13943,6 @@ pub mod contacts_client {
         }
         /// Creates or changes a contact. A contact whose fields are all empty is deleted. This never changes who can sign in as the buyer. The
         /// permissions are those of `Orders.ListOrders` for this buyer. If staff change the address, the former one is told.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
         pub async fn update_contact(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateContactRequest>,
@@ -14003,8 +13994,6 @@ pub mod contacts_client {
         }
         /// Records that a buyer wants to be erased. An administrator confirms it by starting the job `buyer-erasure`. A repetition returns the
         /// first request. A token that names an organiser can do it only for that organiser's customers.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
         pub async fn request_erasure(
             &mut self,
             request: impl tonic::IntoRequest<super::RequestErasureRequest>,
@@ -14347,8 +14336,7 @@ pub mod order_contacts_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Stores the contact of a hold before its payment, or that of a buyer's waitlists. It replaces the one before. Before format version 11,
-        /// it changes the buyer's contact instead.
+        /// Stores the contact of a hold before its payment, or that of a buyer's waitlists. It replaces the one before.
         ///
         /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `PAYMENT_IN_PROGRESS`.
         pub async fn set_order_contact(
@@ -14373,7 +14361,7 @@ pub mod order_contacts_client {
         /// Changes the contact of an order, ends its links, tells the former address, and mails the tickets again. Needs the role `cashier` or
         /// `admin`, or the role `bff` with a `visitor`. An order remembers the request ids of its last 20 corrections.
         ///
-        /// Errors: those of `GetOrderContact`; `FAILED_PRECONDITION` (`CORRECTION_NOT_ALLOWED`, `OLDER_NODES`).
+        /// Errors: those of `GetOrderContact`; `FAILED_PRECONDITION` (`CORRECTION_NOT_ALLOWED`).
         pub async fn correct_order_contact(
             &mut self,
             request: impl tonic::IntoRequest<super::CorrectOrderContactRequest>,
@@ -14422,8 +14410,8 @@ pub mod order_contacts_client {
         }
         /// Mails the present link to the order's address, for a visitor whose link is outdated. It sends one message in each hour at most.
         ///
-        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `FAILED_PRECONDITION` (`MAIL_OFF`, `MAIL_NOT_SENDABLE`: there is no address or no
-        /// `mail.order_url`; `OLDER_NODES`).
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `FAILED_PRECONDITION` (`MAIL_OFF`, `MAIL_NOT_SENDABLE`: there is no
+        /// address or no `mail.order_url`).
         pub async fn send_order_link(
             &mut self,
             request: impl tonic::IntoRequest<super::SendOrderLinkRequest>,
@@ -14470,7 +14458,7 @@ pub mod order_contacts_client {
         /// Lets a duplicate account count as a person of its own, until its address changes. A repetition changes nothing. Needs the role
         /// `cashier` or `admin`.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`: the buyer is no duplicate); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`: the buyer is no duplicate).
         pub async fn separate_account(
             &mut self,
             request: impl tonic::IntoRequest<super::SeparateAccountRequest>,
@@ -14619,8 +14607,7 @@ pub enum Reason {
     CampaignEnded = 53,
     /// The campaign lets nobody claim, or not this member. An administrator may issue the coupon, by `IssueCoupon`.
     CampaignNotClaimable = 76,
-    /// A node of an older release is in the cluster, or was within the last hour, and could not read what would be written. Upgrade all
-    /// nodes first.
+    /// Never returned. The value stays so that generated clients still compile.
     OlderNodes = 82,
     /// The node is dead, or draining.
     NodeNotActive = 54,

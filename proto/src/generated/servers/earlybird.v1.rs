@@ -16,14 +16,14 @@ pub mod catalog_server {
         /// `import_report` of the response has the front that was chosen, and warnings.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`) names the field of the plan that is wrong, with its path;
-        /// `ALREADY_EXISTS` (`VENUE_EXISTS`: also if that one was deleted); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// `ALREADY_EXISTS` (`VENUE_EXISTS`: also if that one was deleted).
         fn import_venue(
             &self,
             request: tonic::Request<crate::v1::ImportVenueRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Venue>, tonic::Status>> + Send;
         /// Reads a file as `ImportVenue` does, and stores nothing. It needs the role `admin`, and ignores `venue_id` and `request_id`.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`).
         fn preview_venue(
             &self,
             request: tonic::Request<crate::v1::ImportVenueRequest>,
@@ -40,16 +40,16 @@ pub mod catalog_server {
         /// afterwards. Its seats never change: another seating plan is another venue. Nor do the terms of
         /// its performances: where refund fees depend on the day, update their `refund_policy` without a `time_zone`.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`) with the fields; `NOT_FOUND` (`VENUE_NOT_FOUND`); `ABORTED` (`ETAG_MISMATCH`);
-        /// `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_VENUE`) with the fields; `NOT_FOUND` (`VENUE_NOT_FOUND`); `ABORTED`
+        /// (`ETAG_MISMATCH`).
         fn update_venue(
             &self,
             request: tonic::Request<crate::v1::UpdateVenueRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Venue>, tonic::Status>> + Send;
         /// Deletes a venue at which there are no performances, but for deleted ones: from then on it is `NOT_FOUND`. Its name is not given again.
         ///
-        /// Errors: `NOT_FOUND` (`VENUE_NOT_FOUND`); `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION` (`VENUE_IN_USE`, metadata
-        /// `performance`; `OLDER_NODES`).
+        /// Errors: `NOT_FOUND` (`VENUE_NOT_FOUND`); `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION` (`VENUE_IN_USE`,
+        /// metadata `performance`).
         fn delete_venue(
             &self,
             request: tonic::Request<crate::v1::DeleteVenueRequest>,
@@ -77,8 +77,7 @@ pub mod catalog_server {
         /// Creates a performance at a venue.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_PERFORMANCE`) with the field; `NOT_FOUND` (`VENUE_NOT_FOUND`);
-        /// `ALREADY_EXISTS` (`PERFORMANCE_EXISTS`); `FAILED_PRECONDITION` (`OLDER_NODES`: they do not know `ticket_types`, `seat_prices` and
-        /// `booking_fee_minor`).
+        /// `ALREADY_EXISTS` (`PERFORMANCE_EXISTS`).
         fn create_performance(
             &self,
             request: tonic::Request<crate::v1::CreatePerformanceRequest>,
@@ -121,16 +120,16 @@ pub mod catalog_server {
             &self,
             request: tonic::Request<crate::v1::GetSellerRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Seller>, tonic::Status>> + Send;
-        /// Changes fields of a seller's profile. Needs format version 11.
+        /// Changes fields of a seller's profile.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the fields; `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the fields; `ABORTED` (`ETAG_MISMATCH`).
         fn update_seller(
             &self,
             request: tonic::Request<crate::v1::UpdateSellerRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Seller>, tonic::Status>> + Send;
-        /// Stores a logo or a poster. The same file gets the same name, so a retry is harmless. Needs format version 11.
+        /// Stores a logo or a poster. The same file gets the same name, so a retry is harmless.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the cause; `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the cause.
         fn upload_picture(
             &self,
             request: tonic::Request<crate::v1::UploadPictureRequest>,
@@ -595,8 +594,8 @@ pub mod waitlist_server {
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with WaitlistServer.
     pub trait Waitlist: std::marker::Send + std::marker::Sync + 'static {
-        /// Queues for a seat that is taken, or as a group. A group fails with `NOT_ENOUGH_SEATS` if the venue has no such seats together, and with
-        /// `OLDER_NODES` before format version 10.
+        /// Queues for a seat that is taken, or as a group. A group fails with `NOT_ENOUGH_SEATS` if the venue has no such
+        /// seats together.
         ///
         /// Errors: `FAILED_PRECONDITION` (`SEAT_FREE`: hold it; `SEAT_BLOCKED`, `SEAT_GIVEN_BACK`, `ALREADY_HOLDER`, `WAITLIST_NOT_OPEN`,
         /// `SALE_NOT_OPEN`, `PRESALE_ONLY`, `SALE_PAUSED`, `PERFORMANCE_CANCELLED`, `NOT_ADMITTED`); `ALREADY_EXISTS` (`ALREADY_WAITING`);
@@ -892,8 +891,7 @@ pub mod orders_server {
         /// `PAYING` until `SettlePayment` says what became of the money. If nobody has said it by `settle_deadline`, the order is `DECLINED` with
         /// the reason `NOT_SETTLED`, and its seats come back. Where nothing is to be paid, it is `PAID` at once.
         ///
-        /// Needs the role `bff` or `admin`. Errors: those of `PayHold`, without `PAYMENT_DECLINED` and `PAYMENT_UNKNOWN`; `FAILED_PRECONDITION`
-        /// (`OLDER_NODES`).
+        /// Needs the role `bff` or `admin`. Errors: those of `PayHold`, without `PAYMENT_DECLINED` and `PAYMENT_UNKNOWN`.
         fn begin_payment(
             &self,
             request: tonic::Request<crate::v1::BeginPaymentRequest>,
@@ -979,8 +977,8 @@ pub mod orders_server {
         ///
         /// Cancelling a cancelled order changes nothing and returns the order. An administrator's call is recorded in the admin log.
         ///
-        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION` (`ORDER_STATE`: the order awaits
-        /// no deposit; `OLDER_NODES`).
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION` (`ORDER_STATE`:
+        /// the order awaits no deposit).
         fn cancel_deposit(
             &self,
             request: tonic::Request<crate::v1::CancelDepositRequest>,
@@ -991,8 +989,9 @@ pub mod orders_server {
         /// A buyer may exchange while the sale is open, for seats of the same price, `exchanges_max` times. The box office may exchange at any
         /// price and any time.
         ///
-        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION` (`EXCHANGE_NOT_ALLOWED`, metadata
-        /// `cause`; `ORDER_STATE`: the order is not paid, or an old seat is being refunded; `OLDER_NODES`); those of `HoldSeats` for the new seats.
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION`
+        /// (`EXCHANGE_NOT_ALLOWED`, metadata `cause`; `ORDER_STATE`: the order is not paid, or an old seat is being refunded);
+        /// those of `HoldSeats` for the new seats.
         fn exchange_seats(
             &self,
             request: tonic::Request<crate::v1::ExchangeSeatsRequest>,
@@ -1567,8 +1566,8 @@ pub mod admin_server {
             tonic::Response<crate::v1::UnblockSeatsResponse>,
             tonic::Status,
         >> + Send;
-        /// Deletes a performance of which nobody has ever held a seat: from then on it is `NOT_FOUND`. Its name is not given again.
-        /// `FAILED_PRECONDITION` (`PERFORMANCE_IN_USE`: cancel it instead; `OLDER_NODES`).
+        /// Deletes a performance of which nobody has ever held a seat: from then on it is `NOT_FOUND`. Its name is not given
+        /// again. `FAILED_PRECONDITION` (`PERFORMANCE_IN_USE`: cancel it instead).
         fn delete_performance(
             &self,
             request: tonic::Request<crate::v1::DeletePerformanceRequest>,
@@ -1580,7 +1579,7 @@ pub mod admin_server {
         /// What is held can be paid, extended and given back as before, and a seat that comes back is offered to who waits for it. Frontends
         /// hear of it from `WatchSeatMap` within a second.
         ///
-        /// Errors: `FAILED_PRECONDITION` (`SALE_PAUSED`: it is paused already; `PERFORMANCE_CANCELLED`; `OLDER_NODES`).
+        /// Errors: `FAILED_PRECONDITION` (`SALE_PAUSED`: it is paused already; `PERFORMANCE_CANCELLED`).
         fn pause_sale(
             &self,
             request: tonic::Request<crate::v1::PauseSaleRequest>,
@@ -1602,8 +1601,8 @@ pub mod admin_server {
         /// Who has more seats than a new limit allows keeps them; who may have more now is offered what they wait for. Venue, currency and
         /// `hold_ack` cannot change.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_PERFORMANCE`) with the fields; `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION`
-        /// (`PERFORMANCE_CANCELLED`, `OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_PERFORMANCE`) with the fields; `ABORTED` (`ETAG_MISMATCH`);
+        /// `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`).
         fn update_performance(
             &self,
             request: tonic::Request<crate::v1::UpdatePerformanceRequest>,
@@ -1617,8 +1616,8 @@ pub mod admin_server {
         /// - an allotment's opening within a day before the former start, if it is after that of the first phase;
         /// - the close of refunds.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`, `INVALID_PERFORMANCE`); `ABORTED` (`ETAG_MISMATCH`); `FAILED_PRECONDITION`
-        /// (`PERFORMANCE_CANCELLED`, `OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`, `INVALID_PERFORMANCE`); `ABORTED` (`ETAG_MISMATCH`);
+        /// `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`).
         fn postpone_performance(
             &self,
             request: tonic::Request<crate::v1::PostponePerformanceRequest>,
@@ -2301,9 +2300,8 @@ pub mod coupons_server {
     pub trait Coupons: std::marker::Send + std::marker::Sync + 'static {
         /// Creates a campaign. Needs the role `admin`.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the field; `ALREADY_EXISTS` (`CAMPAIGN_EXISTS`, `CODE_EXISTS`);
-        /// `FAILED_PRECONDITION` (`OLDER_NODES`): `promo_code`, `discounted_seats_max` and `waives_booking_fee` need format version 9, and
-        /// `orders_max` needs version 10.
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the field; `ALREADY_EXISTS` (`CAMPAIGN_EXISTS`,
+        /// `CODE_EXISTS`).
         fn create_campaign(
             &self,
             request: tonic::Request<crate::v1::CreateCampaignRequest>,
@@ -3434,7 +3432,7 @@ pub mod tickets_server {
         /// entered, but its buyer can then still not refund or exchange it. A retry gets the first answer, or `TICKET_NOT_FOUND` if that ticket
         /// has become void.
         ///
-        /// Errors: `NOT_FOUND` (`TICKET_NOT_FOUND`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `NOT_FOUND` (`TICKET_NOT_FOUND`).
         fn reissue_ticket(
             &self,
             request: tonic::Request<crate::v1::ReissueTicketRequest>,
@@ -3797,8 +3795,7 @@ pub mod check_ins_server {
             tonic::Status,
         >> + Send;
     }
-    /// The door. Scans are entries of the performance's journal, in the order in which they reach its owner. Mutations fail with
-    /// `FAILED_PRECONDITION` (`OLDER_NODES`) before format version 9.
+    /// The door. Scans are entries of the performance's journal, in the order in which they reach its owner.
     ///
     /// The token of a `Scanner` may call `CheckIn`, `UndoCheckIn` and `GetScannerTable` for its performance, also on the browser port.
     #[derive(Debug)]
@@ -4592,9 +4589,8 @@ pub mod access_codes_server {
     pub trait AccessCodes: std::marker::Send + std::marker::Sync + 'static {
         /// Adds codes to a set, all or none. The set exists from its first codes on.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`CODE_EXISTS`): another set of the organiser has one of the codes. A
-        /// code that this set already has stays as it is. `FAILED_PRECONDITION` (`OLDER_NODES`): `tickets_max` and `frees_when_unused` need
-        /// format version 10.
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`CODE_EXISTS`): another set of the organiser has
+        /// one of the codes. A code that this set already has stays as it is.
         fn create_access_codes(
             &self,
             request: tonic::Request<crate::v1::CreateAccessCodesRequest>,
@@ -4831,8 +4827,8 @@ pub mod box_office_server {
         /// Keeps free seats for a customer who pays later, such as one on the telephone. It is a hold with `box_office` that lasts up to 14 days,
         /// is always durable, and cannot be extended. `SellHold` sells it, and `Seating.ReleaseHold` ends it.
         ///
-        /// Errors: those of `Seating.HoldSeats` and `Seating.HoldBestAvailable` with `box_office`; `FAILED_PRECONDITION` (`HOLD_EXPIRED`:
-        /// `expire_time` has passed; `OLDER_NODES`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `hold_total_max`).
+        /// Errors: those of `Seating.HoldSeats` and `Seating.HoldBestAvailable` with `box_office`; `FAILED_PRECONDITION`
+        /// (`HOLD_EXPIRED`: `expire_time` has passed); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `hold_total_max`).
         fn create_long_hold(
             &self,
             request: tonic::Request<crate::v1::CreateLongHoldRequest>,
@@ -5015,8 +5011,8 @@ pub mod waiting_rooms_server {
     pub trait WaitingRooms: std::marker::Send + std::marker::Sync + 'static {
         /// Creates a room. Repeating the call with the same values returns the room.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a `draw_time` if the node's beacon relay does not serve the configured chain;
-        /// `ALREADY_EXISTS` (`WAITING_ROOM_EXISTS`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a `draw_time` if the node's beacon relay does not serve the
+        /// configured chain; `ALREADY_EXISTS` (`WAITING_ROOM_EXISTS`).
         fn create_waiting_room(
             &self,
             request: tonic::Request<crate::v1::CreateWaitingRoomRequest>,
@@ -5311,7 +5307,7 @@ pub mod ballots_server {
     pub trait Ballots: std::marker::Send + std::marker::Sync + 'static {
         /// Creates a ballot. A repetition with the same settings returns it.
         ///
-        /// Errors: `ALREADY_EXISTS` (`BALLOT_EXISTS`); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `ALREADY_EXISTS` (`BALLOT_EXISTS`).
         fn create_ballot(
             &self,
             request: tonic::Request<crate::v1::CreateBallotRequest>,
@@ -5754,8 +5750,8 @@ pub mod sign_in_server {
         /// Mails a code. While one is valid, it mails that code again, so a stranger's request voids nothing. After five messages in an hour, it
         /// sends one in five minutes, and still succeeds while the code is valid. The response is the same whether the address is known or not.
         ///
-        /// Errors: `RESOURCE_EXHAUSTED` (`LIMIT_REACHED` with `RetryInfo`: `sign_ins_per_address`, `wrong_codes`, `sign_ins_per_minute_max`);
-        /// `FAILED_PRECONDITION` (`MAIL_OFF`, `OLDER_NODES`).
+        /// Errors: `RESOURCE_EXHAUSTED` (`LIMIT_REACHED` with `RetryInfo`: `sign_ins_per_address`, `wrong_codes`,
+        /// `sign_ins_per_minute_max`); `FAILED_PRECONDITION` (`MAIL_OFF`).
         fn begin_sign_in(
             &self,
             request: tonic::Request<crate::v1::BeginSignInRequest>,
@@ -5777,8 +5773,6 @@ pub mod sign_in_server {
         /// Returns the buyer of an identity that the caller has verified, such as one of OpenID Connect. At its first sign-in, an identity gets
         /// the buyer of its `verified_email`, or a new one. It keeps that buyer. If that has no address, it gets a later one that no other
         /// account has. The call needs no mail server.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
         fn sign_in_with_identity(
             &self,
             request: tonic::Request<crate::v1::SignInWithIdentityRequest>,
@@ -5797,8 +5791,6 @@ pub mod sign_in_server {
             tonic::Status,
         >> + Send;
         /// Ends all sessions of an account. It changes nothing if this session has ended already.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
         fn end_sessions(
             &self,
             request: tonic::Request<crate::v1::EndSessionsRequest>,
@@ -5809,7 +5801,7 @@ pub mod sign_in_server {
         /// Moves an account and the orders of its address to a new address, tells the former one, and ends all sessions. Returns a new session.
         /// If the response is lost, sign in again.
         ///
-        /// Errors: `FAILED_PRECONDITION` (`SESSION_ENDED`, `SIGN_IN_CODE_INVALID`, `OLDER_NODES`); `ALREADY_EXISTS` (`ADDRESS_TAKEN`).
+        /// Errors: `FAILED_PRECONDITION` (`SESSION_ENDED`, `SIGN_IN_CODE_INVALID`); `ALREADY_EXISTS` (`ADDRESS_TAKEN`).
         fn change_address(
             &self,
             request: tonic::Request<crate::v1::ChangeAddressRequest>,
@@ -5988,7 +5980,7 @@ pub mod staff_server {
         /// Creates an account, and mails an invitation. An address has one account for each organiser. A repetition returns it, and mails
         /// nothing.
         ///
-        /// Errors: `ALREADY_EXISTS` (`STAFF_EXISTS`); `FAILED_PRECONDITION` (`MAIL_OFF`, `OLDER_NODES`); `RESOURCE_EXHAUSTED`
+        /// Errors: `ALREADY_EXISTS` (`STAFF_EXISTS`); `FAILED_PRECONDITION` (`MAIL_OFF`); `RESOURCE_EXHAUSTED`
         /// (`LIMIT_REACHED`: `staff`).
         fn invite_staff(
             &self,
@@ -6427,8 +6419,6 @@ pub mod contacts_server {
     pub trait Contacts: std::marker::Send + std::marker::Sync + 'static {
         /// Creates or changes a contact. A contact whose fields are all empty is deleted. This never changes who can sign in as the buyer. The
         /// permissions are those of `Orders.ListOrders` for this buyer. If staff change the address, the former one is told.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
         fn update_contact(
             &self,
             request: tonic::Request<crate::v1::UpdateContactRequest>,
@@ -6460,8 +6450,6 @@ pub mod contacts_server {
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::BuyerExport>, tonic::Status>> + Send;
         /// Records that a buyer wants to be erased. An administrator confirms it by starting the job `buyer-erasure`. A repetition returns the
         /// first request. A token that names an organiser can do it only for that organiser's customers.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`OLDER_NODES`).
         fn request_erasure(
             &self,
             request: tonic::Request<crate::v1::RequestErasureRequest>,
@@ -6667,8 +6655,7 @@ pub mod order_contacts_server {
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with OrderContactsServer.
     pub trait OrderContacts: std::marker::Send + std::marker::Sync + 'static {
-        /// Stores the contact of a hold before its payment, or that of a buyer's waitlists. It replaces the one before. Before format version 11,
-        /// it changes the buyer's contact instead.
+        /// Stores the contact of a hold before its payment, or that of a buyer's waitlists. It replaces the one before.
         ///
         /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `PAYMENT_IN_PROGRESS`.
         fn set_order_contact(
@@ -6691,7 +6678,7 @@ pub mod order_contacts_server {
         /// Changes the contact of an order, ends its links, tells the former address, and mails the tickets again. Needs the role `cashier` or
         /// `admin`, or the role `bff` with a `visitor`. An order remembers the request ids of its last 20 corrections.
         ///
-        /// Errors: those of `GetOrderContact`; `FAILED_PRECONDITION` (`CORRECTION_NOT_ALLOWED`, `OLDER_NODES`).
+        /// Errors: those of `GetOrderContact`; `FAILED_PRECONDITION` (`CORRECTION_NOT_ALLOWED`).
         fn correct_order_contact(
             &self,
             request: tonic::Request<crate::v1::CorrectOrderContactRequest>,
@@ -6727,8 +6714,8 @@ pub mod order_contacts_server {
         >> + Send;
         /// Mails the present link to the order's address, for a visitor whose link is outdated. It sends one message in each hour at most.
         ///
-        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `FAILED_PRECONDITION` (`MAIL_OFF`, `MAIL_NOT_SENDABLE`: there is no address or no
-        /// `mail.order_url`; `OLDER_NODES`).
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `FAILED_PRECONDITION` (`MAIL_OFF`, `MAIL_NOT_SENDABLE`: there is no
+        /// address or no `mail.order_url`).
         fn send_order_link(
             &self,
             request: tonic::Request<crate::v1::SendOrderLinkRequest>,
@@ -6763,7 +6750,7 @@ pub mod order_contacts_server {
         /// Lets a duplicate account count as a person of its own, until its address changes. A repetition changes nothing. Needs the role
         /// `cashier` or `admin`.
         ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`: the buyer is no duplicate); `FAILED_PRECONDITION` (`OLDER_NODES`).
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`: the buyer is no duplicate).
         fn separate_account(
             &self,
             request: tonic::Request<crate::v1::SeparateAccountRequest>,
