@@ -1,29 +1,14 @@
 """Sessions, watches and streams in both directions."""
 
 import asyncio
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
-import grpc
 import pytest
 
 import earlybird
 from earlybird import v1
 from programs import wait_until
 from sales import buy, changes_of, create_performance
-
-
-@pytest.fixture
-def older_node(node):
-    """The URL of a proxy to the node that lacks `BatchSession`, like release 7bf3f11."""
-    with grpc.insecure_channel(node.address) as channel, ThreadPoolExecutor(4) as threads:
-        forward = channel.stream_stream("/earlybird.v1.Seating/Session")
-        handlers = {"Session": grpc.stream_stream_rpc_method_handler(lambda requests, _: forward(requests))}
-        server = grpc.server(threads, [grpc.method_handlers_generic_handler("earlybird.v1.Seating", handlers)])
-        port = server.add_insecure_port("127.0.0.1:0")
-        server.start()
-        yield f"http://127.0.0.1:{port}"
-        server.stop(None).wait()
 
 
 def test_session_has_every_command(client, performance, unique):
@@ -38,15 +23,6 @@ def test_session_has_every_command(client, performance, unique):
         assert session.refund_order(name=order.name, reason="ill").state == v1.Order.REFUNDED
     with pytest.raises(earlybird.EarlybirdError, match="the session is closed"):
         session.hold_seats(performance=performance, buyer_id="ann", seats=[1])
-
-
-def test_session_falls_back_where_batches_are_unknown(connect, older_node, performance, pool):
-    with closing(connect(older_node).session()) as session:
-
-        def hold(seat):
-            return list(session.hold_seats(performance=performance, buyer_id=f"buyer-{seat}", seats=[seat]).seats)
-
-        assert list(pool.map(hold, range(20))) == [[seat] for seat in range(20)]
 
 
 def test_command_that_a_session_refuses_is_sent_as_a_unary_call(client, performance, unique):

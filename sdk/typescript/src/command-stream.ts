@@ -1,4 +1,4 @@
-// One `BatchSession` or `Session` stream: it batches commands and matches replies to them by tag.
+// One `BatchSession` stream: it batches commands and matches replies to them by tag.
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { create, type Message, toBinary } from "@bufbuild/protobuf";
@@ -27,7 +27,6 @@ const BATCH_COMMANDS_MAX = 64;
 const IDLE_MS = 1_000;
 
 interface Command {
-  request: SessionRequest;
   bytes: Uint8Array;
   resolve(reply: Message): void;
   reject(error: EarlybirdError): void;
@@ -49,7 +48,6 @@ export class CommandStream {
   constructor(
     endpoint: Endpoint,
     readonly token: string,
-    readonly isBatched: boolean,
   ) {
     this.#endpoint = endpoint;
     this.#receive().then(
@@ -79,7 +77,7 @@ export class CommandStream {
         const message = `${this.#endpoint.address}: no reply to the command in time`;
         this.#take(tag)?.reject(new EarlybirdError(message, { code: Code.DeadlineExceeded }));
       };
-      const waiting: Command = { request, bytes, resolve, reject, timer: setTimeout(giveUp, timeoutMs) };
+      const waiting: Command = { bytes, resolve, reject, timer: setTimeout(giveUp, timeoutMs) };
       if (signal) {
         signal.addEventListener("abort", giveUp);
         waiting.unlisten = () => signal.removeEventListener("abort", giveUp);
@@ -94,13 +92,9 @@ export class CommandStream {
     const { transport } = this.#endpoint;
     const { signal } = this.#controller;
     const headers = writeHeaders(this.token);
-    if (this.isBatched) {
-      const { message } = await transport.stream(Seating.method.batchSession, signal, undefined, headers, this.#writeBatches());
-      for await (const { replies } of message) for (const reply of replies) this.#answer(reply);
-    } else {
-      const { message } = await transport.stream(Seating.method.session, signal, undefined, headers, this.#writeSingly());
-      for await (const reply of message) this.#answer(reply);
-    }
+    const batches = this.#writeBatches();
+    const { message } = await transport.stream(Seating.method.batchSession, signal, undefined, headers, batches);
+    for await (const { replies } of message) for (const reply of replies) this.#answer(reply);
   }
 
   async *#writeBatches(): AsyncGenerator<BatchSessionRequest> {
@@ -111,10 +105,6 @@ export class CommandStream {
       batch.$unknown = commands.map(({ bytes }) => ({ no: number, wireType: WireType.LengthDelimited, data: new BinaryWriter().bytes(bytes).finish() }));
       yield batch;
     }
-  }
-
-  async *#writeSingly(): AsyncGenerator<SessionRequest> {
-    for await (const commands of this.#gather()) for (const { request } of commands) yield request;
   }
 
   /** Yields the commands that are ready, in groups that fit into a message. */

@@ -1,11 +1,9 @@
 // The commands that can share a stream. They have the same requests, replies, errors and retries as the unary methods.
 
 import type { DescMethod, Message } from "@bufbuild/protobuf";
-import { Code } from "@connectrpc/connect";
 import { type Attempt, type Caller, type CallOptions, type Send, sendUnary } from "./caller.js";
 import { CommandStream } from "./command-stream.js";
 import type { Endpoint } from "./endpoints.js";
-import { EarlybirdError } from "./errors.js";
 import { Orders } from "./generated/earlybird/v1/orders_pb.js";
 import { Seating, type SessionRequest, SessionRequestSchema } from "./generated/earlybird/v1/seating_pb.js";
 import { Waitlist } from "./generated/earlybird/v1/waitlist_pb.js";
@@ -39,8 +37,6 @@ function isUnaryOnly({ case: name, value }: Command): boolean {
 /** Keeps one stream for each endpoint, and opens a new one when it has ended. */
 class Streams {
   readonly #streams = new Map<Endpoint, CommandStream>();
-  /** Nodes of release 7bf3f11 and earlier. */
-  readonly #withoutBatches = new Set<Endpoint>();
 
   /** Returns nothing if the command is too large for a stream. */
   send(command: Command, attempt: Attempt): Promise<Message> | undefined {
@@ -48,14 +44,9 @@ class Streams {
     let stream = this.#streams.get(endpoint);
     // A stream with an older token answers its commands, and then closes for being idle.
     if (!stream?.isOpen || stream.token !== token) {
-      stream = new CommandStream(endpoint, token, !this.#withoutBatches.has(endpoint));
+      stream = new CommandStream(endpoint, token);
       this.#streams.set(endpoint, stream);
     }
-    const { isBatched } = stream;
-    return stream.send(command, attempt)?.catch(error => {
-      if (!(isBatched && error instanceof EarlybirdError && error.code === Code.Unimplemented)) throw error;
-      this.#withoutBatches.add(endpoint);
-      return this.send(command, attempt) ?? Promise.reject(error);
-    });
+    return stream.send(command, attempt);
   }
 }

@@ -7,9 +7,9 @@ import { readdir, readFile } from "node:fs/promises";
 import { createServer } from "node:http2";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { ConnectError, createClient } from "@connectrpc/connect";
-import { connectNodeAdapter, createGrpcTransport } from "@connectrpc/connect-node";
-import { AccessCodes, Code, Earlybird, Members, Order_State, PaymentDeclined, PaymentUnknown, Seating } from "@earlybird/sdk";
+import { ConnectError } from "@connectrpc/connect";
+import { connectNodeAdapter } from "@connectrpc/connect-node";
+import { AccessCodes, Code, Earlybird, Members, Order_State, PaymentDeclined, PaymentUnknown } from "@earlybird/sdk";
 import { openNode, PRICE, ROOT, range } from "./node.mjs";
 
 let node;
@@ -98,16 +98,6 @@ test("access codes are redeemed and revoked again after an unknown outcome", asy
   await accessCodes.redeemAccessCode({ code: "FAN" });
   await accessCodes.revokeAccessCode({ code: "FAN" });
   assert.equal(calls, 4);
-});
-
-test("a node without BatchSession gets the commands by Session", async t => {
-  const performance = await node.sell("fallback");
-  const real = createClient(Seating, createGrpcTransport({ baseUrl: node.url }));
-  const { url } = await serve(t, router => router.service(Seating, { session: commands => real.session(commands) }));
-  const old = new Earlybird(url);
-  t.after(() => old.close());
-  const holds = await Promise.all(range(20).map(seat => old.session.holdSeats({ performance, buyerId: `b${seat}`, seats: [seat] })));
-  assert.deepEqual(holds.flatMap(hold => hold.seats), range(20));
 });
 
 test("a bad command fails alone, and large commands are split over messages", async () => {

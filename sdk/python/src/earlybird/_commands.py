@@ -49,8 +49,7 @@ class CommandQueue:
 
     def __init__(self, endpoint: Endpoint) -> None:
         self.endpoint = endpoint
-        self._batched = endpoint.batches
-        self.route = (methods.SEATING_BATCH_SESSION if self._batched else methods.SEATING_SESSION).route
+        self.route = methods.SEATING_BATCH_SESSION.route
         self._tags = itertools.count(1)
         self._unsent: OrderedDict[int, v1.SessionRequest] = OrderedDict()
         self._waiting: dict[int, Callable[[v1.SessionResponse], None]] = {}
@@ -80,10 +79,8 @@ class CommandQueue:
         self._unsent.pop(tag, None)
         self._waiting.pop(tag, None)
 
-    def take_message(self) -> Message:
+    def take_message(self) -> v1.BatchSessionRequest:
         """The next message to send, with as many of the queued commands as fit."""
-        if not self._batched:
-            return self._unsent.popitem(last=False)[1]
         commands, size = [], 0
         for command in self._unsent.values():
             size += command.ByteSize() + 4
@@ -94,8 +91,8 @@ class CommandQueue:
             del self._unsent[command.tag]
         return v1.BatchSessionRequest(commands=commands)
 
-    def deliver(self, message: v1.BatchSessionResponse | v1.SessionResponse) -> None:
-        for reply in message.replies if isinstance(message, v1.BatchSessionResponse) else [message]:
+    def deliver(self, message: v1.BatchSessionResponse) -> None:
+        for reply in message.replies:
             if on_reply := self._waiting.pop(reply.tag, None):
                 on_reply(reply)
 
@@ -103,12 +100,7 @@ class CommandQueue:
         """Fails all unanswered commands, with the status of the stream if it has one."""
         error = EarlybirdError("the session's stream ended", code=grpc.StatusCode.UNAVAILABLE)
         if failure is not None:
-            status = error_of_call(failure)
-            if self._batched and status.code == grpc.StatusCode.UNIMPLEMENTED:
-                # The node is of an older release. The retries open a `Session`.
-                self.endpoint.batches = False
-            else:
-                error = status
+            error = error_of_call(failure)
         self._end = v1.SessionResponse(
             error=v1.SessionError(
                 code=error.code.value[0],

@@ -28,8 +28,6 @@ class Endpoint:
     address: str
     credentials: grpc.ChannelCredentials | None
     is_alone: bool
-    # False once the node has shown that it has no `BatchSession`.
-    batches: bool = True
 
     def channel_options(self) -> list[tuple[str, int]]:
         """Pings find a frozen node, also on a quiet stream. Without another node to go to, there is no hurry."""
