@@ -51,14 +51,6 @@ pub(crate) fn load_files(settings: &Settings) -> anyhow::Result<HashMap<String, 
             );
         }
     }
-    if let Some(rule) = write_accent(":root", &settings.accent) {
-        files.entry("/shop.css".into()).and_modify(|style| *style = [style, rule.as_bytes()].concat().into());
-    }
-    ensure!(
-        settings.logo.is_empty() || files.contains_key(&settings.logo),
-        "logo: {:?} is not in public/ of files_dir. Name it like \"/logo.png\"",
-        settings.logo
-    );
     Ok(files.into_iter().map(|(path, content)| (path.clone(), serve_file(&path, content))).collect())
 }
 
@@ -87,12 +79,10 @@ pub(crate) fn serve_file(path: &str, content: Bytes) -> Answer {
     Answer::new(find_type(path), content).with(CACHE_CONTROL, "no-cache").with(ETAG, &etag)
 }
 
-/// A rule of CSS; none for a text that is no colour.
-pub(crate) fn write_accent(selector: &str, colour: &str) -> Option<String> {
-    Some(format!(
-        "{selector} {{ --accent: {colour}; --onaccent: {}; }}\n",
-        choose_text_colour(parse_colour(colour)?)
-    ))
+/// A rule of CSS; none for a text that is no colour. Its selector loses against any rule of the venue's own styles.
+pub(crate) fn write_accent(colour: &str) -> Option<String> {
+    let text_colour = choose_text_colour(parse_colour(colour)?);
+    Some(format!(":where(:root) {{ --accent: {colour}; --onaccent: {text_colour}; }}\n"))
 }
 
 /// Adds the address and the path of each file, and returns their size.

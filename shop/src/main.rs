@@ -50,7 +50,7 @@ async fn run_command() -> ExitCode {
         Ok(server) => server,
         Err(error) => return report(&error, ExitCode::from(WRONG_SETTINGS)),
     };
-    server.warn_without_budgets();
+    server.warn_about_settings();
     let findings = server.check_files();
     findings.warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
     if flags.check_config && !findings.faults.is_empty() {

@@ -90,7 +90,6 @@ pub(crate) struct SignInAttempt {
     nonce: String,
     verifier: String,
     pub(crate) next: String,
-    #[serde(default)]
     pub(crate) provider: String,
 }
 

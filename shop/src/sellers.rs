@@ -1,4 +1,4 @@
-//! The seller on a page: its profile in the node, and over that the shop's own settings.
+//! The seller on a page: its profile in the node, with defaults for the empty fields.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,7 +24,8 @@ pub(crate) struct ShownSeller {
 pub(crate) struct SellerCache {
     node: NodeClient,
     age_max: Duration,
-    settings: v1::Seller,
+    /// The setting `name`, which overrides the profile's unless it is empty.
+    own_name: String,
     system_time_zone: String,
     fresh: Cache<ShownSeller>,
     /// For the time in which the node does not answer.
@@ -32,20 +33,11 @@ pub(crate) struct SellerCache {
 }
 
 impl SellerCache {
-    pub(crate) fn new(node: NodeClient, age_max: Duration, own: &Settings) -> Self {
-        let settings = v1::Seller {
-            display_name: own.name.clone(),
-            address: own.address.clone(),
-            contact: own.contact.clone(),
-            logo: own.logo.clone(),
-            colour: own.accent.clone(),
-            time_zone: own.time_zone.clone(),
-            ..Default::default()
-        };
+    pub(crate) fn new(node: NodeClient, age_max: Duration, settings: &Settings) -> Self {
         Self {
             node,
             age_max: age_max * SELDOM,
-            settings,
+            own_name: settings.name.clone(),
             system_time_zone: find_system_time_zone(),
             fresh: Cache::default(),
             last_known: quick_cache::sync::Cache::new(KNOWN_MAX),
@@ -57,17 +49,8 @@ impl SellerCache {
         let read = async {
             let request = v1::GetSellerRequest { organiser: organiser.into(), as_shown: true };
             let stored = self.node.call_within(request, READ_TIME_MAX).await?;
-            if organiser.is_empty()
-                && stored.display_name.is_empty()
-                && !self.settings.display_name.is_empty()
-                && self.last_known.get("").is_none()
-            {
-                tracing::warn!(
-                    "only the shop knows the venue's name. For mail and tickets, run: earlybirdctl seller --name"
-                );
-            }
-            self.last_known.insert(organiser.to_owned(), Arc::new(self.apply_settings(stored.clone())));
-            Ok(self.apply_settings(stored))
+            self.last_known.insert(organiser.to_owned(), Arc::new(self.apply_defaults(stored.clone())));
+            Ok(self.apply_defaults(stored))
         };
         self.fresh.get(organiser, self.age_max, read).await.unwrap_or_else(|_| self.recall(organiser))
     }
@@ -75,23 +58,20 @@ impl SellerCache {
     /// Without a call of the node.
     pub(crate) fn recall(&self, organiser: &str) -> Arc<ShownSeller> {
         let known = self.last_known.get(organiser).or_else(|| self.last_known.get(""));
-        known.unwrap_or_else(|| Arc::new(self.apply_settings(v1::Seller::default())))
+        known.unwrap_or_else(|| Arc::new(self.apply_defaults(v1::Seller::default())))
     }
 
-    fn apply_settings(&self, stored: v1::Seller) -> ShownSeller {
-        let first =
-            |texts: [&str; 3]| texts.into_iter().find(|text| !text.is_empty()).unwrap_or_default().to_owned();
-        let (own, logo) = (
-            &self.settings,
-            if stored.logo.is_empty() { String::new() } else { format!("/{}", stored.logo) },
-        );
+    fn apply_defaults(&self, stored: v1::Seller) -> ShownSeller {
+        let first = |texts: &[&str]| {
+            texts.iter().copied().find(|text| !text.is_empty()).unwrap_or_default().to_owned()
+        };
         let shown = v1::Seller {
-            display_name: first([&own.display_name, &stored.display_name, "earlybird"]),
-            address: first([&own.address, &stored.address, ""]),
-            contact: first([&own.contact, &stored.contact, ""]),
-            logo: first([&own.logo, &logo, "/icon.svg"]),
-            colour: first([&own.colour, &stored.colour, ""]),
-            time_zone: first([&own.time_zone, &stored.time_zone, &self.system_time_zone]),
+            display_name: first(&[&self.own_name, &stored.display_name, "earlybird"]),
+            address: stored.address.clone(),
+            contact: stored.contact.clone(),
+            logo: format!("/{}", first(&[&stored.logo, "icon.svg"])),
+            colour: stored.colour.clone(),
+            time_zone: first(&[&stored.time_zone, &self.system_time_zone]),
             ..Default::default()
         };
         ShownSeller { shown, stored }

@@ -63,7 +63,10 @@ impl ShopServer {
         check_files(&self.0)
     }
 
-    pub fn warn_without_budgets(&self) {
+    pub fn warn_about_settings(&self) {
+        if !self.0.settings.name.is_empty() {
+            tracing::warn!("name: is deprecated. Remove it, and run: earlybirdctl seller --name TEXT");
+        }
         if self.0.proxies.is_none() {
             let cause = if self.0.settings.sign_in == SignInRule::Off {
                 "sign_in is off"

@@ -22,8 +22,6 @@ const SECRET_DIGITS: usize = 32;
 struct SessionCookie {
     buyer: String,
     email: String,
-    /// The cookies of 5f07d615 have none.
-    #[serde(default)]
     generation: u64,
 }
 

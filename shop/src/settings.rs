@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, anyhow, bail, ensure};
-use earlybird_text::colours::parse_colour;
 use earlybird_text::file::read_text_file;
 use earlybird_text::toml_faults::explain_toml_error;
 use jiff::tz::TimeZone;
@@ -16,7 +15,7 @@ use url::Url;
 use crate::nodes::split_addresses;
 use crate::payment_keys::PaymentKeys;
 
-pub const VARIABLES: [&str; 11] = [
+pub const VARIABLES: [&str; 10] = [
     "NODE",
     "BROWSERS",
     "TOKEN",
@@ -24,12 +23,19 @@ pub const VARIABLES: [&str; 11] = [
     "STRIPE_KEY",
     "STRIPE_METHODS",
     "PICTURES",
-    "TIME_ZONE",
     "SHOP_URL",
     "HOST",
     "PORT",
 ];
 const FILE_BYTES_MAX: u64 = 64 * 1024;
+/// The keys that the seller's profile replaces, each with its option of `earlybirdctl seller`.
+const REMOVED_KEYS: [(&str, &str); 5] = [
+    ("logo", "--logo FILE"),
+    ("accent", "--colour COLOUR"),
+    ("address", "--postal-address TEXT"),
+    ("contact", "--contact TEXT"),
+    ("time_zone", "--time-zone ZONE"),
+];
 
 #[derive(Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -61,13 +67,9 @@ pub struct Settings {
     pub trusted_proxies: Option<Vec<String>>,
     pub guests_per_client_max: usize,
     pub codes_per_client_max: u32,
+    /// Deprecated: it overrides the name in the seller's profile, but not in mail or on tickets.
     pub name: String,
-    pub logo: String,
-    pub accent: String,
-    pub address: String,
-    pub contact: String,
     pub language: String,
-    pub time_zone: String,
     pub pictures: String,
     pub files_dir: Option<PathBuf>,
 }
@@ -115,7 +117,7 @@ fn read_providers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Open
 
         fn visit_map<A: MapAccess<'de>>(self, table: A) -> Result<Self::Value, A::Error> {
             let mut provider = OpenIdSettings::deserialize(MapAccessDeserializer::new(table))?;
-            // Settings of 5f07d615 rely on this scope, and a discovery document need not list it.
+            // A single table asks for this scope even if the discovery document does not list it.
             provider.scopes.get_or_insert_with(|| vec!["email".into()]);
             Ok(vec![provider])
         }
@@ -160,12 +162,7 @@ impl Default for Settings {
             guests_per_client_max: 6,
             codes_per_client_max: 1_000,
             name: String::new(),
-            logo: String::new(),
-            accent: String::new(),
-            address: String::new(),
-            contact: String::new(),
             language: "en".into(),
-            time_zone: String::new(),
             pictures: String::new(),
             files_dir: None,
         }
@@ -176,9 +173,12 @@ impl Settings {
     /// Reads the file, and then the variables that are not empty. Paths in the file are relative to its folder.
     ///
     /// # Errors
-    /// The file cannot be read, or a value has the wrong type.
+    /// The file cannot be read, a value has the wrong type, or a removed key or variable is set.
     pub fn load(file: Option<&Path>, read_variable: impl Fn(&str) -> Option<String>) -> anyhow::Result<Self> {
         let mut settings = file.map_or_else(|| Ok(Self::default()), Self::read_file)?;
+        if read_variable("TIME_ZONE").is_some_and(|zone| !zone.is_empty()) {
+            bail!(explain_removal("TIME_ZONE", "--time-zone ZONE"));
+        }
         if let Some(path) = &settings.token_file {
             settings.token = read_secret("token_file", path)?;
         }
@@ -191,7 +191,6 @@ impl Settings {
             &mut settings.stripe_key,
             &mut settings.stripe_methods,
             &mut settings.pictures,
-            &mut settings.time_zone,
             &mut settings.url,
             &mut settings.host,
             &mut port,
@@ -209,6 +208,7 @@ impl Settings {
         let text = read_text_file(path, FILE_BYTES_MAX)
             .with_context(|| format!("cannot read {}", path.display()))?;
         let text = text.replace("\r\n", "\n").replace('\r', "\n");
+        refuse_removed_keys(&text).with_context(|| path.display().to_string())?;
         let mut settings: Self = toml::from_str(&text).map_err(|error| {
             anyhow!("{}: {}", path.display(), explain_toml_error(&text, error.span(), error.message()))
         })?;
@@ -252,20 +252,11 @@ impl Settings {
         self.browsers =
             parse_address("browsers (BROWSERS)", &self.browsers)?.as_str().trim_end_matches('/').to_owned();
 
-        ensure!(
-            self.time_zone.is_empty() || TimeZone::get(&self.time_zone).is_ok(),
-            "time_zone (TIME_ZONE): {:?} is not a time zone, such as Asia/Seoul",
-            self.time_zone
-        );
         let is_host_sign = |sign: char| sign == ' ' || sign.is_ascii_graphic() && !";,".contains(sign);
         for (key, hosts) in [("pictures (PICTURES)", &self.pictures), ("payment_hosts", &self.payment_hosts)]
         {
             ensure!(hosts.chars().all(is_host_sign), "{key}: must be hosts with spaces between them");
         }
-        ensure!(
-            self.accent.is_empty() || parse_colour(&self.accent).is_some(),
-            "accent: must be a colour such as \"#7a1f3d\""
-        );
         if self.sign_in != SignInRule::Off {
             ensure!(
                 self.secret_file.is_some(),
@@ -291,7 +282,7 @@ impl Settings {
         Ok(self)
     }
 
-    pub(crate) fn has_file(&self, name: &str) -> bool {
+    fn has_file(&self, name: &str) -> bool {
         self.files_dir.as_ref().is_some_and(|folder| folder.join(name).exists())
     }
 
@@ -324,6 +315,21 @@ impl Settings {
             _ => Ok(()),
         }
     }
+}
+
+/// Names all removed keys of the file at once. A syntax error is left to the reading of the settings.
+fn refuse_removed_keys(text: &str) -> anyhow::Result<()> {
+    let table: toml::Table = text.parse().unwrap_or_default();
+    let found = REMOVED_KEYS.into_iter().filter(|(key, _)| table.contains_key(*key));
+    let faults = Vec::from_iter(found.map(|(key, option)| explain_removal(key, option)));
+    ensure!(faults.is_empty(), faults.join("\n"));
+    Ok(())
+}
+
+fn explain_removal(key: &str, option: &str) -> String {
+    format!(
+        "{key}: the seller's profile replaces this setting. Remove it, and run: earlybirdctl seller {option}"
+    )
 }
 
 pub(crate) fn read_secret(key: &str, path: &Path) -> anyhow::Result<String> {

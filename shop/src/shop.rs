@@ -21,7 +21,7 @@ use crate::openid::IdentityProvider;
 use crate::payment_keys::{PaymentAccount, PaymentKeys};
 use crate::priorities::RequestQueues;
 use crate::settings::{Settings, SignInRule, Simulator, read_secret};
-use crate::texts::BUILT_IN_TEXTS;
+use crate::texts::{BUILT_IN_TEXTS, read_texts};
 
 const PICTURES_MAX: usize = 128;
 const SECRET_BYTES_MIN: usize = 32;
@@ -62,12 +62,7 @@ impl Shop {
             secret.as_ref().is_none_or(|secret| secret.len() >= SECRET_BYTES_MIN),
             "secret_file: must have at least {SECRET_BYTES_MIN} characters"
         );
-        let mut faults = Vec::new();
-        let texts = match &settings.files_dir {
-            Some(folder) => Texts::read(&BUILT_IN_TEXTS, folder, &mut faults),
-            None => Texts::built_in(&BUILT_IN_TEXTS),
-        };
-        ensure!(faults.is_empty(), "files_dir: {}", faults.join("\n"));
+        let texts = read_texts(settings.files_dir.as_deref())?;
         let cache_age_max = Duration::from_millis(settings.cache_ms.into());
         let proxies = settings.trusted_proxies.as_deref().map(TrustedProxies::parse).transpose()?;
         let files = load_files(&settings)?;

@@ -32,13 +32,10 @@ pub(crate) fn route_status(shop: Arc<Shop>) -> anyhow::Result<Router> {
         .route("/metrics", get(move || std::future::ready(metrics.render()))))
 }
 
-/// The method needs the role `bff`, so this also checks the shop's token. A node of 5f07d615 lacks it.
+/// The method needs the role `bff`, so this also checks the shop's token.
 async fn check_node(shop: Arc<Shop>) -> (StatusCode, String) {
     match shop.node.call_within(v1::ListVisitorOrdersRequest::default(), READY_TIME_MAX).await {
         Ok(_) => (StatusCode::OK, "ok\n".into()),
-        Err(error) if error.code == tonic::Code::Unimplemented => {
-            (StatusCode::SERVICE_UNAVAILABLE, "node: it is older than this shop; upgrade it first\n".into())
-        }
         Err(error) => (StatusCode::SERVICE_UNAVAILABLE, format!("node: {error}\n")),
     }
 }

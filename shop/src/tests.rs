@@ -13,6 +13,7 @@ use serde_json::json;
 use crate::cache::Cache;
 use crate::cookies::Signer;
 use crate::form::Form;
+use crate::node::ShopError;
 use crate::settings::{Settings, Simulator};
 use crate::shop::Shop;
 use crate::texts::BUILT_IN_TEXTS;
@@ -46,9 +47,6 @@ async fn wrong_settings_are_refused_with_their_key() {
         ("secret_file = 'short'", "at least 32"),
         ("url = 'https://a.example/tickets'", "without a path"),
         ("node = '127.0.0.1:50051'", "NODE"),
-        ("time_zone = 'Seoul'", "TIME_ZONE"),
-        ("accent = 'red; }'", "accent"),
-        ("logo = '/none.png'", "logo"),
         ("stripe_key = 'sk_live_1'", "publishable"),
         ("toss_client_key = 'live_gsk_1'", "client key"),
         ("toss_client_key = 'live_ck_1'", "payment widget"),
@@ -80,10 +78,45 @@ async fn wrong_settings_are_refused_with_their_key() {
     assert!(open(b"", &[], None).err().unwrap().contains("--simulate-payments"));
 }
 
+#[test]
+fn each_removed_key_is_refused_with_its_replacement() {
+    let removed = [
+        ("logo", "--logo FILE"),
+        ("accent", "--colour COLOUR"),
+        ("address", "--postal-address TEXT"),
+        ("contact", "--contact TEXT"),
+        ("time_zone", "--time-zone ZONE"),
+    ];
+    let config = removed.map(|(key, _)| format!("{key} = 'a'\n")).concat();
+    let error = open(config.as_bytes(), &[], Some(Simulator::Toss)).err().unwrap();
+    assert_eq!(error.lines().count(), removed.len(), "{error}");
+    for (line, (key, option)) in error.lines().zip(removed) {
+        assert!(line.contains(&format!("{key}: ")), "{line}");
+        assert!(line.ends_with(&format!("earlybirdctl seller {option}")), "{line}");
+    }
+}
+
+#[test]
+fn removed_variable_is_refused_with_its_replacement() {
+    let load = |zone: &str| Settings::load(None, |name| (name == "TIME_ZONE").then(|| zone.to_owned()));
+    let error = load("Asia/Seoul").err().unwrap().to_string();
+    assert!(error.starts_with("TIME_ZONE: ") && error.contains("earlybirdctl seller --time-zone"), "{error}");
+    assert!(load("").is_ok());
+}
+
+#[tokio::test]
+async fn language_file_may_have_removed_texts_but_no_unknown_ones() {
+    let open_with = |texts| open(b"files_dir = '.'", &[("en.toml", texts)], Some(Simulator::Toss)).err();
+    let removed = "words.apply_first = 'a'\nwords.no_coupon = 'a'\n\
+        failures.OLDER_NODES = 'a'\nseat_map.failures_OLDER_NODES = 'a'";
+    assert_eq!(open_with(removed), None);
+    assert!(open_with("words.no_cupon = 'a'").unwrap().contains("no text named words.no_cupon"));
+}
+
 #[tokio::test]
 async fn example_settings_open_also_as_windows_saves_them() {
     let example = include_str!("../shop.example.toml")
-        .replace("# name = \"My venue\"", "name = \"소극장\"")
+        .replace("# pictures = \"https://pictures.example.com\"", "name = \"소극장\"")
         .replace('\n', "\r\n");
     let utf16: Vec<u8> = format!("\u{feff}{example}").encode_utf16().flat_map(u16::to_le_bytes).collect();
     for config in [format!("\u{feff}{example}").as_bytes(), &utf16] {
@@ -214,4 +247,40 @@ async fn callers_at_one_time_share_a_read() {
     futures::future::join_all([Duration::ZERO; 50].map(get)).await;
     assert_eq!(*get(Duration::MAX).await.unwrap(), 0);
     assert_eq!(*get(Duration::ZERO).await.unwrap(), 1);
+}
+
+#[tokio::test]
+async fn callers_at_one_time_share_a_failure() {
+    let (cache, reads) = (Cache::<()>::default(), AtomicUsize::new(0));
+    let get = |age_max| {
+        cache.get("key", age_max, async {
+            tokio::task::yield_now().await;
+            reads.fetch_add(1, Ordering::Relaxed);
+            Err(ShopError::not_found())
+        })
+    };
+    assert!(futures::future::join_all([Duration::ZERO; 50].map(get)).await.iter().all(Result::is_err));
+    assert_eq!(reads.load(Ordering::Relaxed), 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn answer_ages_from_the_end_of_its_read() {
+    let (cache, age_max) = (Cache::default(), Duration::from_secs(1));
+    let read_slowly = async {
+        tokio::time::sleep(2 * age_max).await;
+        Ok("first")
+    };
+    cache.get("key", age_max, read_slowly).await.unwrap();
+    assert_eq!(*cache.get("key", age_max, async { Ok("second") }).await.unwrap(), "first");
+    tokio::time::advance(age_max).await;
+    assert_eq!(*cache.get("key", age_max, async { Ok("second") }).await.unwrap(), "second");
+}
+
+#[tokio::test]
+async fn many_other_keys_do_not_evict_an_answer_in_use() {
+    let cache = Cache::default();
+    for visit in 0..20_000 {
+        assert_eq!(*cache.get("popular", Duration::MAX, async { Ok(visit) }).await.unwrap(), 0);
+        cache.get(&visit.to_string(), Duration::MAX, async { Ok(visit) }).await.unwrap();
+    }
 }

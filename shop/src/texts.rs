@@ -1,6 +1,13 @@
 //! The built-in templates and texts.
 
-use earlybird_templates::BuiltInTexts;
+use std::path::Path;
+
+use anyhow::ensure;
+use earlybird_templates::{BuiltInTexts, Texts};
+
+/// No page uses these texts, but a venue's copy of a released language file has them.
+const REMOVED_TEXTS: [&str; 4] =
+    ["words.apply_first", "words.no_coupon", "failures.OLDER_NODES", "seat_map.failures_OLDER_NODES"];
 
 macro_rules! embed_templates {
     ($($name:literal),*) => {
@@ -48,3 +55,14 @@ pub(crate) const BUILT_IN_TEXTS: BuiltInTexts = BuiltInTexts {
     ],
     prepare: crate::filters::add_filters,
 };
+
+/// The built-in templates and texts, and over them those of the venue's folder.
+pub(crate) fn read_texts(folder: Option<&Path>) -> anyhow::Result<Texts> {
+    let Some(folder) = folder else { return Ok(Texts::built_in(&BUILT_IN_TEXTS)) };
+    let mut faults = Vec::new();
+    let texts = Texts::read(&BUILT_IN_TEXTS, folder, &mut faults);
+    faults
+        .retain(|fault| !REMOVED_TEXTS.iter().any(|name| fault.ends_with(&format!("no text named {name}"))));
+    ensure!(faults.is_empty(), "files_dir: {}", faults.join("\n"));
+    Ok(texts)
+}

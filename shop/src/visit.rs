@@ -213,9 +213,11 @@ impl Visit {
         let is_purchase =
             ["/performances/", "/queue/", "/pay/"].iter().any(|start| self.path.starts_with(start));
         let next = if is_purchase { self.link_back() } else { String::new() };
+        let style =
+            shown.colour.strip_prefix('#').map(|digits| format!("/seller-style?colour={digits}&of={files}"));
         context! {
             seller => context! { name => stored.display_name.as_str(), address => stored.address.as_str(), tax_number => stored.tax_number.as_str() },
-            style => shown.colour.strip_prefix('#').filter(|_| settings.accent.is_empty()).map(|digits| format!("/seller-style?colour={digits}&of={files}")),
+            style,
             cached_logo => format!("{}{}", if self.shop.files.contains_key(&shown.logo) { files } else { "" }, shown.logo),
             files,
             typed => self.describe_typed(),

@@ -28,9 +28,10 @@ before(async () => {
 });
 
 test("the shop sells what a node of one's own has", async () => {
+  await catalog.updateSeller({ seller: { timeZone: "Asia/Seoul" }, updateMask: { paths: ["time_zone"] } });
   await openShop({
     NODE: `http://${node.grpc}`, BROWSERS: `http://${node.browsers}`, TOKEN: sign("web", "bff"), SHOP_URL: url,
-    HOST: "0.0.0.0", PORT: String(port), TIME_ZONE: "Asia/Seoul", PICTURES: "https://pictures.example",
+    HOST: "0.0.0.0", PORT: String(port), PICTURES: "https://pictures.example",
   }, "earlybird-shop", "--simulate-payments");
   const [outside] = Object.values(networkInterfaces()).flat().filter(({ family, internal }) => family === "IPv4" && !internal);
   const answer = await fetch(`http://${outside?.address ?? "127.0.0.1"}:${port}/`);

@@ -1,4 +1,4 @@
-// Orders without their own contact, as the shop of 5f07d615 makes them.
+// Orders without their own contact, as those from before format 11 are.
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
@@ -7,8 +7,8 @@ import { eventually } from "./house.mjs";
 import { HttpBrowser, openMailingShop } from "./http-browser.mjs";
 import { writeLinks } from "./released-cookies.mjs";
 
-async function openSale(context, settings) {
-  const house = await openMailingShop(settings);
+async function openSale(context) {
+  const house = await openMailingShop();
   context.after(house.close);
   const [{ api }, performance, browser] = [house, await house.sellDate(), new HttpBrowser(house)];
   async function buyAsBefore(email) {
@@ -41,10 +41,10 @@ test("export and erasure cover a guest's order after another person has used tha
   await eventually("erasure", async () => (await api.contacts.searchContacts({})).contacts.map(each => each.email).join() === "bob@example.com");
 });
 
-test("a guest's old link leads to a new one before format 11", async context => {
-  const { house, buyAsBefore } = await openSale(context, { nodeSettings: { EARLYBIRD_STORE__FORM_MAX: "10" } });
+test("a guest's link with only a key leads to a new one", async context => {
+  const { house, buyAsBefore } = await openSale(context);
   const [order, phone] = [await buyAsBefore("ann@example.com"), new HttpBrowser(house)];
   await house.takeLink("ann@example.com");
   await phone.open(`link/${order.name}`, { key: writeLinks(order).split("=")[1] });
-  assert.ok(await phone.canOpen(await house.takeLink("ann@example.com")));
+  assert.ok(await phone.canOpen(await house.takeLink("ann@example.com", /link to your booking/)));
 });

@@ -37,7 +37,7 @@ async function writeVenueFiles(folder) {
     "shop/terms.md": "\ufeff## Tickets\r\n\r\nNo resale.\r\n",
     "shop/privacy.md": "We keep your address.",
     "shop/events/gala.md": "A **great** night. <script>alert(1)</script>",
-    "shop/public/logo.svg": '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><circle cx="4" cy="4" r="4"/></svg>',
+    "shop/public/icon.svg": '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><circle r="8"/></svg>',
   };
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
 }
@@ -45,13 +45,15 @@ async function writeVenueFiles(folder) {
 test("a member signs in on a phone, queues, pays with 3-D Secure, gets the mail, and finds the tickets in a second browser", { skip: process.platform !== "linux" }, async context => {
   const [folder, inbox, status] = [await mkdtemp(join(tmpdir(), "earlybird-deb-")), await openInbox(), `127.0.0.1:${await findFreePort()}`];
   context.after(inbox.close);
-  const venue = `name = "${NAME}"\nlogo = "/logo.svg"\naccent = "#f0c000"\naddress = "1 Example Street"\nfiles_dir = "shop"\nstatus_listen = "${status}"`;
-  const config = (await unpack(folder)).replace('"optional"\n', '"required"\n').replace('# name = "My venue"', venue);
+  const venue = `files_dir = "shop"\nstatus_listen = "${status}"`;
+  const config = (await unpack(folder)).replace('"optional"\n', '"required"\n').replace('# files_dir = "shop"', venue);
   await writeVenueFiles(folder);
   const programs = join(folder, "usr/bin");
   const house = await openHouse({ folder, programs, port: await findFreePort(), stripe: {}, config, nodeSettings: inbox.nodeSettings });
   context.after(() => house.close().then(() => rm(folder, { recursive: true })));
-  execFileSync(join(programs, "earlybirdctl"), ["--endpoint", house.node, "--yes", "members", "import", join(folder, "members.csv")]);
+  const ctl = (...words) => execFileSync(join(programs, "earlybirdctl"), ["--endpoint", house.node, "--yes", ...words]);
+  ctl("members", "import", join(folder, "members.csv"));
+  ctl("seller", "--name", NAME, "--colour", "#f0c000", "--postal-address", "1 Example Street");
   const room = { name: "waitingRooms/gala", waitingRoom: { displayName: "Gala", paused: true, grades: ["vip"], tick: { nanos: 2e8 } } };
   await house.api.waitingRooms.createWaitingRoom(room);
   const phases = [{ kind: 1, grades: ["vip"], openTime: fromNow(-60), closeTime: fromNow(3_600), waitingRoom: room.name }];
@@ -71,7 +73,8 @@ test("a member signs in on a phone, queues, pays with 3-D Secure, gets the mail,
   await inspect("event", "Gala </script>");
   assert.equal(await page.locator(".brand").textContent(), NAME);
   assert.equal(await page.locator('[property="og:title"]').getAttribute("content"), "Gala </script>");
-  assert.equal(JSON.parse(await page.locator('[type="application/ld+json"]').textContent()).offers.price, "101000");
+  const structured = JSON.parse(await page.locator('[type="application/ld+json"]').textContent());
+  assert.deepEqual([structured.offers.price, structured.location.address], ["101000", "1 Example Street"]);
   await page.getByRole("link", { name: "Choose seats" }).click();
   await inspect("sign-in", "Sign in");
   await inbox.signIn(page, MEMBER);

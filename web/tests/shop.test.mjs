@@ -129,15 +129,13 @@ test("another site can neither act for a buyer nor replace their cookie", async 
   assert.equal((await fetch(paying)).status, 404, "the hold is nobody else's business");
 });
 
-test("Pay applies a coupon first, also behind a proxy that forbids referrers", async () => {
+test("a coupon is applied also behind a proxy that forbids referrers", async () => {
   await page.route("**/pay/performances/**", async route => {
     const response = await route.fetch();
     await route.fulfill({ response, headers: { ...response.headers(), "referrer-policy": "no-referrer" } });
   }, { times: 1 });
   await openCheckoutInBrowser();
-  // As a browser restores it: without an event.
-  await page.locator("[name=coupon]").evaluate(list => list.add(new Option("", document.querySelector("[name=use]").value, false, true)));
-  await click(/^Pay ₩/);
+  await click("Apply Welcome: 10% off");
   await page.getByText(/discount of ₩/).waitFor();
 });
 

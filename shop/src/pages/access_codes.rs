@@ -62,10 +62,6 @@ pub(super) fn has_entered_code(visit: &Visit, buyer: &str, performance: &v1::Per
         && !codes.contains(&(performance.name.clone(), String::new()))
 }
 
-pub(super) fn remember_redeemer(visit: &Visit, buyer: &str) {
-    visit.cookies.set("redeemer", &hash(buyer), YEAR_S);
-}
-
 /// Keeps the code of the form if it is an access code or a promo code. An empty code removes the kept one.
 pub(super) async fn enter_code_as(visit: &Visit, buyer: &str) -> Outcome<Answer> {
     let (performance, code) =
@@ -101,7 +97,7 @@ pub(super) async fn apply_access_code(visit: &Visit, buyer: &str, code: &str) ->
     let performance = performance_of(visit.name());
     redeem(visit, buyer, performance, code).await?;
     keep_code(visit, performance, code);
-    remember_redeemer(visit, buyer);
+    visit.cookies.set("redeemer", &hash(buyer), YEAR_S);
     Ok(())
 }
 

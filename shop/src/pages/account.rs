@@ -73,11 +73,8 @@ pub(crate) async fn change_address(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn sign_out_everywhere(visit: &Visit) -> Outcome<Answer> {
-    match visit.shop.node.call(v1::EndSessionsRequest { session: visit.read_session() }).await {
-        Ok(_) => sign_out(visit).await,
-        Err(error) if error.reason == Reason::OlderNodes => Ok(return_to_account(&error.reason)),
-        Err(error) => Err(error),
-    }
+    visit.shop.node.call(v1::EndSessionsRequest { session: visit.read_session() }).await?;
+    sign_out(visit).await
 }
 
 fn return_to_account(failure: &str) -> Answer {

@@ -19,9 +19,7 @@ pub(crate) async fn send_picture(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn send_style(visit: &Visit) -> Outcome<Answer> {
-    // This selector loses against any rule of the venue's own style sheet.
-    let rule = write_accent(":where(:root)", &format!("#{}", visit.form.text("colour")))
-        .ok_or_else(ShopError::not_found)?;
+    let rule = write_accent(&format!("#{}", visit.form.text("colour"))).ok_or_else(ShopError::not_found)?;
     let write = async {
         Ok(serve_file("/shop.css", [visit.shop.files["/shop.css"].body(), rule.as_bytes()].concat().into()))
     };

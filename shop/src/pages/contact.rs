@@ -134,7 +134,7 @@ pub(super) async fn save_checkout(visit: &Visit) -> Outcome<Result<String, &'sta
     let (typed, terms) = (TypedContact::read(visit).await?, visit.find_document("terms"));
     let accepted =
         terms.as_ref().filter(|_| visit.form.find("terms").is_some()).map(read_version).transpose()?;
-    // The form names the version that it has shown, unless its template is older.
+    // The built-in form names the version that it has shown. A venue's own template may have a plain checkbox.
     let shown = visit.form.find("terms").and_then(|value| value.strip_prefix("version "));
     let accepted = accepted.filter(|version| shown.is_none_or(|shown| shown == version));
     let failure = typed.failure.filter(|_| visit.shop.settings.sign_in != SignInRule::Off);

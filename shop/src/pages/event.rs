@@ -57,11 +57,14 @@ async fn write_event_page(visit: &Visit) -> Outcome<Answer> {
         .rev()
         .map(|(amount_minor, category)| context! { category, amount_minor })
         .collect();
+    // An organiser's address is not that of the venue.
+    let seller = visit.shop.catalogue.sellers.read("").await;
+    let address = if seller.stored.organiser.is_empty() { seller.stored.address.as_str() } else { "" };
     let values = context! {
         date => context! { ballot => super::ballots::find_ballot(&visit.shop.catalogue.list_ballots(true).await, &name), ..describe_sale(&event, Some(&seat_map)) },
         has_waitlist => list_coming_phases(&event.performance).iter().any(|phase| phase.waitlist_open),
         show => of_show.as_deref().map(|of_show| show("Show", of_show)),
-        structured_data => write_structured_data(visit, &event, &seat_map, &url, poster),
+        structured_data => write_structured_data(&event, &seat_map, address, &url, poster),
         poster => shown_poster.as_str(),
         description,
         prices,
@@ -97,15 +100,13 @@ pub(super) fn describe_sale(event: &Event, seat_map: Option<&v1::SeatMap>) -> Va
 
 /// An `Event` of schema.org, as JSON that cannot end its `<script>`.
 fn write_structured_data(
-    visit: &Visit,
     event: &Event,
     seat_map: &v1::SeatMap,
+    address: &str,
     url: &str,
     poster: &str,
 ) -> Value {
-    let (performance, seller) = (&event.performance, &visit.seller);
-    let address =
-        if seller.stored.organiser.is_empty() { &seller.shown.address } else { &visit.shop.settings.address };
+    let performance = &event.performance;
     let write_time = |time| {
         to_ms(time)
             .map(|ms| to_zoned_datetime(ms, &event.time_zone).strftime("%Y-%m-%dT%H:%M:%S%:z").to_string())

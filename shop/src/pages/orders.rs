@@ -25,17 +25,7 @@ pub(crate) async fn show_orders(visit: &Visit) -> Outcome<Answer> {
     let catalogue = &visit.shop.catalogue;
     let mut orders = Vec::new();
     let v1::ListVisitorOrdersResponse { orders: listed, claims, .. } = list_orders(visit).await?;
-    // The built-in list has no actions, so it loads no performance for them.
-    let needs_actions = visit.shop.settings.has_file("orders.html");
-    for mut access in listed {
-        if let Some(order) = access.order.as_mut().filter(|order| needs_actions && is_paid(order)) {
-            let opened = visit
-                .shop
-                .node
-                .call(v1::OpenOrderRequest { name: order.name.clone(), visitor: visit.describe_visitor() })
-                .await;
-            order.actions = opened.ok().and_then(|access| access.order?.actions);
-        }
+    for access in listed {
         let (order, event) = OpenedOrder::load(visit, access).await?;
         // A buyer who was about to transfer money must learn that the event is cancelled.
         let was_called_off = order.deposit_deadline.is_some() && event.performance.cancellation.is_some();

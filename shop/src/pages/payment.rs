@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use earlybird_proto::Reason;
-use earlybird_proto::v1::{self, order::State, order_contact::Source};
+use earlybird_proto::v1::{self, order::State};
 use earlybird_text::money::parse_amount;
 use http::StatusCode;
 use minijinja::context;
@@ -12,7 +12,7 @@ use super::access_codes::find_access;
 use super::checkout::{choose, leave_hold, return_to_checkout};
 use super::contact::{choose_mail_language, save_checkout, store_for_hold};
 use super::payment_links::{link_to_attempt, link_to_outcome};
-use super::seal::{Seal, read_seal};
+use super::seal::read_seal;
 use super::share::{claim_share, link_to_remedy};
 use crate::access::find_order_of_hold;
 use crate::answer::Answer;
@@ -27,21 +27,19 @@ const PAYMENT_TIME_MAX: Duration = Duration::from_secs(3);
 
 /// Takes the form of the checkout, or the link by which Toss's window returns.
 pub(crate) async fn pay(visit: &Visit) -> Outcome<Answer> {
-    let Some(seal) = read_seal(visit) else {
+    let Some(payer_id) = read_seal(visit) else {
         return visit.tell(StatusCode::FORBIDDEN, "foreign", context! {});
     };
     let coupon = visit.form.text("coupon");
-    // A coupon that was not applied yet changes the price, which the buyer has to see first.
-    if coupon.starts_with("campaigns/")
-        || !["", visit.form.text("triedPromo")].contains(&visit.form.text("promo"))
-    {
+    // A promo code that was not tried yet may change the price, which the buyer has to see first.
+    if !["", visit.form.text("triedPromo")].contains(&visit.form.text("promo")) {
         return choose(visit).await;
     }
     let performance = visit.shop.catalogue.read_performance(performance_of(visit.name())).await?;
     let is_return = visit.path.starts_with("/paid/");
-    let is_own_browser = !is_return || visit.buyers().contains(&seal.visitor.as_str());
+    let is_own_browser = !is_return || visit.buyers().contains(&payer_id.as_str());
     let checked = if is_return {
-        check_return(visit, &seal, is_own_browser).await?
+        check_return(visit, &payer_id, is_own_browser).await?
     } else {
         save_checkout(visit).await?
     };
@@ -92,10 +90,11 @@ pub(super) fn point_to_own_browser(visit: &Visit, heading: &str) -> Outcome<Answ
     )
 }
 
-/// Checks that the checkout has stored its form before it opened the provider's window. Returns the hold's buyer, or the failure.
+/// Checks that the checkout of `payer_id` has stored its form before it opened the provider's window. Returns the
+/// hold's buyer, or the failure.
 async fn check_return(
     visit: &Visit,
-    seal: &Seal,
+    payer_id: &str,
     is_own_browser: bool,
 ) -> Outcome<Result<String, &'static str>> {
     let stored = match visit
@@ -107,13 +106,10 @@ async fn check_return(
         Err(error) if error.reason == Reason::HoldNotFound => return Ok(Err("HOLD_NOT_FOUND")),
         stored => stored?,
     };
-    if stored.source() == Source::OlderFormat {
-        return Ok(Ok(stored.buyer_id));
-    }
     // Two people may have opened one offer.
-    let is_stored = stored.payer_id == seal.visitor
-        || is_own_browser && visit.buyers().contains(&stored.payer_id.as_str());
-    let (mut details, terms_version) = if is_stored || seal.is_old {
+    let is_stored =
+        stored.payer_id == payer_id || is_own_browser && visit.buyers().contains(&stored.payer_id.as_str());
+    let (mut details, terms_version) = if is_stored {
         (stored.details.unwrap_or_default(), stored.terms_version)
     } else {
         Default::default()
@@ -125,7 +121,7 @@ async fn check_return(
         (visit.find_document("terms").is_some() && terms_version.is_empty(), "TERMS_NOT_ACCEPTED"),
         (!is_stored && !is_own_browser, "FAILED"),
     ];
-    match gaps.into_iter().find(|(is_missing, _)| *is_missing && !seal.is_old) {
+    match gaps.into_iter().find(|(is_missing, _)| *is_missing) {
         Some((_, failure)) => Ok(Err(failure)),
         // There was nothing to type, or the guest has signed in while the window was open.
         None if is_own_browser && stored.payer_id != visit.buyer() => {

@@ -7,7 +7,6 @@ use http::StatusCode;
 use http::header::RETRY_AFTER;
 use minijinja::{Value, context};
 
-use super::access_codes::remember_redeemer;
 use super::contact::{read_email, update_contact};
 use crate::access::list_orders;
 use crate::answer::Answer;
@@ -126,7 +125,8 @@ pub(crate) async fn go_to_provider(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn return_from_provider(visit: &Visit) -> Outcome<Answer> {
-    let signer = require_provider(visit, "")?.1;
+    let has_providers = !visit.shop.identity_providers.is_empty();
+    let signer = visit.shop.signer.as_ref().filter(|_| has_providers).ok_or_else(ShopError::not_found)?;
     let attempt: Option<SignInAttempt> =
         visit.cookies.get("openid").and_then(|cookie| signer.verify("openid", cookie));
     let Some(attempt) = attempt.filter(|attempt| attempt.state == visit.form.text("state")) else {
@@ -175,9 +175,6 @@ pub(crate) async fn sign_out(visit: &Visit) -> Outcome<Answer> {
 async fn finish(visit: &Visit, signed_in: v1::CompleteSignInResponse, next: &str) -> Outcome<Answer> {
     let email = signed_in.email.clone();
     visit.open_session(signed_in);
-    if visit.cookies.get("codes").is_some() && visit.cookies.get("redeemer").is_none() {
-        remember_redeemer(visit, &visit.guest);
-    }
     let of_guest = v1::ListOrdersRequest {
         parent: "performances/-".into(),
         buyer_id: visit.guest.clone(),
@@ -216,7 +213,6 @@ fn describe_form(visit: &Visit, email: &str, failure: &str, has_code: bool) -> V
         settings.openid.iter().map(|openid| describe_provider(&openid.name)).collect();
     context! {
         mails_codes => settings.mailed_codes,
-        provider => providers.first().cloned(),
         providers,
         reason => visit.form.text("reason"),
         wait_minutes => visit.form.text("wait").parse::<u8>().ok(),
@@ -243,9 +239,7 @@ pub(super) fn require_codes(visit: &Visit) -> Outcome<&Signer> {
     visit.shop.signer.as_ref().filter(|_| visit.shop.settings.mailed_codes).ok_or_else(ShopError::not_found)
 }
 
-/// Links and cookies of 5f07d615 have no name, and mean the first provider.
 fn require_provider<'v>(visit: &'v Visit, name: &str) -> Outcome<(&'v IdentityProvider, &'v Signer)> {
-    let provider =
-        visit.shop.identity_providers.iter().find(|provider| name.is_empty() || provider.name == name);
+    let provider = visit.shop.identity_providers.iter().find(|provider| provider.name == name);
     provider.zip(visit.shop.signer.as_ref()).ok_or_else(ShopError::not_found)
 }

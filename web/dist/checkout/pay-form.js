@@ -16,9 +16,6 @@ var PayForm = class {
 	get appliedCoupon() {
 		return this.element.querySelector("[name=coupon] option[selected]")?.value ?? "";
 	}
-	get hasUnappliedCoupon() {
-		return this.element.querySelector("select[name=coupon]") !== null && this.text("coupon") !== this.appliedCoupon;
-	}
 	/** All fields, or those with these names. */
 	encode(...names) {
 		const fields = [...new FormData(this.element)].filter(([name]) => !names.length || names.includes(name));
@@ -29,10 +26,11 @@ var PayForm = class {
 		this.element.toggleAttribute(`data-${state}`, isOn);
 		this.updateButton();
 	}
+	/** A venue's copy of a released `pay.js` calls this too. */
 	updateButton() {
 		const isBusy = this.element.matches("[data-paying], [data-pricing]");
 		this.button.ariaBusy = String(isBusy);
-		this.button.disabled = isBusy || this.hasUnappliedCoupon;
+		this.button.disabled = isBusy;
 	}
 	/** `pay` leaves the page, or fails. */
 	payWith(pay) {

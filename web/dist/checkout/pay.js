@@ -84,8 +84,6 @@ if (clock) countDown(clock, performance.now() + Number(clock.dataset.remaining))
 var form = new PayForm();
 form.element.addEventListener("change", ({ target }) => {
 	if (target.name === "ticket") showPrice(form);
-	document.getElementById("unapplied")?.toggleAttribute("hidden", !form.hasUnappliedCoupon);
-	form.updateButton();
 });
 form.element.addEventListener("keydown", (event) => {
 	const { target } = event;

@@ -23,10 +23,6 @@ export class PayForm {
     return this.element.querySelector<HTMLOptionElement>("[name=coupon] option[selected]")?.value ?? "";
   }
 
-  get hasUnappliedCoupon(): boolean {
-    return this.element.querySelector("select[name=coupon]") !== null && this.text("coupon") !== this.appliedCoupon;
-  }
-
   /** All fields, or those with these names. */
   encode(...names: string[]): URLSearchParams {
     const fields = [...new FormData(this.element)].filter(([name]) => !names.length || names.includes(name));
@@ -39,10 +35,11 @@ export class PayForm {
     this.updateButton();
   }
 
+  /** A venue's copy of a released `pay.js` calls this too. */
   updateButton(): void {
     const isBusy = this.element.matches("[data-paying], [data-pricing]");
     this.button.ariaBusy = String(isBusy);
-    this.button.disabled = isBusy || this.hasUnappliedCoupon;
+    this.button.disabled = isBusy;
   }
 
   /** `pay` leaves the page, or fails. */

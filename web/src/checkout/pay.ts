@@ -42,9 +42,6 @@ if (clock) countDown(clock, performance.now() + Number(clock.dataset.remaining))
 const form = new PayForm();
 form.element.addEventListener("change", ({ target }: Event): void => {
   if ((target as HTMLSelectElement).name === "ticket") void showPrice(form);
-  // To apply a coupon may be to take one, so that is left to its own button.
-  document.getElementById("unapplied")?.toggleAttribute("hidden", !form.hasUnappliedCoupon);
-  form.updateButton();
 });
 form.element.addEventListener("keydown", (event: KeyboardEvent): void => {
   const { target } = event;

@@ -31,6 +31,6 @@ export const fetchTerms = (server: string | null, name: string): Promise<{ perfo
 export const fetchSeats = (server: string | null, name: string): Promise<SeatsSnapshot | null> =>
   fetchResource(server, `${name}/seats`, async response => {
     const body = await response.json();
-    // A node of 5f07d615 tells only the states.
-    return body.performanceEtag ? { ...body, states: Uint8Array.from(body.states), version: BigInt(body.version), generation: BigInt(body.generation) } : null;
+    const states = Uint8Array.from(body.states);
+    return { ...body, states, version: BigInt(body.version), generation: BigInt(body.generation) };
   });

@@ -264,7 +264,7 @@ export class Sale {
   /** What a message says of the performance itself. */
   private followTerms({ pause, cancelled, performanceEtag }: SeatsSnapshot | SeatMapDelta, onChange: (seats: null) => void) {
     this.pause = pause;
-    // A node of an older release does not tell it, and it cannot be undone.
+    // A cancellation cannot be undone, and a cached answer may be from before it.
     this.isCancelled ||= cancelled;
     if (performanceEtag === this.etag) return;
     this.etag = performanceEtag;

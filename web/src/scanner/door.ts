@@ -146,7 +146,8 @@ export class Door {
     const { table: old, log } = this;
     // Only entries that were acknowledged before the call are sure to be in its answer.
     const { sent } = log;
-    const answer = await log.api.getScannerTable({ performance: log.pairing.performance, version: old?.version, withRows: old?.timeZone === undefined });
+    const { performance } = log.pairing;
+    const answer = await log.api.getScannerTable({ performance, version: old?.version, withRows: !old });
     const table = updateTable(old, answer, sent.length);
     const isRestored = old ? hasFewerScans(answer, sent, log.pairing) : lacksEntry(table, sent);
     this.table = isRestored ? { ...table, logLength: 0 } : table;

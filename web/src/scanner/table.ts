@@ -20,10 +20,10 @@ export interface Table {
   keys: Key[];
   rows: ScannerRow[];
   title: string;
-  /** 0 for a performance without a start time. A table that an older page has stored lacks it. */
-  startMs?: number;
+  /** 0 for a performance without a start time. */
+  startMs: number;
   /** That of the venue; empty for the device's. */
-  timeZone?: string;
+  timeZone: string;
   isCancelled: boolean;
   scanner: { number: number; name: string; zones: string[]; isOnlineOnly: boolean; expireMs?: number };
 }

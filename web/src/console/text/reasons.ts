@@ -58,7 +58,6 @@ export const REASONS: Record<string, string | undefined> = {
   NOT_ENOUGH_SEATS: t("Not enough seats together", "연석 부족"),
   NOT_HOLDER: t("Belongs to another buyer", "다른 구매자의 예매"),
   NOT_WAITING: t("Not on the waitlist", "대기 중이 아님"),
-  OLDER_NODES: t("Some nodes run an older release", "이전 버전의 노드가 있음"),
   ORDER_NOT_FOUND: t("Order not found", "주문을 찾을 수 없음"),
   ORDER_STATE: t("Not allowed in this order status", "현재 주문 상태에서는 처리 불가"),
   OVERLOADED: t("Server busy, try again", "서버 혼잡, 재시도 필요"),
