@@ -94,8 +94,9 @@ clean-demo: ## Remove what the demo left
 BENCHMARKS = --locked --release -p earlybird -p earlybird-benches -p earlybird-shop -p earlybirdctl -p rush -p stripe-sim -p toss-sim
 SIDE_BY_SIDE = env -u CARGO "$(TARGET)/release/side-by-side"
 
+# ONLY picks benchmarks, OLD=4b5b7f38 adds that release, and RECORD=1 updates the page.
 .PHONY: bench
-bench: ## Measure earlybird beside PostgreSQL and Valkey (installed if missing); OLD=03a1bfe4 adds that release, RECORD=1 updates the page
+bench: ## Measure earlybird beside PostgreSQL and Valkey (installed if missing)
 	$(if $(OLD),[[ -e $(OLD_WORKTREE) ]] || git worktree add --force --detach $(OLD_WORKTREE) $(OLD))
 	$(if $(OLD),cd $(OLD_WORKTREE) && $(CARGO) build --locked --release --target-dir target -p earlybird -p earlybird-benches --bin earlybird --bin side-by-side)
 	$(CARGO) build $(BENCHMARKS) --bin earlybird --bin side-by-side --bin counted-node --bin toss-sim
@@ -112,16 +113,18 @@ website-programs:
 	$(if $(OLD),cd $(OLD_WORKTREE) && $(CARGO) build --locked --release --target-dir target -p earlybird -p earlybird-shop -p earlybirdctl)
 	$(CARGO) build $(BENCHMARKS) $(addprefix --bin ,$(ALL_PROGRAMS) temp-postgres)
 
+# ONLY="buyers orders" picks runs, OLD=4b5b7f38 adds that release, and PROXY=caddy uses Caddy.
 .PHONY: bench-shop
-bench-shop: website-programs ## Play on-sales through nginx, shop and node; ONLY="buyers orders" picks runs, OLD=5f07d615 adds that release, PROXY=caddy uses Caddy
+bench-shop: website-programs ## Play on-sales through nginx, shop and node
 	@scripts/ensure-python.sh
 	@scripts/ensure-mail-tools.sh
 	@for program in caddy nginx openssl wrk; do scripts/ensure-program.sh $$program; done
 	postgres=$$(scripts/ensure-postgres.sh) && PATH="$$PATH:$$postgres" $(PYTHON) benches/website/bench_shop.py "$(TARGET)/release" \
 	$(addprefix --only ,$(ONLY)) $(addprefix --proxy ,$(PROXY)) $(if $(OLD),--old $(OLD_WORKTREE)/target/release)
 
+# ONLY=sqlite picks a store, and OLD=4b5b7f38 upgrades from that release.
 .PHONY: bench-history
-bench-history: website-programs ## Measure everyday reads after one year and after ten; ONLY=sqlite picks a store, OLD=5f07d615 upgrades from that release
+bench-history: website-programs ## Measure everyday reads after one year and after ten
 	@scripts/ensure-python.sh
 	postgres=$$(scripts/ensure-postgres.sh) && PATH="$$PATH:$$postgres" $(PYTHON) benches/website/bench_history.py "$(TARGET)/release" \
 	$(addprefix --only ,$(ONLY)) $(if $(OLD),--old $(OLD_WORKTREE)/target/release)
@@ -307,7 +310,7 @@ OLD ?=
 OLD_WORKTREE = $(CURDIR)/target/releases/$(OLD)
 
 .PHONY: test-upgrade
-test-upgrade: setup programs ## Upgrade nodes of an older release in the middle of an on-sale, and go back: make test-upgrade OLD=557500f
+test-upgrade: setup programs ## Upgrade nodes of an older release during an on-sale: make test-upgrade OLD=4b5b7f38
 	@[[ -n "$(OLD)" ]] || { echo "Which release? make test-upgrade OLD=<commit>"; exit 1; }
 	[[ -e $(OLD_WORKTREE) ]] || git worktree add --force --detach $(OLD_WORKTREE) $(OLD)
 	cd $(OLD_WORKTREE) && $(CARGO) build --locked --target-dir target --bin earlybird

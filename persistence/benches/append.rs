@@ -9,8 +9,8 @@ use std::time::{Duration, Instant};
 
 use earlybird_persistence::testing::{TempPostgres, skips_postgres};
 use earlybird_persistence::{
-    AppendBatch, Bucket, Epoch, Form, HoldId, Incarnation, JournalRow, NewNode, NodeId, OrderDetails,
-    OrderId, OrderRow, Seat, SeatGuardChange, Sequence, Store, UnixMillis, open,
+    AppendBatch, Bucket, Epoch, HoldId, Incarnation, JournalRow, NewNode, NodeId, OrderDetails, OrderId,
+    OrderRow, Seat, SeatGuardChange, Sequence, Store, UnixMillis, open,
 };
 
 const ROWS: u64 = 150_000;
@@ -96,12 +96,7 @@ struct Lane {
 impl Lane {
     async fn new(store: &dyn Store, name: &str, bucket: u16) -> Self {
         let (bucket, node) = (Bucket::new(bucket).unwrap(), NodeId::from("bench"));
-        let row = NewNode {
-            id: node.clone(),
-            address: "http://bench:7000".into(),
-            weight: 100,
-            form_max: Form::NEWEST,
-        };
+        let row = NewNode { id: node.clone(), address: "http://bench:7000".into(), weight: 100 };
         // A run of its own: the buckets of the one before are free, and keep their epochs.
         let incarnation = store.join(&row, Duration::from_secs(60)).await.unwrap();
         let claimed = store.claim_free(&node, incarnation, &[bucket]).await.unwrap();
@@ -155,8 +150,6 @@ impl Lane {
             epoch: self.epoch,
             sequence: Sequence(sequence),
             at: UnixMillis(1_700_000_000_000 + sequence),
-            kind: "seats_held".into(),
-            form: Form::NEWEST,
             // As of a hold: its form, one buyer, and what has happened.
             body: [&b"\x05\x01\x08buyer-12"[..], &[7; BODY_BYTES - 11]].concat().into(),
         }

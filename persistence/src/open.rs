@@ -3,6 +3,7 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 
 use crate::base::error::OpenError;
 use crate::base::options::StoreOptions;
@@ -11,7 +12,8 @@ use crate::postgres::PostgresStore;
 use crate::sqlite::SqliteStore;
 use crate::store::Store;
 
-/// Opens `postgres://user@host:port/database`, or `sqlite://path` (also `sqlite:path`), and brings its schema up to date.
+/// Opens `postgres://user@host:port/database`, or `sqlite://path` (also `sqlite:path`).
+/// An empty database gets its tables, and one of an older format is refused.
 ///
 /// # Errors
 /// See [`OpenError`]; none of them shows the address, which may hold a password.
@@ -27,10 +29,39 @@ pub fn open_with(options: StoreOptions) -> BoxFuture<'static, Result<Arc<dyn Sto
     Box::pin(open_by_scheme(options))
 }
 
+/// As [`open_with`], but upgrades a database of an older format for good. On PostgreSQL it first waits, without a
+/// limit, until each older node has left or was silent for its lease: `default_lease` if it does not tell its own.
+///
+/// # Errors
+/// See [`OpenError`]. The next call resumes the upgrade.
+pub fn open_and_upgrade(
+    options: StoreOptions,
+    default_lease: Duration,
+) -> BoxFuture<'static, Result<Arc<dyn Store>, OpenError>> {
+    Box::pin(async move {
+        match open_with(options.clone()).await {
+            Err(OpenError::TooOld { .. }) => {}
+            opened => return opened,
+        }
+        match strip_sqlite_scheme(&options.url) {
+            Some(path) => crate::sqlite::open::upgrade(&sqlite_path(path)?).await?,
+            None => {
+                let (address, _) = crate::postgres::address::parse_address(&options.url)?;
+                crate::postgres::open::upgrade(&address, &options, default_lease).await?;
+            }
+        }
+        open_with(options).await
+    })
+}
+
+fn strip_sqlite_scheme(url: &str) -> Option<&str> {
+    url.strip_prefix("sqlite://").or(url.strip_prefix("sqlite:"))
+}
+
 async fn open_by_scheme(options: StoreOptions) -> Result<Arc<dyn Store>, OpenError> {
     options.validate()?;
     let url = options.url.as_str();
-    if let Some(path) = url.strip_prefix("sqlite://").or_else(|| url.strip_prefix("sqlite:")) {
+    if let Some(path) = strip_sqlite_scheme(url) {
         let file = sqlite_path(path)?;
         return Ok(Arc::new(SqliteStore::open(file, options).await?));
     }
@@ -53,9 +84,9 @@ pub fn inspect_store(options: &StoreOptions) -> BoxFuture<'_, Result<String, Ope
 
 async fn inspect_by_scheme(options: &StoreOptions) -> Result<String, OpenError> {
     let url = options.url.as_str();
-    let Some(path) = url.strip_prefix("sqlite://").or_else(|| url.strip_prefix("sqlite:")) else {
+    let Some(path) = strip_sqlite_scheme(url) else {
         let (address, _) = crate::postgres::address::parse_address(url)?;
-        return Ok(format!("PostgreSQL {}", crate::postgres::open::inspect(&address, options).await?));
+        return crate::postgres::open::inspect(&address, options).await;
     };
     let file = sqlite_path(path)?;
     let file = std::path::absolute(&file).unwrap_or(file);

@@ -6,13 +6,14 @@
 //! ```
 //!
 //! Ports are bound first: a second process that is started by mistake fails there, before it takes the buckets of the
-//! first.
+//! first. The API's ports refuse connections until the store is open, so clients turn to other nodes during an upgrade.
 
 mod api_runtime;
 pub mod cli;
 mod http;
 pub mod logs;
 pub mod metrics;
+mod ports;
 mod provider_webhooks;
 pub mod readiness;
 mod ready_file;
@@ -27,11 +28,10 @@ use earlybird_core::config::Config;
 use earlybird_core::node::{Env, Node};
 use earlybird_core::payments::open_gateway;
 use earlybird_core::runtime::real_machine::RealMachine;
-use earlybird_persistence::open_with;
+use earlybird_persistence::open_and_upgrade;
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use metrics_exporter_prometheus::PrometheusHandle;
-use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
@@ -43,6 +43,7 @@ use crate::clients::mailer::open_mailer;
 use crate::clients::{PeerConnections, ReceiverConnections, connect_beacon, connect_provider};
 use crate::tls::Tls;
 use api_runtime::ApiRuntime;
+use ports::{ApiPorts, Ports};
 use provider_webhooks::Endpoint;
 use readiness::Readiness;
 use signals::Signals;
@@ -101,7 +102,7 @@ async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow
             "tokens travel in plain text unless a proxy in front of this node terminates TLS: see [tls]"
         );
     }
-    let ports = Ports::bind(&config).await?;
+    let ports = Ports::bind(&config)?;
     let addresses = ports.addresses()?;
     // Port 0 has become one that was free, by which the node is reached.
     config.grpc.listen = addresses.grpc;
@@ -124,10 +125,11 @@ async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow
         keys.add_issuer_keys(issuer).await;
     }
 
-    // 3. The node joins its cluster and claims its share of the performances.
-    let store = open_with(config.store.clone())
+    // 3. The node upgrades an older database, joins its cluster, and claims its share of the performances.
+    let store = open_and_upgrade(config.store.clone(), config.cluster.lease)
         .await
         .with_context(|| format!("store.url {}", config.masked_store_url()))?;
+    let api_ports = ports.api.listen()?;
     let gateway = open_gateway(&config.payments, connect_provider, store.clone()).await?;
     let api_runtime = ApiRuntime::start().context("cannot start the threads of the API")?;
     let peers = Arc::new(PeerConnections::new(tls.clone(), api_runtime.handle.clone()));
@@ -150,7 +152,7 @@ async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow
             tasks.spawn(Arc::clone(verifier).watch_issuer(issuer));
         }
     }
-    let (api, serving) = start_api(&config, &node, verifier, tls, ports.api, recorder).await;
+    let (api, serving) = start_api(&config, &node, verifier, tls, api_ports, recorder).await;
     tasks.0.push(AbortOnDropHandle::new(api_runtime.handle.spawn(serving)));
     readiness.set_serving(node.cluster.store_contact());
 
@@ -215,51 +217,4 @@ impl Tasks {
     fn spawn(&mut self, task: impl Future<Output = ()> + Send + 'static) {
         self.0.push(AbortOnDropHandle::new(tokio::spawn(task.boxed())));
     }
-}
-
-struct Ports {
-    http: TcpListener,
-    api: ApiPorts,
-}
-
-struct ApiPorts {
-    grpc: TcpListener,
-    browsers: Option<TcpListener>,
-    console: Option<TcpListener>,
-}
-
-impl Ports {
-    async fn bind(config: &Config) -> anyhow::Result<Self> {
-        Ok(Self {
-            http: bind_port(config.http.listen, "http.listen").await?,
-            api: ApiPorts {
-                grpc: bind_port(config.grpc.listen, "grpc.listen").await?,
-                browsers: bind_optional_port(config.browsers.listen, "browsers.listen").await?,
-                console: bind_optional_port(config.console.listen, "console.listen").await?,
-            },
-        })
-    }
-
-    fn addresses(&self) -> anyhow::Result<ready_file::Addresses> {
-        Ok(ready_file::Addresses {
-            grpc: self.api.grpc.local_addr()?,
-            http: self.http.local_addr()?,
-            browsers: self.api.browsers.as_ref().map(TcpListener::local_addr).transpose()?,
-            console: self.api.console.as_ref().map(TcpListener::local_addr).transpose()?,
-        })
-    }
-}
-
-async fn bind_port(address: std::net::SocketAddr, key: &str) -> anyhow::Result<TcpListener> {
-    TcpListener::bind(address).await.with_context(|| format!("{key}: cannot listen on {address}"))
-}
-
-async fn bind_optional_port(
-    address: Option<std::net::SocketAddr>,
-    key: &str,
-) -> anyhow::Result<Option<TcpListener>> {
-    Ok(match address {
-        Some(address) => Some(bind_port(address, key).await?),
-        None => None,
-    })
 }

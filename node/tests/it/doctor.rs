@@ -46,11 +46,6 @@ async fn features_that_are_off_are_warnings() {
 }
 
 #[tokio::test]
-async fn older_format_is_a_warning() {
-    check("store.form_max = 10", 0, &["warning settings store.form_max"]).await;
-}
-
-#[tokio::test]
 async fn wrong_settings_are_named() {
     check("mail.smtp = 1\nlane.count = 0", 1, &["PROBLEM settings mail.smtp"]).await;
     check("store.url = \"sqlite://no/folder/e.db\"", 1, &["PROBLEM database", "no/folder/e.db"]).await;

@@ -1,14 +1,14 @@
 -- All entries or none. FOR SHARE, because a takeover's UPDATE has to wait for this commit, or this statement for the
 -- takeover, after which the epoch no longer matches (FOR KEY SHARE would let both go on).
 --   $1 $2 claims: bucket, epoch        $3 $4 runs: performance, the head that it follows
---   $5..$12 rows                       $13 the run of the node that writes
---   $14 the names of buyers in each row, if it has any
+--   $5..$11 rows                       $12 the run of the node that writes
+--   $13 the names of buyers in each row, if it has any
 -- Two appends that follow the same head have a row that begins with the same number: the journal's key refuses the second.
 -- A row's chain is made here, so no node has to know that of the last one.
 WITH owned AS MATERIALIZED (
     SELECT o.bucket
     FROM UNNEST($1::int[], $2::bigint[]) AS claim (bucket, epoch)
-    JOIN bucket_owner o ON o.bucket = claim.bucket AND o.epoch = claim.epoch AND o.incarnation = $13
+    JOIN bucket_owner o ON o.bucket = claim.bucket AND o.epoch = claim.epoch AND o.incarnation = $12
     ORDER BY o.bucket
     FOR SHARE OF o
 ),
@@ -27,13 +27,13 @@ verdict AS MATERIALIZED (
 named AS (
     INSERT INTO journal_names (performance_id, sequence, names)
     SELECT performance_id, sequence, names
-    FROM UNNEST($5::text[], $6::bigint[], $14::bytea[]) AS sent (performance_id, sequence, names)
+    FROM UNNEST($5::text[], $6::bigint[], $13::bytea[]) AS sent (performance_id, sequence, names)
     WHERE names IS NOT NULL AND (SELECT is_good FROM verdict)
 )
-INSERT INTO journal (performance_id, sequence, epoch, at_ms, kind, body, entries, checksum, chain)
-SELECT sent.*, CASE WHEN sent.checksum IS NOT NULL THEN sha256(coalesce((
+INSERT INTO journal (performance_id, sequence, epoch, at_ms, body, entries, checksum, kind, chain)
+SELECT sent.*, '', sha256(coalesce((
         SELECT j.chain FROM journal j WHERE j.performance_id = sent.performance_id ORDER BY j.sequence DESC LIMIT 1
-    ), '') || sent.checksum) END
-FROM UNNEST($5::text[], $6::bigint[], $7::bigint[], $8::bigint[], $9::text[], $10::bytea[], $11::bigint[], $12::bytea[])
-    AS sent (performance_id, sequence, epoch, at_ms, kind, body, entries, checksum)
+    ), '') || sent.checksum)
+FROM UNNEST($5::text[], $6::bigint[], $7::bigint[], $8::bigint[], $9::bytea[], $10::bigint[], $11::bytea[])
+    AS sent (performance_id, sequence, epoch, at_ms, body, entries, checksum)
 WHERE (SELECT is_good FROM verdict)

@@ -1,10 +1,8 @@
 -- One statement, so that everything is of one moment. Every node reads it at each handoff, so an owner is named once for all its buckets.
 SELECT version,
-    (SELECT max(version) FROM earlybird_schema),
     (
         SELECT coalesce(json_agg(json_build_array(
-            node_id, incarnation, address, weight,
-            CASE WHEN form_run = incarnation THEN form_max ELSE 2 END, state, lease_until_ms - now_ms,
+            node_id, incarnation, address, weight, state, lease_until_ms - now_ms,
             (crashed_run = incarnation)::int) ORDER BY node_id), '[]')::text
         FROM node CROSS JOIN clock
     ),

@@ -1,6 +1,5 @@
 -- Returns whether the epoch is the owner's. The newest snapshot before this one stays, unless the
 -- performance rests after it ($8); all older ones go.
--- A snapshot of an older release has the time at which it was made. Who starts from it knows no other ($5), unless entries follow.
 -- No lock on the owner: a handoff would wait for it, with nobody served, and to write many megabytes takes a while. An owner that has just
 -- changed does no harm, since written entries do not change, nor does what follows from them. But names may have been erased since the
 -- journal was read ($12): whoever erases one waits for this statement, or this one for them, and then there is nothing to keep.
@@ -17,8 +16,7 @@ wanted AS MATERIALIZED (
     WHERE coalesce((SELECT erasures FROM named), 0) = $12
         AND last.performance_id = $1 AND last.sequence + last.entries - 1 = $2
         AND last.sequence = (SELECT max(sequence) FROM journal WHERE performance_id = $1 AND sequence <= $2)
-        AND (last.at_ms = $5
-            OR EXISTS (SELECT FROM snapshot WHERE performance_id = $1 AND sequence = $2 AND at_ms = $5))
+        AND last.at_ms = $5
         AND NOT EXISTS (SELECT FROM snapshot WHERE performance_id = $1 AND sequence > $2)
         AND $14 = (
             SELECT count(*) FROM snapshot_part
@@ -46,9 +44,9 @@ put AS (
         rests = excluded.rests, names_hash = excluded.names_hash, attempt = excluded.attempt
 ),
 hashed AS (
-    INSERT INTO state_hash (performance_id, sequence, hash, made_by, has_names)
-    SELECT $1, $2, $9::bytea, $10::text, $11 IS NULL FROM wanted WHERE $9 IS NOT NULL
+    INSERT INTO state_hash (performance_id, sequence, hash, made_by)
+    SELECT $1, $2, $9::bytea, $10::text FROM wanted WHERE $9 IS NOT NULL
     ON CONFLICT (performance_id, sequence) DO UPDATE SET
-        hash = excluded.hash, made_by = excluded.made_by, has_names = excluded.has_names
+        hash = excluded.hash, made_by = excluded.made_by
 )
 SELECT EXISTS (SELECT FROM owned)

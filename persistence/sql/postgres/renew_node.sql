@@ -1,4 +1,4 @@
--- Other nodes see that it has changed, and measure the lease by their own clocks. Older releases go by the time.
+-- Other nodes see that it has changed, and measure the lease by their own clocks.
 -- The session keeps the run's lock until it ends. A process that crashes therefore loses the lock at once.
 UPDATE node SET renewals = renewals + 1, lease_ms = $3, lease_until_ms = (SELECT now_ms FROM clock) + $3
 WHERE node_id = $1 AND incarnation = $2 AND state <> 'DEAD'

@@ -1,5 +1,5 @@
 -- For a live run: when nobody leads, it does itself, or whoever does is over, or has not renewed its lead since it was seen
--- ($4 to $6). Older releases go by "lease_until_ms".
+-- ($4 to $6).
 INSERT INTO leader (only_row, node, incarnation, lease_until_ms)
 SELECT 1, node_id, incarnation, (SELECT now_ms FROM clock) + $3
 FROM node

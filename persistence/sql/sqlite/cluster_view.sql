@@ -1,9 +1,7 @@
 SELECT version,
-    (SELECT user_version FROM pragma_user_version),
     (
         SELECT json_group_array(json_array(
-            node_id, incarnation, address, weight,
-            CASE WHEN form_run = incarnation THEN form_max ELSE 2 END, state, lease_until_ms - now_ms,
+            node_id, incarnation, address, weight, state, lease_until_ms - now_ms,
             crashed_run = incarnation) ORDER BY node_id)
         FROM node CROSS JOIN clock
     ),

@@ -156,17 +156,23 @@ pub enum OpenError {
     /// The SQLite file, its write-ahead log or its folder is read-only for this process.
     #[error("{path} is not writable: {reason}")]
     NotWritable { path: String, reason: std::io::Error },
-    /// A newer form has begun than this program reads, or may read.
+    /// A newer release has upgraded the database.
     #[error(
-        "the journal is in form {found}, and this earlybird reads up to form {known}: start a newer release, or raise \
-         store.form_max if it is set"
+        "the database is in format {found}, and this earlybird reads up to format {}: start a newer release, or \
+         restore the backup from before the upgrade",
+        Form::NEWEST
     )]
-    TooNew {
-        /// The form that the database is in.
-        found: Form,
-        /// The newest form that this program reads.
-        known: Form,
-    },
+    TooNew { found: Form },
+    /// The database needs an upgrade, which the caller did not ask for.
+    #[error(
+        "the database is in format {found}, and this earlybird needs format {}: use the release that wrote it, or \
+         upgrade it for good with `earlybird migrate` or `earlybird serve`",
+        Form::NEWEST
+    )]
+    TooOld { found: Form },
+    /// The copy that an upgrade makes of an SQLite file cannot be written. The file is unchanged.
+    #[error("cannot copy the database to {path} before its upgrade, so it is unchanged: {reason}")]
+    NotCopied { path: String, reason: Box<dyn std::error::Error + Send + Sync> },
     /// The server lacks what the statements use.
     #[error("the server is PostgreSQL {found}, the oldest that works is {oldest}")]
     ServerTooOld {

@@ -1,26 +1,24 @@
-//! Which form of entries and snapshots the database is in, and which parts of its schema older nodes do not notice.
+//! The format of a database, and the steps that make its tables.
 //!
 //! ```text
-//! release of form 2    ──────────────────────────► gone
-//! release of form 3      ─ writes form 2 ─────────► begins form 3, once, in one transaction ─► writes form 3
-//! earlybird_schema      9                                                                  10
-//! earlybird_addition        + columns with defaults, new tables, indexes
+//! numbered migrations 1 to 9    the tables of format 2
+//! version of the schema         9 in format 2, and one more for each later format
+//! additions                     all later changes, each made once and noted by name in `earlybird_addition`
 //! ```
 //!
-//! Releases from before there were forms compare `earlybird_schema` with the number of migrations that they know, and do not
-//! start where it is higher. So the schema's version says which form has begun, and a change that such releases do not notice
-//! is an *addition*, which has a name and no number.
+//! Every release refuses a database whose schema has a higher version than it knows.
 
+use crate::base::error::OpenError;
 use crate::base::ids::Form;
 
 /// The schema's version in form 2: the last migration with a number. There will be no other.
 const SCHEMA_OF_FORM_2: i64 = 9;
 
 impl Form {
-    /// The form of every release before there were forms.
+    /// The format of the first release.
     pub const FIRST: Self = Self(2);
-    /// The newest that this program knows.
-    pub const NEWEST: Self = Self(11);
+    /// The only format that this program writes.
+    pub const NEWEST: Self = Self(12);
     /// From this form on, the entries of a performance that are committed together share a row of the journal.
     pub(crate) const SHARED_ROWS: Self = Self(4);
     /// From this form on, the names of buyers stand before everything else in entries and snapshots, and are kept beside the journal.
@@ -32,7 +30,7 @@ impl Form {
     /// From this form on, PostgreSQL has a large snapshot in parts.
     pub(crate) const SNAPSHOT_PARTS: Self = Self(8);
 
-    /// The schema's version from the beginning of this form on.
+    /// The schema's version in this format.
     pub(crate) fn schema(self) -> i64 {
         SCHEMA_OF_FORM_2 + i64::from(self.0) - i64::from(Self::FIRST.0)
     }
@@ -43,6 +41,38 @@ impl Form {
         Self(u8::try_from(form.max(i64::from(Self::FIRST.0))).unwrap_or(u8::MAX))
     }
 }
+
+/// Accepts an empty database, whose version is 0, and one in the newest format.
+pub(crate) fn require_newest(schema: i64) -> Result<(), OpenError> {
+    match Form::of_schema(schema) {
+        found if found > Form::NEWEST => Err(OpenError::TooNew { found }),
+        found if found < Form::NEWEST && schema > 0 => Err(OpenError::TooOld { found }),
+        _ => Ok(()),
+    }
+}
+
+/// The numbered migrations of a database, in order.
+macro_rules! migrations {
+    ($dialect:literal) => {
+        migrations!(
+            $dialect: "0001_initial",
+            "0002_order_details",
+            "0004_people",
+            "0005_payments",
+            "0006_order_money",
+            "0008_cluster",
+            "0009_cancellation",
+            "0010_refund_accounts",
+            "0011_webhooks_by_order"
+        )
+    };
+    ($dialect:literal: $($name:literal),*) => {
+        &[$(include_str!(concat!("../../migrations/", $dialect, "/", $name, ".sql"))),*]
+    };
+}
+
+pub(crate) const POSTGRES_MIGRATIONS: &[&str] = migrations!("postgres");
+pub(crate) const SQLITE_MIGRATIONS: &[&str] = migrations!("sqlite");
 
 /// The additions of a database, by name, in the order in which they are made. To add one, put its file into the folder and its
 /// name here.
@@ -97,7 +127,8 @@ macro_rules! additions {
             "sellers",
             "search",
             "search_orders",
-            "performance_ends"
+            "performance_ends",
+            "old_snapshots"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -88,10 +88,7 @@ number! {
     Incarnation(u64)
 }
 number! {
-    /// How journal entries and snapshots are written: their first byte. To the store it is a number that all nodes must know
-    /// before one of them writes it.
-    #[derive(serde::Serialize, serde::Deserialize)]
-    #[serde(transparent)]
+    /// A format version: of the whole database, or of an entry or a snapshot, whose first byte it is.
     Form(u8)
 }
 number! {
@@ -129,14 +126,14 @@ number! {
 
 impl Incarnation {
     /// The lowest bits are random. A database that lost its last changes in a failover would else give a number twice, and two
-    /// runs would be one to the fence. Older releases copy the whole number, and add one for the next run.
+    /// runs would be one to the fence.
     const RANDOM_BITS: u32 = 32;
 
     /// How often the node has started, this run included.
     #[must_use]
     pub const fn starts(self) -> u64 {
         match self.0 >> Self::RANDOM_BITS {
-            // Of an older release, which only counts.
+            // Stored by an older release, which only counted.
             0 => self.0,
             starts => starts,
         }

@@ -5,7 +5,6 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use crate::base::error::OpenError;
-use crate::base::ids::Form;
 use crate::base::written::{duration, text};
 
 /// The most connections of one kind.
@@ -38,7 +37,6 @@ pub struct StoreOptions {
     pub lock_timeout: Duration,
     #[serde(with = "duration")]
     pub idle_in_transaction_timeout: Duration,
-    pub form_max: Form,
 }
 
 impl Default for StoreOptions {
@@ -54,7 +52,6 @@ impl Default for StoreOptions {
             statement_timeout: Duration::from_secs(4),
             lock_timeout: Duration::from_secs(2),
             idle_in_transaction_timeout: Duration::from_secs(2),
-            form_max: Form::NEWEST,
         }
     }
 }
@@ -64,15 +61,9 @@ impl StoreOptions {
     #[must_use]
     pub fn find_faults(&self) -> Vec<(&'static str, String)> {
         let mut faults = Vec::new();
-        let [oldest, newest] = [Form::FIRST, Form::NEWEST].map(|form| usize::from(form.0));
-        for (option, value, min, max) in [
-            ("form_max", usize::from(self.form_max.0), oldest, newest),
-            ("lanes", self.lanes, 1, CONNECTIONS_MAX),
-            ("readers", self.readers, 1, CONNECTIONS_MAX),
-            ("workers", self.workers, 1, CONNECTIONS_MAX),
-        ] {
-            if !(min..=max).contains(&value) {
-                faults.push((option, format!("{value} is out of range: {min} to {max} is accepted")));
+        for (option, value) in [("lanes", self.lanes), ("readers", self.readers), ("workers", self.workers)] {
+            if !(1..=CONNECTIONS_MAX).contains(&value) {
+                faults.push((option, format!("{value} is out of range: 1 to {CONNECTIONS_MAX} is accepted")));
             }
         }
         // In less no database on another machine answers. PostgreSQL reads 0 ms as "no time-out", and nothing here may wait for

@@ -21,7 +21,7 @@ use async_trait::async_trait;
 use strum::{EnumString, IntoStaticStr};
 
 use crate::base::error::StoreError;
-use crate::base::ids::{Bucket, Epoch, Form, Incarnation, NodeId, PerformanceId, ViewVersion};
+use crate::base::ids::{Bucket, Epoch, Incarnation, NodeId, PerformanceId, ViewVersion};
 
 /// A node that starts.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -32,8 +32,6 @@ pub struct NewNode {
     pub address: String,
     /// Its share of the load relative to other nodes, 1 to [`NewNode::WEIGHT_MAX`].
     pub weight: u32,
-    /// The newest form of entries and snapshots that it reads.
-    pub form_max: Form,
 }
 
 impl NewNode {
@@ -71,8 +69,6 @@ pub struct NodeRow {
     pub address: String,
     /// Its share of the load, relative to other nodes.
     pub weight: u32,
-    /// The newest form of entries and snapshots that this run reads.
-    pub form_max: Form,
     /// Where it stands.
     pub state: NodeState,
     /// How much of its lease is left, in milliseconds; negative when it is over for so long.
@@ -86,13 +82,11 @@ pub struct NodeRow {
 pub struct Renewal {
     pub node: NodeId,
     pub incarnation: Incarnation,
-    /// How often the node has renewed; older releases do not count.
+    /// How often the node has renewed.
     pub count: u64,
-    /// When older releases take the lease for over, by the database's clock. Good for telling renewals apart, and for nothing else:
-    /// that clock may be set at any time.
+    /// The end of the lease by the database's clock. It only tells renewals apart, because that clock may be set.
     pub lease_until_ms: i64,
-    /// None for a run of an older release, which does not say.
-    pub lease: Option<Duration>,
+    pub lease: Duration,
 }
 
 /// Who coordinates the cluster, by the last renewal of its lead. When two differ, there was a renewal in between.
@@ -148,8 +142,6 @@ pub enum PinOutcome {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ClusterView {
     pub version: ViewVersion,
-    /// The form that has begun: what every live node reads.
-    pub form: Form,
     /// Every node that ever joined, by name.
     pub nodes: Vec<NodeRow>,
     /// The buckets that have an owner, dead or alive, in order.
@@ -196,13 +188,6 @@ pub trait ClusterStore: Debug + Send + Sync {
     /// # Errors
     /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
     async fn renewals(&self) -> Result<Renewals, StoreError>;
-
-    /// Begins a form for good if no live run is of a node that cannot read it. From then on no such node joins, and none opens the
-    /// database. The view shows whether it has begun; nobody may write it before.
-    ///
-    /// # Errors
-    /// [`StoreError::Unavailable`]; it may be repeated.
-    async fn begin_form(&self, form: Form) -> Result<(), StoreError>;
 
     /// Declares a run dead before its lease has ended, unless it has renewed since this renewal or is over already. The run stays
     /// among the [`renewals`](ClusterStore::renewals) until [`declare_dead`](ClusterStore::declare_dead) ends its lease too.

@@ -4,7 +4,7 @@
 //! from the change and what follows every change; on SQLite a transaction of the only connection.
 
 use crate::base::error::StoreError;
-use crate::base::ids::{Bucket, Form};
+use crate::base::ids::Bucket;
 
 /// The numbers of distinct buckets, in order.
 pub(crate) fn distinct(buckets: &[Bucket]) -> Vec<i32> {
@@ -41,18 +41,6 @@ pub(crate) mod postgres {
     pub(crate) use super::distinct as numbers;
     use super::*;
 
-    pub(crate) async fn begin_form(
-        connection: &mut sqlx::PgConnection,
-        form: Form,
-    ) -> Result<(), StoreError> {
-        let sql =
-            format!(include_str!("../../sql/postgres/begin_form.sql"), schema = form.schema(), form = form);
-        sqlx::Executor::execute(connection, sqlx::AssertSqlSafe(sql))
-            .await
-            .map(drop)
-            .map_err(StoreError::from)
-    }
-
     /// Runs a change, which makes the version grow itself. Returns what it changed.
     pub(crate) async fn changed<T: for<'r> FromRow<'r, PgRow> + Send + Unpin>(
         connection: &mut sqlx::PgConnection,
@@ -66,7 +54,7 @@ pub(crate) mod postgres {
 pub(crate) mod sqlite {
     use sqlx::query::QueryAs;
     use sqlx::sqlite::{Sqlite, SqliteArguments, SqliteRow};
-    use sqlx::{Connection, Executor, FromRow};
+    use sqlx::{Connection, FromRow};
 
     pub(crate) use sqlite_change as change;
 
@@ -74,25 +62,6 @@ pub(crate) mod sqlite {
 
     pub(crate) fn numbers(buckets: &[Bucket]) -> String {
         serde_json::Value::from(super::distinct(buckets)).to_string()
-    }
-
-    pub(crate) async fn begin_form(
-        connection: &mut sqlx::SqliteConnection,
-        form: Form,
-    ) -> Result<(), StoreError> {
-        let mut transaction = connection.begin().await?;
-        let old = sqlx::query_scalar(include_str!("../../sql/sqlite/count_old_nodes.sql")).bind(form.0);
-        let old: i64 = old.fetch_one(&mut *transaction).await?;
-        let schema = sqlx::query_scalar("PRAGMA user_version").fetch_one(&mut *transaction);
-        let schema: i64 = schema.await?;
-        if old == 0 && schema < form.schema() {
-            // A pragma takes no parameters.
-            let begin = format!("PRAGMA user_version = {}", form.schema());
-            transaction.execute(sqlx::AssertSqlSafe(begin)).await?;
-            let grow = sqlx::query(include_str!("../../sql/sqlite/grow_view.sql"));
-            grow.execute(&mut *transaction).await?;
-        }
-        transaction.commit().await.map_err(StoreError::from)
     }
 
     /// Runs a change; if it changed something, the version grows. Returns what it changed.

@@ -6,23 +6,23 @@ use serde::de::DeserializeOwned;
 
 use crate::base::columns::{self, bucket, corrupt, saturating, unsigned};
 use crate::base::error::StoreError;
-use crate::base::ids::{Epoch, Form, Incarnation, NodeId, ViewVersion};
+use crate::base::ids::{Epoch, Incarnation, NodeId, ViewVersion};
 use crate::base::options::whole_ms;
 use crate::cluster::{ClusterView, LEASE_MAX, Leader, NewNode, NodeRow, OwnerRow, PinRow, Renewal, Renewals};
 
-/// The versions of the view and of the schema, then nodes, owners and pins, each a JSON array of arrays.
-pub(crate) type ViewColumns = (i64, i64, String, String, String);
+/// The view's version, then nodes, owners and pins, each a JSON array of arrays.
+pub(crate) type ViewColumns = (i64, String, String, String);
 /// The view's version, whether the node has joined, and a pin in the way: its performance and its node.
 pub(crate) type PinColumns = (i64, bool, Option<String>, Option<String>);
 /// The view's version, then a run with its renewals and its lease, if there is one, and whether its lock is free.
 pub(crate) type RenewalColumns =
     (i64, Option<String>, Option<i64>, Option<i64>, Option<i64>, Option<i64>, bool);
 
-type NodeColumns = (String, i64, String, i64, u8, String, i64, u8);
+type NodeColumns = (String, i64, String, i64, String, i64, u8);
 /// A run of a node, its buckets, and their epochs in the same order.
 type OwnerColumns = (String, i64, Vec<i32>, Vec<i64>);
 
-pub(crate) fn view((version, schema, nodes, owners, pins): ViewColumns) -> Result<ClusterView, StoreError> {
+pub(crate) fn view((version, nodes, owners, pins): ViewColumns) -> Result<ClusterView, StoreError> {
     let pin = |(performance, number, node): (String, i32, String)| {
         Ok(PinRow {
             bucket: bucket(number, &performance)?,
@@ -34,7 +34,6 @@ pub(crate) fn view((version, schema, nodes, owners, pins): ViewColumns) -> Resul
     owners.sort_unstable_by_key(|owner| owner.bucket);
     Ok(ClusterView {
         version: self::version(version)?,
-        form: Form::of_schema(schema),
         nodes: rows(&nodes, "node", node)?,
         owners,
         pins: rows(&pins, "pin", pin)?,
@@ -58,7 +57,7 @@ fn renewal(columns: RenewalColumns) -> Option<Result<Renewal, StoreError>> {
             incarnation: Incarnation(unsigned(incarnation, &node)?),
             count: unsigned(count, &node)?,
             lease_until_ms,
-            lease: Some(Duration::from_millis(unsigned(lease_ms, &node)?)).filter(|lease| !lease.is_zero()),
+            lease: Duration::from_millis(unsigned(lease_ms, &node)?),
             node: node.as_str().into(),
         })
     };
@@ -107,13 +106,12 @@ fn rows<Columns: DeserializeOwned, Row>(
 }
 
 fn node(columns: NodeColumns) -> Result<NodeRow, StoreError> {
-    let (id, incarnation, address, weight, form_max, state, lease_left_ms, has_crashed) = columns;
+    let (id, incarnation, address, weight, state, lease_left_ms, has_crashed) = columns;
     let weight = u32::try_from(weight).map_err(|_| corrupt(&id, format_args!("has the weight {weight}")))?;
     Ok(NodeRow {
         incarnation: Incarnation(unsigned(incarnation, &id)?),
         address,
         weight,
-        form_max: Form(form_max),
         state: columns::state(&state, &id)?,
         lease_left_ms,
         has_crashed: has_crashed != 0,

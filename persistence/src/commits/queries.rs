@@ -67,8 +67,8 @@ pub(crate) fn merge_rows(mut rows: Vec<CommittedRow>, told: Vec<CommittedRow>) -
     rows
 }
 
-/// The beginning of the row's checksum. Those of the outbox, and of form 2 and 3, have none, so it is made of what one sees of them. Releases of
-/// form 4 have to come to the same.
+/// The beginning of the row's checksum. Those of the outbox, and of form 2 and 3, have none, so it is made of what one
+/// sees of them. Stored cursors have these marks.
 fn mark_of(checksum: Option<&[u8]>, seen: &[u8]) -> u64 {
     let hash = checksum.map_or_else(|| Hash::of(&[seen]), |checksum| Hash::from_column(checksum.to_vec()));
     let mut mark = [0; 8];

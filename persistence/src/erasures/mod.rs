@@ -70,7 +70,7 @@ pub trait ErasureStore: Debug + Send + Sync {
     ) -> Result<NamingRows, StoreError>;
 
     /// Gives a buyer an alias in the journal, the snapshots and the orders of a performance: in all or in none. Nothing else may write to it
-    /// meanwhile, and form 5 has begun: older releases would find rows of form 4 damaged then. Returns false if the writer does not own it.
+    /// meanwhile. Returns false if the writer does not own it.
     ///
     /// # Errors
     /// [`StoreError::Unavailable`]: it may be done. [`JournalStore::heads`](crate::JournalStore::heads) waits until that is certain.

@@ -1,13 +1,9 @@
 //! What a group commit carries: journal entries, and the rows that other systems query.
 
-use std::borrow::Cow;
-
 use bytes::Bytes;
 
 use crate::base::error::StoreError;
-use crate::base::ids::{
-    Bucket, Epoch, Form, Incarnation, OrderId, PerformanceId, Seat, Sequence, UnixMillis,
-};
+use crate::base::ids::{Bucket, Epoch, Incarnation, OrderId, PerformanceId, Seat, Sequence, UnixMillis};
 use crate::catalog::PerformanceChangesRow;
 use crate::journal::coupon_changes::CouponChange;
 use crate::journal::hashes::StateHash;
@@ -26,11 +22,7 @@ pub struct JournalRow {
     pub sequence: Sequence,
     /// When it was decided.
     pub at: UnixMillis,
-    /// What happened. Stored with entries of old forms only, whose rows old releases read.
-    pub kind: Cow<'static, str>,
-    /// The form of its body, which has begun. No entry is of an older form than the one before.
-    pub form: Form,
-    /// The event, opaque to the store, but for the names of buyers. From form 4 on, a list of them stands behind the form.
+    /// The event, opaque to the store, but for the list of buyers that stands behind its format.
     pub body: Bytes,
 }
 
@@ -142,7 +134,7 @@ pub struct SnapshotRow {
     pub rests: bool,
     /// The state, opaque to the store.
     pub body: Bytes,
-    /// None before form 4: older releases know no such hash, and would leave a wrong one where they replace a snapshot.
+    /// A node stores every snapshot with its hash.
     pub state_hash: Option<StateHash>,
     /// How often names had been erased in the journal when it was read, see [`ErasureStore::erasures`](crate::ErasureStore::erasures). If
     /// another was since, the snapshot is not kept.

@@ -5,9 +5,8 @@ use bytes::Bytes;
 use crate::base::ids::{Bucket, Epoch, Form, PerformanceId, Sequence, UnixMillis};
 use crate::journal::batch::JournalRow;
 use crate::journal::bodies::{erase_in_snapshot, join_names};
-use crate::journal::hashes::Hash;
 use crate::journal::names::{erase_name, new_alias, read_names};
-use crate::journal::rows::{add_entry, continue_chain, entries_in, read_entries, read_row};
+use crate::journal::rows::{RowBuilder, continue_chain, entries_in, read_entries, read_row};
 
 /// Reads the bytes as each part of a stored row. The checksum is left out, because a fuzzer would never get past it.
 ///
@@ -40,11 +39,10 @@ pub fn check_stored_row(count: u8, bytes: &[u8]) {
 ///
 /// # Panics
 /// If the entries come back changed.
-pub fn check_written_row(form: u8, entries: &[(u64, Vec<&str>, &[u8])]) {
-    let form = Form(form.clamp(Form::SHARED_ROWS.0, Form::NEWEST.0));
+pub fn check_written_row(entries: &[(u64, Vec<&str>, &[u8])]) {
     let performance = PerformanceId::from("aida");
     let entries = (1..).zip(entries).map(|(sequence, (at_ms, names, rest))| {
-        let start = postcard::to_vec(&(form.0, names.len())).expect("a vector takes numbers");
+        let start = postcard::to_vec(&(Form::NEWEST.0, names.len())).expect("a vector takes numbers");
         JournalRow {
             performance: performance.clone(),
             bucket: Bucket::new(0).expect("the first bucket exists"),
@@ -52,21 +50,18 @@ pub fn check_written_row(form: u8, entries: &[(u64, Vec<&str>, &[u8])]) {
             sequence: Sequence(sequence),
             // The column is signed.
             at: UnixMillis(at_ms & i64::MAX.cast_unsigned()),
-            kind: "".into(),
-            form,
             body: Bytes::from(join_names(Vec::new(), &start, names, rest)),
         }
     });
     let entries: Vec<JournalRow> = entries.collect();
-    let (mut rows, mut shared) = (Vec::new(), None);
+    let Some(mut row) = entries.first().map(RowBuilder::new) else { return };
     for entry in &entries {
-        add_entry(&mut rows, &mut shared, entry).expect("the entries fit into a row");
+        row.add_entry(entry).expect("the entries fit into a row");
     }
-    let Some(mut row) = rows.pop() else { return };
-    row.seal();
-    let chain = row.checksum.as_ref().map(|checksum| continue_chain(None, checksum).into_bytes());
+    let row = row.seal();
+    let chain = Some(continue_chain(None, &row.checksum).into_bytes());
     let (at, count) = (row.at.0.cast_signed(), row.entries.cast_signed());
-    let (body, checksum) = (row.body.into_owned(), row.checksum.map(Hash::into_bytes));
+    let (body, checksum) = (row.body, Some(row.checksum.into_bytes()));
     let columns = (1, 1, at, String::new(), body, count, checksum, chain, None, None, None, row.kept_names);
     let mut records = Vec::new();
     read_row(columns, &performance, Sequence(0), &mut records).expect("the row is sound");

@@ -52,9 +52,9 @@ impl fmt::Display for Hash {
 /// The hash of a state after an entry. It stays when the snapshot is gone.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StateHash {
-    /// That of the body of the snapshot; from form 5 on without the names of buyers.
+    /// That of the body of the snapshot, without the names of buyers.
     pub(crate) hash: Hash,
-    /// That of the names, as long as there is a snapshot: one that is erased changes it. None before form 5.
+    /// That of the names, as long as there is a snapshot: one that is erased changes it.
     pub(crate) names: Option<Hash>,
     /// The release that came to this state.
     pub made_by: Box<str>,

@@ -17,7 +17,7 @@ use ring::rand::{SecureRandom as _, SystemRandom};
 use serde::{Deserialize, Serialize};
 use siphasher::sip128::SipHasher24;
 
-use crate::base::ids::{BuyerId, Form};
+use crate::base::ids::BuyerId;
 use crate::journal::hashes::Hash;
 
 /// Makes an alias longer than any name that a buyer can have.
@@ -71,17 +71,14 @@ fn check_digits(digits: &str) -> String {
 }
 
 /// The names of a row as they are stored, and the hash that stands for them in its checksum. None if there are no names.
-pub(crate) fn keep_names(names: &[&str], form: Form) -> Option<(Vec<u8>, Hash)> {
+pub(crate) fn keep_names(names: &[&str]) -> Option<(Vec<u8>, Hash)> {
     if names.is_empty() {
         return None;
     }
     let mut seed = [0; 16];
     SystemRandom::new().fill(&mut seed).expect("the system has random numbers");
     let salted = salt_names(&seed, names);
-    let kept = match form >= Form::PACKED_ROWS {
-        true => to_vec(&(SEED_MARK, seed, names)).expect("a vector takes texts"),
-        false => encode_names(&salted),
-    };
+    let kept = to_vec(&(SEED_MARK, seed, names)).expect("a vector takes texts");
     Some((kept, hash_names(&salted)))
 }
 
@@ -131,33 +128,29 @@ fn hash_names(names: &[KeptName<'_>]) -> Hash {
 mod tests {
     use super::*;
 
-    const FORMS: [Form; 2] = [Form::NAMES_APART, Form::PACKED_ROWS];
-
     fn contains(bytes: &[u8], part: &[u8]) -> bool {
         bytes.windows(part.len()).any(|found| found == part)
     }
 
     #[test]
     fn a_name_goes_and_its_hash_stays() {
-        for form in FORMS {
-            let (kept, hash) = keep_names(&["ann", "ben", "ann"], form).unwrap();
-            assert_eq!(read_names(&kept), Some((vec!["ann", "ben", "ann"], hash.clone())));
-            let (alias, other) = (new_alias(uuid::Uuid::new_v4()), new_alias(uuid::Uuid::new_v4()));
-            assert!(alias != other && alias.as_str().len() > 64);
-            let erased = erase_name(&kept, "ann", alias.as_str()).unwrap();
-            let names = vec![alias.as_str(), "ben", alias.as_str()];
-            assert_eq!(read_names(&erased), Some((names, hash.clone())));
-            assert!(!contains(&erased, b"\x03ann"));
-            assert_eq!(erase_name(&erased, "ann", other.as_str()), None);
-            // Two rows with the same names do not show it.
-            assert!(keep_names(&["ann", "ben", "ann"], form).unwrap().1 != hash);
-        }
+        let (kept, hash) = keep_names(&["ann", "ben", "ann"]).unwrap();
+        assert_eq!(read_names(&kept), Some((vec!["ann", "ben", "ann"], hash.clone())));
+        let (alias, other) = (new_alias(uuid::Uuid::new_v4()), new_alias(uuid::Uuid::new_v4()));
+        assert!(alias != other && alias.as_str().len() > 64);
+        let erased = erase_name(&kept, "ann", alias.as_str()).unwrap();
+        let names = vec![alias.as_str(), "ben", alias.as_str()];
+        assert_eq!(read_names(&erased), Some((names, hash.clone())));
+        assert!(!contains(&erased, b"\x03ann"));
+        assert_eq!(erase_name(&erased, "ann", other.as_str()), None);
+        // Two rows with the same names do not show it.
+        assert!(keep_names(&["ann", "ben", "ann"]).unwrap().1 != hash);
     }
 
     /// With either of them, names could be tried on the hash.
     #[test]
     fn the_seed_and_the_salt_go_with_a_name() {
-        let (kept, _) = keep_names(&["ann", "ben"], Form::PACKED_ROWS).unwrap();
+        let (kept, _) = keep_names(&["ann", "ben"]).unwrap();
         let erased = erase_name(&kept, "ann", new_alias(uuid::Uuid::new_v4()).as_str()).unwrap();
         let is_left =
             |name: &KeptName<'_>| matches!(name, KeptName::Known { salt, .. } if contains(&erased, salt));
@@ -175,7 +168,7 @@ mod tests {
 
     #[test]
     fn a_damaged_byte_is_noticed() {
-        let (seeded, hash) = keep_names(&["ann", "ben"], Form::PACKED_ROWS).unwrap();
+        let (seeded, hash) = keep_names(&["ann", "ben"]).unwrap();
         for kept in [erase_name(&seeded, "ann", new_alias(uuid::Uuid::new_v4()).as_str()).unwrap(), seeded] {
             for (place, flip) in (0..kept.len()).flat_map(|place| (0..8).map(move |bit| (place, 1 << bit))) {
                 let mut damaged = kept.clone();

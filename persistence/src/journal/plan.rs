@@ -3,7 +3,7 @@
 //! ```text
 //! entries ──────► claims: distinct (bucket, epoch), for the fence
 //!          ├────► runs: per performance, where its entries start
-//!          └────► rows: one for each performance, or for each entry of an old form
+//!          └────► rows: one for each performance
 //! orders ───────► the last state of each
 //! seat changes ─► per seat: who may have it now, who has it afterwards
 //! coupon changes ► per coupon and standing: how it stands afterwards
@@ -15,12 +15,12 @@ use std::collections::BTreeMap;
 use std::collections::HashMap;
 
 use crate::base::error::{AppendError, invalid};
-use crate::base::ids::{Bucket, Epoch, Form, Incarnation, OrderId, PerformanceId, Sequence};
+use crate::base::ids::{Bucket, Epoch, Incarnation, OrderId, PerformanceId, Sequence};
 use crate::catalog::PerformanceChangesRow;
 use crate::journal::batch::{AppendBatch, JournalRow, SnapshotRow};
 use crate::journal::coupon_changes::{CouponPlan, fold_coupons};
 use crate::journal::plan_seats::{SeatPlan, fold_seats};
-use crate::journal::rows::{RowPlan, add_entry};
+use crate::journal::rows::{RowBuilder, RowPlan};
 use crate::orders::OrderRow;
 
 /// The entries of one performance within a batch: `first..=last` without a gap.
@@ -30,17 +30,14 @@ pub(crate) struct Run<'a> {
     pub(crate) first: Sequence,
     pub(crate) last: Sequence,
     bucket: Bucket,
-    form: Form,
-    /// The place of the row that its entries share.
-    shared_row: Option<usize>,
 }
 
 impl<'a> Run<'a> {
     /// A run that begins with this entry.
     fn new(entry: &'a JournalRow) -> Self {
-        let JournalRow { performance, bucket, sequence, form, .. } = entry;
+        let JournalRow { performance, bucket, sequence, .. } = entry;
         let (first, last) = (*sequence, *sequence);
-        Self { performance, first, last, bucket: *bucket, form: *form, shared_row: None }
+        Self { performance, first, last, bucket: *bucket }
     }
 
     /// The head that the journal must have before the run, [`Sequence::NONE`] at the start of a journal.
@@ -88,13 +85,14 @@ impl<'a> Plan<'a> {
             }
             match runs.get_mut(run) {
                 Some(run) => extend(run, entry)?,
-                None => runs.push(Run::new(entry)),
+                None => {
+                    runs.push(Run::new(entry));
+                    rows.push(RowBuilder::new(entry));
+                }
             }
-            add_entry(&mut rows, &mut runs[run].shared_row, entry)?;
+            rows[run].add_entry(entry)?;
         }
-        for row in runs.iter().filter_map(|run| run.shared_row) {
-            rows[row].seal();
-        }
+        let rows = rows.into_iter().map(RowBuilder::seal).collect();
         claims.sort_unstable();
         claims.dedup();
         let orders = last_of_each(&batch.orders)?;
@@ -203,13 +201,7 @@ fn extend(run: &mut Run<'_>, entry: &JournalRow) -> Result<(), AppendError> {
         let what = format!("{performance}: entry {sequence} follows {} within the batch", run.last);
         return Err(AppendError::Conflict { what });
     }
-    if entry.form < run.form {
-        return invalid(format!(
-            "{performance}: entry {sequence} is of form {} after {}",
-            entry.form, run.form
-        ));
-    }
-    (run.last, run.form) = (*sequence, entry.form);
+    run.last = *sequence;
     Ok(())
 }
 

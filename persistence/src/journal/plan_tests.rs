@@ -2,7 +2,7 @@ use bytes::Bytes;
 
 use super::Plan;
 use crate::base::error::AppendError;
-use crate::base::ids::{Bucket, Epoch, Form, OrderId, PerformanceId, Seat, Sequence, UnixMillis};
+use crate::base::ids::{Bucket, Epoch, OrderId, PerformanceId, Seat, Sequence, UnixMillis};
 use crate::journal::batch::{AppendBatch, JournalRow, SeatGuardChange};
 
 fn entry(performance: &str, sequence: u64) -> JournalRow {
@@ -12,8 +12,6 @@ fn entry(performance: &str, sequence: u64) -> JournalRow {
         epoch: Epoch(1),
         sequence: Sequence(sequence),
         at: UnixMillis(0),
-        kind: "held".into(),
-        form: Form::NEWEST,
         body: Bytes::new(),
     }
 }
@@ -90,10 +88,6 @@ fn a_batch_that_contradicts_itself_is_refused() {
     moved[1].bucket = Bucket::new(4).unwrap();
     let moved = AppendBatch { entries: moved, ..AppendBatch::default() };
     assert!(matches!(check(moved), AppendError::Invalid { .. }));
-    let mut back = vec![entry("a", 1), entry("a", 2)];
-    back[1].form = Form::FIRST;
-    let back = AppendBatch { entries: back, ..AppendBatch::default() };
-    assert!(matches!(check(back), AppendError::Invalid { .. }));
     let alone = AppendBatch { seat_changes: seat_changes(&[7]), ..AppendBatch::default() };
     assert!(matches!(check(alone), AppendError::Invalid { .. }));
     let large = JournalRow { body: vec![0; AppendBatch::BODY_BYTES_MAX].into(), ..entry("a", 1) };

@@ -20,7 +20,6 @@
 //! Before form 4, each entry had a row of its own: its body is the entry, and there is neither checksum nor chain. The chain begins with
 //! the first row after those. Of such a row, `rewritten` only tells that a name was erased in it.
 
-use std::borrow::Cow;
 use std::mem;
 
 use bytes::Bytes;
@@ -60,7 +59,7 @@ pub(crate) type JournalColumns = (
 /// In the order of `written_row.sql`.
 pub(crate) type WrittenColumns = (i64, i64, String, Vec<u8>, i64, Option<Vec<u8>>, Option<Vec<u8>>);
 
-/// A row to write.
+/// A row to write, which has all entries of one performance in a batch.
 #[derive(Debug)]
 pub(crate) struct RowPlan<'a> {
     pub(crate) performance: &'a PerformanceId,
@@ -68,16 +67,19 @@ pub(crate) struct RowPlan<'a> {
     /// That of all its entries: two epochs of a bucket in one batch are fenced.
     pub(crate) epoch: Epoch,
     pub(crate) at: UnixMillis,
-    /// Empty in a shared row.
-    pub(crate) kind: &'a str,
-    pub(crate) body: Cow<'a, [u8]>,
+    pub(crate) body: Vec<u8>,
     pub(crate) entries: u64,
-    /// None for a row of an old form.
-    pub(crate) checksum: Option<Hash>,
-    /// Who the buyers in it are, as it is stored; none if it has none, or has them among its entries.
+    pub(crate) checksum: Hash,
+    /// Who the buyers in it are, as it is stored; none if it has none.
     pub(crate) kept_names: Option<Vec<u8>>,
-    /// That of its first entry.
-    form: Form,
+}
+
+/// A row that still takes entries.
+pub(crate) struct RowBuilder<'a> {
+    first: &'a JournalRow,
+    at: UnixMillis,
+    body: Vec<u8>,
+    entries: u64,
     names: Vec<&'a str>,
     /// The bytes of all entries before they were packed.
     entry_bytes: usize,
@@ -85,81 +87,57 @@ pub(crate) struct RowPlan<'a> {
     last_two: [Vec<u8>; 2],
 }
 
-impl<'a> RowPlan<'a> {
-    /// A row for this entry alone.
-    fn of_one(entry: &'a JournalRow) -> Self {
+impl<'a> RowBuilder<'a> {
+    /// A row that begins with this entry, which is still to be added.
+    pub(crate) fn new(first: &'a JournalRow) -> Self {
         Self {
-            performance: &entry.performance,
-            first: entry.sequence,
-            epoch: entry.epoch,
-            at: entry.at,
-            kind: &entry.kind,
-            body: Cow::Borrowed(&entry.body),
-            entries: 1,
-            checksum: None,
-            kept_names: None,
-            form: entry.form,
+            first,
+            at: UnixMillis(0),
+            body: Vec::new(),
+            entries: 0,
             names: Vec::new(),
             entry_bytes: 0,
             last_two: Default::default(),
         }
     }
 
-    /// A row that begins with this entry, which is still to be added.
-    fn shared_from(first: &'a JournalRow) -> Self {
-        let (at, body) = (UnixMillis(0), Cow::Owned(Vec::new()));
-        Self { at, kind: "", body, entries: 0, ..Self::of_one(first) }
-    }
-
-    fn add_entry(&mut self, entry: &'a JournalRow) -> Result<(), AppendError> {
+    pub(crate) fn add_entry(&mut self, entry: &'a JournalRow) -> Result<(), AppendError> {
         self.entry_bytes += entry.body.len();
         if self.entry_bytes > ROW_BYTES_MAX {
-            let performance = self.performance;
+            let performance = &entry.performance;
             let what = format!("{performance}: more than {ROW_BYTES_MAX} bytes in one row of the journal");
             return Err(AppendError::TooLarge { what });
         }
         // Wraps where a clock has gone back, and wraps again when it is read.
         let passed_ms = entry.at.0.wrapping_sub(self.at.0);
-        let place =
-            if self.form >= Form::NAMES_APART { collect_names(&entry.body, &mut self.names) } else { 0..0 };
+        let place = collect_names(&entry.body, &mut self.names);
         let [nameless, before] = &mut self.last_two;
         mem::swap(nameless, before);
         nameless.clear();
         nameless.extend_from_slice(&entry.body[..place.start]);
         nameless.extend_from_slice(&entry.body[place.end..]);
-        let body = mem::take(&mut self.body).into_owned();
-        self.body = Cow::Owned(write_entry(body, self.form, passed_ms, before, nameless));
+        write_entry(&mut self.body, passed_ms, before, nameless);
         self.at = entry.at;
         self.entries += 1;
         Ok(())
     }
 
-    /// Makes the checksum, once all entries of a shared row are there.
-    pub(crate) fn seal(&mut self) {
-        let numbers = [self.first.0, self.epoch.0, self.at.0, self.entries];
-        let hash = hash_row(self.performance, numbers, self.kind, &self.body);
-        let (kept, names) = keep_names(&self.names, self.form).unzip();
-        let mark = MARKS.into_iter().find(|mark| self.form >= *mark);
-        self.checksum = Some(add_mark(add_names(hash, names), mark));
-        self.kept_names = kept;
+    /// Makes the checksum, once all entries are there.
+    pub(crate) fn seal(self) -> RowPlan<'a> {
+        let Self { first, at, body, entries, names, .. } = self;
+        let hash = hash_row(&first.performance, [first.sequence.0, first.epoch.0, at.0, entries], "", &body);
+        let (kept_names, names) = keep_names(&names).unzip();
+        RowPlan {
+            performance: &first.performance,
+            first: first.sequence,
+            epoch: first.epoch,
+            at,
+            body,
+            entries,
+            checksum: add_mark(add_names(hash, names), Form::LENGTHS_ONCE),
+            kept_names,
+        }
     }
-}
-
-/// Adds an entry to the rows of a batch. `shared` is the place of the row that the performance's entries share, once there is one.
-pub(crate) fn add_entry<'a>(
-    rows: &mut Vec<RowPlan<'a>>,
-    shared: &mut Option<usize>,
-    entry: &'a JournalRow,
-) -> Result<(), AppendError> {
-    if entry.form < Form::SHARED_ROWS {
-        rows.push(RowPlan::of_one(entry));
-        return Ok(());
-    }
-    let place = *shared.get_or_insert_with(|| {
-        rows.push(RowPlan::shared_from(entry));
-        rows.len() - 1
-    });
-    rows[place].add_entry(entry)
 }
 
 /// The chain of a row with this checksum. `before` is the chain of the row before it, if that has one.
@@ -223,7 +201,7 @@ pub(crate) fn read_row(
     let mark = checksum.as_bytes().get(found.as_bytes().len()).copied().map(Form);
     let is_sound = match (mark, rewritten) {
         (None, rewritten) => found == *rewritten.as_ref().unwrap_or(&checksum),
-        (Some(known), None) if MARKS.contains(&known) => add_mark(found, mark) == checksum,
+        (Some(mark), None) if MARKS.contains(&mark) => add_mark(found, mark) == checksum,
         (Some(_), _) => false,
     };
     if !is_sound {
@@ -309,7 +287,8 @@ pub(crate) fn rewrite_row(
     let (mut written, mut rest) = (Vec::with_capacity(body.len()), &body[..]);
     for entry in entries {
         let (passed_ms, _, behind) = split_entry(rest).ok_or_else(damaged)?;
-        (written, rest) = (write_entry(written, Form::SHARED_ROWS, passed_ms, &[], entry), behind);
+        write_unpacked_entry(&mut written, passed_ms, entry);
+        rest = behind;
     }
     if !rest.is_empty() {
         return Err(damaged());
@@ -318,19 +297,22 @@ pub(crate) fn rewrite_row(
     Ok((written, hash))
 }
 
-/// Adds an entry to the body of a shared row of this form.
-fn write_entry(mut body: Vec<u8>, form: Form, passed_ms: u64, before: &[u8], entry: &[u8]) -> Vec<u8> {
+/// Adds an entry to the body of a row.
+fn write_entry(body: &mut Vec<u8>, passed_ms: u64, before: &[u8], entry: &[u8]) {
     let doubled = u128::from(passed_ms) << 1;
-    let written = if form < Form::LENGTHS_ONCE {
-        postcard::to_extend(&(passed_ms, entry.len()), &mut body)
-    } else if entry.len() == before.len() {
-        postcard::to_extend(&doubled, &mut body)
+    let written = if entry.len() == before.len() {
+        postcard::to_extend(&doubled, &mut *body)
     } else {
-        postcard::to_extend(&(doubled | 1, entry.len()), &mut body)
+        postcard::to_extend(&(doubled | 1, entry.len()), &mut *body)
     };
     written.expect("a vector takes numbers");
-    pack_entry(&mut body, if form < Form::PACKED_ROWS { &[] } else { before }, entry);
-    body
+    pack_entry(body, before, entry);
+}
+
+/// Adds an entry to the body of a row of form 4, which an erasure rewrites.
+pub(crate) fn write_unpacked_entry(body: &mut Vec<u8>, passed_ms: u64, entry: &[u8]) {
+    postcard::to_extend(&(passed_ms, entry.len()), &mut *body).expect("a vector takes numbers");
+    body.extend_from_slice(entry);
 }
 
 /// The milliseconds before the first entry in `body` and its length, with what comes behind those.
@@ -351,14 +333,14 @@ fn split_entry(body: &[u8]) -> Option<(u64, &[u8], &[u8])> {
     Some((passed_ms, entry, behind))
 }
 
-fn add_mark(checksum: Hash, mark: Option<Form>) -> Hash {
+fn add_mark(checksum: Hash, mark: Form) -> Hash {
     let mut bytes = checksum.into_bytes();
-    bytes.extend(mark.map(|form| form.0));
+    bytes.push(mark.0);
     Hash::from_column(bytes)
 }
 
 /// The name is in it, so that no row counts in the journal of another performance.
-fn hash_row(performance: &PerformanceId, numbers: [u64; 4], kind: &str, body: &[u8]) -> Hash {
+pub(crate) fn hash_row(performance: &PerformanceId, numbers: [u64; 4], kind: &str, body: &[u8]) -> Hash {
     let name = performance.as_str();
     let lengths = [name.len() as u64, kind.len() as u64].map(u64::to_be_bytes).concat();
     let numbers = numbers.map(u64::to_be_bytes).concat();
@@ -385,7 +367,8 @@ mod tests {
         let expected = [&b"\x07\x02ab\x00\x02c"[..], &gone_back, b"\x03\x00d"].concat();
         let (mut body, mut before) = (Vec::new(), &b""[..]);
         for (passed_ms, entry) in entries {
-            (body, before) = (write_entry(body, Form::LENGTHS_ONCE, passed_ms, before, entry), entry);
+            write_entry(&mut body, passed_ms, before, entry);
+            before = entry;
         }
         assert_eq!(body, expected);
         let read = read_entries(&body, 3, &[], Form::LENGTHS_ONCE).unwrap();

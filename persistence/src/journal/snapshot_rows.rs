@@ -43,7 +43,7 @@ pub(crate) fn snapshot(columns: SnapshotColumns) -> Result<SnapshotRow, StoreErr
             what: format!("{performance} has no hash for its snapshot {sequence}"),
         });
     }
-    // The time is in no hash. Releases that made none stored the time at which they made the snapshot.
+    // The time is in no hash.
     if hash.is_some() && entry_at.is_some_and(|entry_at| entry_at != at) {
         let what = format!(
             "{performance} has a damaged time in its snapshot {sequence}, or in that entry of its journal"

@@ -6,8 +6,8 @@ use std::time::Duration;
 use async_trait::async_trait;
 
 use crate::base::columns::saturating;
-use crate::base::error::{Cause, StoreError};
-use crate::base::ids::{Bucket, Epoch, Form, Incarnation, NodeId, PerformanceId, UnixMillis, ViewVersion};
+use crate::base::error::StoreError;
+use crate::base::ids::{Bucket, Epoch, Incarnation, NodeId, PerformanceId, UnixMillis, ViewVersion};
 use crate::cluster::rows::{check_node, lease_ms};
 use crate::cluster::{
     ClusterStore, ClusterView, Leader, NewNode, NodeRow, NodeState, OwnerRow, PinOutcome, PinRow, Renewal,
@@ -19,7 +19,6 @@ use super::MemoryStore;
 #[derive(Clone)]
 pub(super) struct ClusterTables {
     version: ViewVersion,
-    form: Form,
     nodes: BTreeMap<NodeId, StoredNode>,
     owners: BTreeMap<Bucket, OwnerRow>,
     pins: BTreeMap<PerformanceId, PinRow>,
@@ -39,7 +38,6 @@ impl Default for ClusterTables {
     fn default() -> Self {
         Self {
             version: ViewVersion(1),
-            form: Form::FIRST,
             nodes: BTreeMap::new(),
             owners: BTreeMap::new(),
             pins: BTreeMap::new(),
@@ -75,17 +73,11 @@ impl ClusterTables {
     fn join(&mut self, node: &NewNode, lease: Duration, now: UnixMillis) -> Result<Incarnation, StoreError> {
         check_node(node)?;
         let lease_until_ms = lease_end(now, lease)?;
-        if node.form_max < self.form {
-            let refusal = "the journal is in a newer form than this earlybird reads; start a newer release";
-            let source = Cause::Database(sqlx::Error::Protocol(refusal.into()));
-            return Err(StoreError::Unavailable { source });
-        }
         let earlier = self.nodes.get(&node.id).map(|earlier| &earlier.renewal);
         let starts = earlier.map_or(0, |earlier| earlier.incarnation.starts()) + 1;
         let incarnation = Incarnation((starts << 32) + Incarnation::random_part().cast_unsigned());
         let count = earlier.map_or(0, |earlier| earlier.count);
-        let renewal =
-            Renewal { node: node.id.clone(), incarnation, count, lease_until_ms, lease: Some(lease) };
+        let renewal = Renewal { node: node.id.clone(), incarnation, count, lease_until_ms, lease };
         self.nodes.insert(
             node.id.clone(),
             StoredNode { joined: node.clone(), state: NodeState::Active, renewal, has_crashed: false },
@@ -100,14 +92,12 @@ impl ClusterTables {
             incarnation: renewal.incarnation,
             address: joined.address.clone(),
             weight: joined.weight,
-            form_max: joined.form_max,
             state: *state,
             lease_left_ms: renewal.lease_until_ms - saturating(now.0),
             has_crashed: *has_crashed,
         };
         ClusterView {
             version: self.version,
-            form: self.form,
             nodes: self.nodes.values().map(row).collect(),
             owners: self.owners.values().cloned().collect(),
             pins: self.pins.values().cloned().collect(),
@@ -222,7 +212,7 @@ impl ClusterStore for MemoryStore {
             };
             self.database.locks.take(incarnation, self);
             renewal.count += 1;
-            (renewal.lease_until_ms, renewal.lease) = (lease_until_ms, Some(lease));
+            (renewal.lease_until_ms, renewal.lease) = (lease_until_ms, lease);
             Ok(Some(tables.cluster.version))
         })
         .await
@@ -240,18 +230,6 @@ impl ClusterStore for MemoryStore {
             let unlocked =
                 tables.cluster.live_nodes().filter(is_unlocked).map(|node| node.joined.id.clone()).collect();
             Ok(Renewals { view_version: tables.cluster.version, last, unlocked })
-        })
-        .await
-    }
-
-    async fn begin_form(&self, form: Form) -> Result<(), StoreError> {
-        self.write("begin_form", |tables, _| {
-            let cluster = &mut tables.cluster;
-            if cluster.form < form && cluster.live_nodes().all(|node| node.joined.form_max >= form) {
-                cluster.form = form;
-                cluster.note_change(true);
-            }
-            Ok(())
         })
         .await
     }

@@ -28,12 +28,10 @@ pub(super) struct StoredRow {
     pub(super) place: CommitPlace,
     pub(super) epoch: Epoch,
     pub(super) at: UnixMillis,
-    pub(super) kind: String,
     pub(super) body: Bytes,
     pub(super) entries: u64,
-    pub(super) checksum: Option<Hash>,
-    pub(super) chain: Option<Hash>,
-    pub(super) rewritten: Option<Hash>,
+    pub(super) checksum: Hash,
+    pub(super) chain: Hash,
     pub(super) names: Option<Vec<u8>>,
     /// The chain of the row before it.
     previous_chain: Option<Hash>,
@@ -46,19 +44,19 @@ impl StoredRow {
     }
 
     pub(super) fn to_columns(&self) -> JournalColumns {
-        let bytes = |hash: &Option<Hash>| hash.clone().map(Hash::into_bytes);
+        let bytes = |hash: &Hash| hash.as_bytes().to_vec();
         (
             self.place.first.0.cast_signed(),
             self.epoch.0.cast_signed(),
             self.at.0.cast_signed(),
-            self.kind.clone(),
+            String::new(),
             self.body.to_vec(),
             self.entries.cast_signed(),
-            bytes(&self.checksum),
-            bytes(&self.chain),
-            bytes(&self.rewritten),
+            Some(bytes(&self.checksum)),
+            Some(bytes(&self.chain)),
             None,
-            bytes(&self.previous_chain),
+            None,
+            self.previous_chain.as_ref().map(bytes),
             self.names.clone(),
         )
     }
@@ -104,18 +102,16 @@ impl JournalTables {
         let known = self.commit_order.len();
         for row in rows {
             let place = CommitPlace { commit, performance: row.performance.clone(), first: row.first };
-            let previous_chain = self.last_row(row.performance).and_then(|previous| previous.chain.clone());
-            let chain = |checksum| continue_chain(previous_chain.as_ref().map(Hash::as_bytes), checksum);
+            let previous_chain = self.last_row(row.performance).map(|previous| previous.chain.clone());
+            let chain = continue_chain(previous_chain.as_ref().map(Hash::as_bytes), &row.checksum);
             let stored = StoredRow {
                 place: place.clone(),
                 epoch: row.epoch,
                 at: row.at,
-                kind: row.kind.into(),
                 body: Bytes::copy_from_slice(&row.body),
                 entries: row.entries,
                 checksum: row.checksum.clone(),
-                chain: row.checksum.as_ref().map(chain),
-                rewritten: None,
+                chain,
                 names: row.kept_names.clone(),
                 previous_chain,
             };

@@ -25,7 +25,7 @@ impl SealStore for MemoryStore {
                 Some(JournalHead {
                     performance: performance.clone(),
                     last: row.last(),
-                    chain: row.chain.clone()?,
+                    chain: row.chain.clone(),
                 })
             };
             Ok(JournalHeads {
@@ -42,7 +42,7 @@ impl SealStore for MemoryStore {
         last: Sequence,
     ) -> Result<Option<Hash>, StoreError> {
         self.read("journal_hash", |tables, _| {
-            Ok(tables.journals.row_ending_with(performance, last).and_then(|row| row.chain.clone()))
+            Ok(tables.journals.row_ending_with(performance, last).map(|row| row.chain.clone()))
         })
         .await
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::base::error::AppendError;
-use crate::base::ids::{Form, Incarnation, PerformanceId, Sequence};
+use crate::base::ids::{Incarnation, PerformanceId, Sequence};
 use crate::journal::batch::SnapshotRow;
 use crate::journal::bodies::erase_in_snapshot;
 use crate::journal::hashes::StateHash;
@@ -35,11 +35,8 @@ impl StoredSnapshots {
         wanted.map(|(sequence, hash)| (*sequence, StateHash { names: None, ..hash.clone() })).collect()
     }
 
-    /// Snapshots and hashes of old forms go, because they have the names among their other bytes.
     pub(super) fn erase_name(&mut self, name: &str, alias: &str) {
         self.erasures += 1;
-        self.hashes.retain(|_, hash| hash.names.is_some());
-        self.rows.retain(|_, row| row.body.first() >= Some(&Form::NAMES_APART.0));
         for row in self.rows.values_mut() {
             let Some(erased) = erase_in_snapshot(&row.body, name, alias) else { continue };
             if let Some(hash) = &mut row.state_hash {

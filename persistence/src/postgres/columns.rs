@@ -7,7 +7,6 @@ use sqlx::query::Query;
 
 use crate::base::ids::Seat;
 use crate::catalog::PerformanceChangesRow;
-use crate::journal::hashes::Hash;
 use crate::journal::plan::Plan;
 use crate::journal::plan_seats::SeatPlan;
 use crate::orders::OrderRow;
@@ -24,7 +23,7 @@ fn texts<'a, Row>(rows: &'a [Row], text: impl FnMut(&'a Row) -> &'a str) -> Vec<
     rows.iter().map(text).collect()
 }
 
-/// Thirteen parameters: claims, runs, rows, and the run of the node that writes them.
+/// Twelve parameters: claims, runs, rows, and the run of the node that writes them.
 pub(super) fn bind_journal<'q>(statement: Statement<'q>, plan: &'q Plan<'q>) -> Statement<'q> {
     let rows = &plan.rows[..];
     statement
@@ -36,10 +35,9 @@ pub(super) fn bind_journal<'q>(statement: Statement<'q>, plan: &'q Plan<'q>) -> 
         .bind(column(rows, |row| row.first.0.cast_signed()))
         .bind(column(rows, |row| row.epoch.0.cast_signed()))
         .bind(column(rows, |row| row.at.0.cast_signed()))
-        .bind(texts(rows, |row| row.kind))
         .bind(rows.iter().map(|row| &*row.body).collect::<Vec<&'q [u8]>>())
         .bind(column(rows, |row| row.entries.cast_signed()))
-        .bind(column(rows, |row| row.checksum.clone().map(Hash::into_bytes)))
+        .bind(rows.iter().map(|row| row.checksum.as_bytes()).collect::<Vec<&'q [u8]>>())
         .bind(plan.writer.0.cast_signed())
 }
 

@@ -19,10 +19,12 @@ mod commits;
 mod errors;
 mod indexes;
 mod lanes;
+mod migration;
 pub(crate) mod open;
 mod pooler;
 mod session;
 mod snapshots;
+mod upgrade;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -71,7 +73,7 @@ pub struct PostgresStore {
     pub(crate) renewals: Lanes,
     /// The highest count that any connection has seen.
     promotions: Arc<AtomicU64>,
-    /// Changes only when an older release starts on a server with lower transaction ids, and then no node runs.
+    /// Part of the marks of all rows. Only older releases changed it, on a server with lower transaction ids.
     commit_era: u64,
 }
 

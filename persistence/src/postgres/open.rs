@@ -3,40 +3,18 @@
 use std::time::Duration;
 
 use sqlx::postgres::PgConnectOptions;
-use sqlx::{ConnectOptions, Connection, Executor, PgConnection};
+use sqlx::{ConnectOptions, Connection, PgConnection};
 
 use crate::base::error::{Cause, OpenError};
-use crate::base::form::POSTGRES_ADDITIONS;
+use crate::base::form::require_newest;
 use crate::base::ids::Form;
 use crate::base::options::StoreOptions;
 use crate::base::wait::answer_within;
 
-use super::{indexes, pooler};
+use super::{indexes, migration, pooler, upgrade};
 
-/// Numbered from 1, applied in order, never edited. What came after them is an addition: see `form.rs`.
-const MIGRATIONS: &[&str] = &[
-    include_str!("../../migrations/postgres/0001_initial.sql"),
-    include_str!("../../migrations/postgres/0002_order_details.sql"),
-    include_str!("../../migrations/postgres/0004_people.sql"),
-    include_str!("../../migrations/postgres/0005_payments.sql"),
-    include_str!("../../migrations/postgres/0006_order_money.sql"),
-    include_str!("../../migrations/postgres/0008_cluster.sql"),
-    include_str!("../../migrations/postgres/0009_cancellation.sql"),
-    include_str!("../../migrations/postgres/0010_refund_accounts.sql"),
-    include_str!("../../migrations/postgres/0011_webhooks_by_order.sql"),
-];
-
-const CREATE_ADDITIONS: &str = "CREATE TABLE IF NOT EXISTS earlybird_addition (
-    name text NOT NULL PRIMARY KEY, applied_at timestamptz NOT NULL DEFAULT now())";
-
-/// One node at a time migrates a database; the number is this project's choice ("earlybrd" in ASCII).
-const MIGRATION_LOCK: i64 = 0x6561_726c_7962_7264;
-
-/// How long an addition waits for a table that somebody reads, such as a backup: while it waits, nobody else gets it either.
-const ADDITION_LOCK_TIMEOUT: &str = "SET LOCAL lock_timeout = '1s'";
-
-/// How long a node waits for another one's migration, and its own may take.
-const MIGRATION_TIMEOUT: Duration = Duration::from_secs(120);
+/// How long the steps of a migration may take. Some rewrite a table, and the cluster cannot start without them.
+const MIGRATION_TIMEOUT: Duration = Duration::from_secs(6 * 3_600);
 
 /// How long a start waits for the index of the commits. The server goes on building it.
 const INDEX_WAIT: Duration = Duration::from_secs(30);
@@ -63,63 +41,96 @@ async fn is_shared(
     Ok(is_shared)
 }
 
-/// Makes the checks of [`migrate`] without changing the database. Returns the server's major version.
-pub(crate) async fn inspect(address: &PgConnectOptions, options: &StoreOptions) -> Result<i64, OpenError> {
-    let unavailable = |source| OpenError::Unavailable { source };
+/// What a node finds at an address that it can use.
+struct Database {
+    connection: PgConnection,
+    server_version: i64,
+    schema: i64,
+    can_create_tables: bool,
+}
+
+fn unavailable(source: Cause) -> OpenError {
+    OpenError::Unavailable { source }
+}
+
+async fn ask_within<T: Send>(
+    limit: Duration,
+    call: impl Future<Output = sqlx::Result<T>> + Send,
+) -> Result<T, OpenError> {
+    answer_within(limit, call).await.map_err(unavailable)?.map_err(Cause::Database).map_err(unavailable)
+}
+
+async fn find_database(address: &PgConnectOptions, options: &StoreOptions) -> Result<Database, OpenError> {
     let mut connection = connect(address, options).await.map_err(unavailable)?;
     if is_shared(&mut connection, address, options).await.map_err(unavailable)? {
         return Err(OpenError::SharedSessions);
     }
-    let read = async {
-        let sql = "SELECT current_setting('server_version_num')::bigint, to_regclass('earlybird_schema') IS NOT NULL,
-            coalesce(has_schema_privilege(current_schema(), 'CREATE'), false) AND NOT pg_is_in_recovery()";
-        let (server, has_schema, can_create): (i64, bool, bool) =
-            sqlx::query_as(sql).fetch_one(&mut connection).await?;
-        let sql = if has_schema {
-            "SELECT coalesce(max(version), 0) FROM earlybird_schema"
-        } else {
-            "SELECT 0::bigint"
-        };
-        let schema: i64 = sqlx::query_scalar(sql).fetch_one(&mut connection).await?;
-        Ok((server, Form::of_schema(schema), can_create))
-    };
-    let read = answer_within(options.call_timeout, read).await.map_err(unavailable)?;
-    let (server, found, can_create) = read.map_err(Cause::Database).map_err(unavailable)?;
-    let _ = answer_within(options.connect_timeout, connection.close()).await;
-    require_usable(server, found, options.form_max)?;
-    if !can_create {
-        let what = "the user cannot create tables there; use the primary server, and make the user the database's owner";
-        return Err(OpenError::Option { option: "url", what: what.to_owned() });
+    let sql = "SELECT current_setting('server_version_num')::bigint,
+        coalesce(has_schema_privilege(current_schema(), 'CREATE'), false) AND NOT pg_is_in_recovery()";
+    let (server_version, can_create_tables): (i64, bool) =
+        ask_within(options.call_timeout, sqlx::query_as(sql).fetch_one(&mut connection)).await?;
+    if server_version < SERVER_VERSION_MIN {
+        return Err(OpenError::ServerTooOld {
+            found: server_version / 10_000,
+            oldest: SERVER_VERSION_MIN / 10_000,
+        });
     }
-    Ok(server / 10_000)
+    let schema = ask_within(options.call_timeout, migration::read_schema(&mut connection)).await?;
+    Ok(Database { connection, server_version, schema, can_create_tables })
 }
 
-fn require_usable(server: i64, found: Form, known: Form) -> Result<(), OpenError> {
-    if server < SERVER_VERSION_MIN {
-        return Err(OpenError::ServerTooOld { found: server / 10_000, oldest: SERVER_VERSION_MIN / 10_000 });
+impl Database {
+    fn require_writable(&self) -> Result<(), OpenError> {
+        if self.can_create_tables {
+            return Ok(());
+        }
+        let what = "the user cannot create tables there; use the primary server, and make the user the database's owner";
+        Err(OpenError::Option { option: "url", what: what.to_owned() })
     }
-    if found > known {
-        return Err(OpenError::TooNew { found, known });
-    }
+}
+
+/// Describes a database that a node could open, without changing it.
+pub(crate) async fn inspect(address: &PgConnectOptions, options: &StoreOptions) -> Result<String, OpenError> {
+    let database = find_database(address, options).await?;
+    let upgrade = match require_newest(database.schema) {
+        Err(OpenError::TooOld { found }) => {
+            format!(", in format {found}, which a node upgrades to {}", Form::NEWEST)
+        }
+        checked => checked.map(|()| String::new())?,
+    };
+    database.require_writable()?;
+    let _ = answer_within(options.connect_timeout, database.connection.close()).await;
+    Ok(format!("PostgreSQL {}{upgrade}", database.server_version / 10_000))
+}
+
+/// Raises an older format, once the older nodes have stopped. [`migrate`] makes the remaining steps.
+pub(crate) async fn upgrade(
+    address: &PgConnectOptions,
+    options: &StoreOptions,
+    default_lease: Duration,
+) -> Result<(), OpenError> {
+    let mut database = find_database(address, options).await?;
+    database.require_writable()?;
+    upgrade::take_over(&mut database.connection, options, default_lease).await.map_err(unavailable)?;
+    let _ = answer_within(options.connect_timeout, database.connection.close()).await;
     Ok(())
 }
 
-/// Returns the era of the numbers of commits, see `commit_copies.sql`.
+/// Makes the tables of an empty database, or the missing ones of the newest format. Returns the era of the numbers of
+/// commits, see `commit_copies.sql`.
 pub(super) async fn migrate(address: &PgConnectOptions, options: &StoreOptions) -> Result<u64, OpenError> {
-    let unavailable = |source| OpenError::Unavailable { source };
-    let mut connection = connect(address, options).await.map_err(unavailable)?;
-    if is_shared(&mut connection, address, options).await.map_err(unavailable)? {
-        return Err(OpenError::SharedSessions);
+    let database = find_database(address, options).await?;
+    require_newest(database.schema)?;
+    database.require_writable()?;
+    let (mut connection, is_new) = (database.connection, database.schema == 0);
+    if is_new {
+        ask_within(MIGRATION_TIMEOUT, migration::create_tables(&mut connection)).await?;
+        // A node of another release may have been faster.
+        require_newest(ask_within(options.call_timeout, migration::read_schema(&mut connection)).await?)?;
     }
-    let known = options.form_max;
-    let migrated = answer_within(MIGRATION_TIMEOUT, migrate_locked(&mut connection, known))
-        .await
-        .map_err(unavailable)?;
-    let (server, found) = migrated.map_err(Cause::Database).map_err(unavailable)?;
-    require_usable(server, found, known)?;
+    ask_within(MIGRATION_TIMEOUT, migration::make_additions(&mut connection, is_new)).await?;
     let era = sqlx::query_scalar("SELECT era FROM commit_era").fetch_one(&mut connection);
-    let era = answer_within(options.call_timeout, era).await.map_err(unavailable)?;
-    let era: i64 = era.map_err(Cause::Database).map_err(unavailable)?;
+    let era: i64 = ask_within(options.call_timeout, era).await?;
     match answer_within(INDEX_WAIT, indexes::build_indexes(&mut connection, &indexes::INDEXES)).await {
         Ok(Ok(())) => {}
         Ok(Err(error)) => {
@@ -143,48 +154,4 @@ pub(super) async fn build_search_indexes(
     answer_within(SEARCH_INDEX_WAIT, indexes::build_indexes(&mut connection, &indexes::SEARCH_INDEXES))
         .await??;
     Ok(answer_within(options.connect_timeout, connection.close()).await??)
-}
-
-/// Returns the server's version and the form that the database is in. An old server and a database in a newer form than `known`
-/// are left as they are.
-async fn migrate_locked(connection: &mut PgConnection, known: Form) -> Result<(i64, Form), sqlx::Error> {
-    let sql = "SELECT current_setting('server_version_num')::bigint";
-    let server: i64 = sqlx::query_scalar(sql).fetch_one(&mut *connection).await?;
-    if server < SERVER_VERSION_MIN {
-        return Ok((server, Form::FIRST));
-    }
-    let mut transaction = connection.begin().await?;
-    sqlx::query("SELECT pg_advisory_xact_lock($1)").bind(MIGRATION_LOCK).execute(&mut *transaction).await?;
-    let create = "CREATE TABLE IF NOT EXISTS earlybird_schema (
-        version bigint NOT NULL PRIMARY KEY, applied_at timestamptz NOT NULL DEFAULT now())";
-    transaction.execute(create).await?;
-    let sql = "SELECT coalesce(max(version), 0) FROM earlybird_schema";
-    let found: i64 = sqlx::query_scalar(sql).fetch_one(&mut *transaction).await?;
-    for (index, migration) in MIGRATIONS.iter().enumerate().skip(usize::try_from(found).unwrap_or(0)) {
-        transaction.execute(*migration).await?;
-        let sql = "INSERT INTO earlybird_schema (version) VALUES ($1)";
-        sqlx::query(sql).bind(index as i64 + 1).execute(&mut *transaction).await?;
-    }
-    transaction.execute(CREATE_ADDITIONS).await?;
-    transaction.commit().await?;
-    let form = Form::of_schema(found);
-    if form <= known {
-        for (name, sql) in POSTGRES_ADDITIONS {
-            add(connection, name, sql).await?;
-        }
-    }
-    Ok((server, form))
-}
-
-/// Makes an addition, unless it was made before. Each has a transaction of its own, so that nodes which serve wait for one only.
-async fn add(connection: &mut PgConnection, name: &str, sql: &'static str) -> Result<(), sqlx::Error> {
-    let mut transaction = connection.begin().await?;
-    sqlx::query("SELECT pg_advisory_xact_lock($1)").bind(MIGRATION_LOCK).execute(&mut *transaction).await?;
-    let note = "INSERT INTO earlybird_addition (name) VALUES ($1) ON CONFLICT DO NOTHING";
-    let noted = sqlx::query(note).bind(name).execute(&mut *transaction).await?;
-    if noted.rows_affected() > 0 {
-        transaction.execute(ADDITION_LOCK_TIMEOUT).await?;
-        transaction.execute(sql).await?;
-    }
-    transaction.commit().await
 }

@@ -26,7 +26,7 @@ pub enum IndexWork {
 /// Every method may fail with [`StoreError::Unavailable`], and may then be repeated.
 #[async_trait]
 pub trait SearchStore: Debug + Send + Sync {
-    /// Enters one batch of rows. The first call must wait for format 11, because an erasure by an older node would miss the index.
+    /// Enters one batch of rows.
     /// On PostgreSQL, the step after the last row of the history builds the indexes, and can take minutes.
     async fn update_search_index(&self) -> Result<IndexWork, StoreError>;
 

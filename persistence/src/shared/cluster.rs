@@ -23,7 +23,7 @@ for_both_stores!(
                     .bind(node.address.as_str())
                     .bind(i64::from(node.weight))
                     .bind(rows::lease_ms(lease)?)
-                    .bind(i64::from(node.form_max.0))
+                    .bind(i64::from(Form::NEWEST.0))
                     .bind(Incarnation::random_part());
                 let joined: Vec<(i64,)> = queries::changed(connection, query).await?;
                 let (incarnation,) = joined.first().ok_or(sqlx::Error::RowNotFound)?;
@@ -53,10 +53,6 @@ for_both_stores!(
         async fn renewals(&self) -> Result<Renewals, StoreError> {
             let query = sqlx::query_as(include_str!(concat!("../../sql/", dialect!(), "/renewals.sql")));
             rows::renewals(run!(self.leases, query.fetch_all)?)
-        }
-
-        async fn begin_form(&self, form: Form) -> Result<(), StoreError> {
-            on!(self.workers, |connection| queries::begin_form(connection, form))
         }
 
         async fn declare_crashed(&self, last: &Renewal) -> Result<bool, StoreError> {

@@ -8,7 +8,7 @@ use sqlx::Connection as _;
 use crate::admin_log::rename_in_request;
 use crate::base::columns::{saturating, unsigned};
 use crate::base::error::StoreError;
-use crate::base::ids::{BuyerId, Form, JobId, PerformanceId, Sequence};
+use crate::base::ids::{BuyerId, JobId, PerformanceId, Sequence};
 use crate::commits::queries;
 use crate::erasures::queries::{naming_rows, written_name};
 use crate::erasures::{Erasure, ErasureStore, NamingRows};
@@ -136,20 +136,11 @@ for_both_stores!(
         rewrite.execute(connection).await.map(drop).map_err(StoreError::from)
     }
 
-    /// Those of old forms go, with their hashes: only the engine could read them. The journal has all that is in them.
     async fn erase_in_snapshots(connection: &mut SqlConnection, erasure: &Erasure) -> Result<(), StoreError> {
         let performance = erasure.performance.as_str();
-        let forget = sqlx::query(include_str!("../../sql/shared/forget_state_hashes.sql")).bind(performance);
-        forget.execute(&mut *connection).await?;
         let query = sqlx::query_as(include_str!("../../sql/shared/snapshot_bodies.sql")).bind(performance);
         let found: Vec<(i64, Vec<u8>)> = query.fetch_all(&mut *connection).await?;
         for (sequence, body) in found {
-            if body.first() < Some(&Form::NAMES_APART.0) {
-                let delete = sqlx::query(include_str!("../../sql/shared/delete_snapshot.sql"));
-                let delete = delete.bind(performance).bind(sequence);
-                delete.execute(&mut *connection).await?;
-                continue;
-            }
             let (buyer, alias) = (erasure.buyer.as_str(), erasure.alias.as_str());
             let Some(erased) = erase_in_snapshot(&body, buyer, alias) else { continue };
             let hash = StateHash::new(&erased, "").names.map(Hash::into_bytes);

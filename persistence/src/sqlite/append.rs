@@ -18,7 +18,6 @@ use crate::base::ids::{Bucket, Epoch, Incarnation, OrderId, PerformanceId, Seat,
 use crate::catalog::PerformanceChangesRow;
 use crate::coupons::rows::changes;
 use crate::journal::coupon_changes::CouponPlan;
-use crate::journal::hashes::Hash;
 use crate::journal::plan::{Plan, head_conflict};
 use crate::journal::plan_seats::SeatPlan;
 use crate::journal::rows::{RowPlan, continue_chain};
@@ -163,17 +162,17 @@ async fn insert_rows(
     let mut query = sqlx::query(INSERTS[&rows.len()].as_str());
     for row in rows {
         let before = chains.get(row.performance).map(Vec::as_slice);
-        let chain = row.checksum.as_ref().map(|checksum| continue_chain(before, checksum));
+        let chain = continue_chain(before, &row.checksum);
         query = query
             .bind(row.performance.as_str())
             .bind(row.first.0.cast_signed())
             .bind(row.epoch.0.cast_signed())
             .bind(row.at.0.cast_signed())
-            .bind(row.kind)
+            .bind("")
             .bind(&*row.body)
             .bind(row.entries.cast_signed())
-            .bind(row.checksum.as_ref().map(Hash::as_bytes))
-            .bind(chain.map(Hash::into_bytes))
+            .bind(row.checksum.as_bytes())
+            .bind(chain.into_bytes())
             .bind(commit)
             .bind(commit);
     }

@@ -6,8 +6,9 @@
 mod append;
 mod commits;
 mod connection;
+mod copy;
 mod errors;
-mod open;
+pub(crate) mod open;
 mod snapshots;
 
 use std::path::{Path, PathBuf};
@@ -84,7 +85,7 @@ impl SqliteStore {
     pub async fn open(file: impl AsRef<Path>, options: StoreOptions) -> Result<Self, OpenError> {
         options.validate()?;
         let file = file.as_ref().to_owned();
-        let connection = SharedConnection::new(open::open(&file, options.form_max).await?).await;
+        let connection = SharedConnection::new(open::open(&file).await?).await;
         let connection = connection.map_err(|error| OpenError::Unavailable { source: error.into() })?;
         Ok(Self { file, options, connection })
     }

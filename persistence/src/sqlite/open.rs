@@ -9,27 +9,52 @@ use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqliteLockingMode, S
 use sqlx::{AssertSqlSafe, Connection, Executor, SqliteConnection};
 
 use crate::base::error::{Cause, OpenError};
-use crate::base::form::SQLITE_ADDITIONS;
+use crate::base::form::{SQLITE_ADDITIONS, SQLITE_MIGRATIONS, require_newest};
 use crate::base::ids::Form;
 
-/// Numbered from 1, applied in order, never edited. What came after them is an addition: see `form.rs`.
-const MIGRATIONS: &[&str] = &[
-    include_str!("../../migrations/sqlite/0001_initial.sql"),
-    include_str!("../../migrations/sqlite/0002_order_details.sql"),
-    include_str!("../../migrations/sqlite/0004_people.sql"),
-    include_str!("../../migrations/sqlite/0005_payments.sql"),
-    include_str!("../../migrations/sqlite/0006_order_money.sql"),
-    include_str!("../../migrations/sqlite/0008_cluster.sql"),
-    include_str!("../../migrations/sqlite/0009_cancellation.sql"),
-    include_str!("../../migrations/sqlite/0010_refund_accounts.sql"),
-    include_str!("../../migrations/sqlite/0011_webhooks_by_order.sql"),
-];
+use super::copy::copy_beside;
 
 /// How large the write-ahead log grows before it is folded into the file, in pages of 4 KiB. Four times SQLite's own
 /// choice: each fold costs two more syncs, and the log is read in one sweep at the next start.
 const CHECKPOINT_PAGES: &str = "4000";
 
-pub(super) async fn open(path: &Path, known: Form) -> Result<SqliteConnection, OpenError> {
+/// Opens a file of the newest format, or makes one.
+pub(super) async fn open(path: &Path) -> Result<SqliteConnection, OpenError> {
+    let (mut connection, schema) = connect(path).await?;
+    let migrated = async {
+        require_newest(schema)?;
+        migrate(&mut connection, schema).await.map_err(|error| open_error(path, error))
+    };
+    match migrated.await {
+        Ok(()) => Ok(connection),
+        Err(error) => {
+            // Dropped, the connection would keep the file for a moment.
+            drop(connection.close().await);
+            Err(error)
+        }
+    }
+}
+
+/// Copies a file of an older format, and migrates it.
+pub(crate) async fn upgrade(path: &Path) -> Result<(), OpenError> {
+    let (mut connection, schema) = connect(path).await?;
+    let upgraded = async {
+        let Err(OpenError::TooOld { found }) = require_newest(schema) else { return Ok(()) };
+        copy_beside(&mut connection, path, found).await?;
+        migrate(&mut connection, schema).await.map_err(|error| open_error(path, error))?;
+        tracing::info!(
+            "raised the database from format {found} to {}; older releases cannot open it",
+            Form::NEWEST
+        );
+        Ok(())
+    };
+    let upgraded = upgraded.await;
+    drop(connection.close().await);
+    upgraded
+}
+
+/// Locks the file for this connection. Also returns the version of its schema.
+async fn connect(path: &Path) -> Result<(SqliteConnection, i64), OpenError> {
     check_writable(path)?;
     let options = SqliteConnectOptions::new()
         .filename(path)
@@ -47,16 +72,12 @@ pub(super) async fn open(path: &Path, known: Form) -> Result<SqliteConnection, O
         .statement_cache_capacity(64);
     let opened = async {
         let mut connection = SqliteConnection::connect_with(&options).await?;
-        let found = migrate(&mut connection, known).await?;
-        Ok((connection, found))
+        let mut locking = connection.begin_with("BEGIN EXCLUSIVE").await?;
+        let schema = sqlx::query_scalar("PRAGMA user_version").fetch_one(&mut *locking).await?;
+        locking.commit().await?;
+        Ok((connection, schema))
     };
-    let (connection, found) = opened.await.map_err(|error| open_error(path, error))?;
-    if found > known {
-        // Dropped, it would keep the file for a moment. It was only read.
-        drop(connection.close().await);
-        return Err(OpenError::TooNew { found, known });
-    }
-    Ok(connection)
+    opened.await.map_err(|error| open_error(path, error))
 }
 
 /// SQLite opens a read-only file without complaint, and then fails with "disk I/O error". The folder must be writable
@@ -75,33 +96,31 @@ fn check_writable(file: &Path) -> Result<(), OpenError> {
     Ok(())
 }
 
-/// Returns the form that the file is in; in a newer form than `known` it is left as it is. Always writes, since only a write takes
-/// the file's lock for certain.
-async fn migrate(connection: &mut SqliteConnection, known: Form) -> Result<Form, sqlx::Error> {
+/// Brings the file from this version of the schema to the newest format. It is one transaction, so a failure leaves the
+/// file as the older release knows it. It always writes, since only a write takes the file's lock for certain.
+async fn migrate(connection: &mut SqliteConnection, schema: i64) -> Result<(), sqlx::Error> {
     let mut transaction = connection.begin_with("BEGIN IMMEDIATE").await?;
-    let found: i64 = sqlx::query_scalar("PRAGMA user_version").fetch_one(&mut *transaction).await?;
-    let applied = usize::try_from(found).unwrap_or(0);
-    for migration in MIGRATIONS.iter().skip(applied) {
-        transaction.execute(*migration).await?;
-    }
-    let form = Form::of_schema(found);
-    if form <= known {
-        transaction
-            .execute("CREATE TABLE IF NOT EXISTS earlybird_addition (name TEXT NOT NULL PRIMARY KEY) STRICT")
-            .await?;
-        for (name, sql) in SQLITE_ADDITIONS {
-            let note =
-                sqlx::query("INSERT INTO earlybird_addition (name) VALUES ($1) ON CONFLICT DO NOTHING");
-            if note.bind(name).execute(&mut *transaction).await?.rows_affected() > 0 {
-                transaction.execute(*sql).await?;
-            }
+    let is_new = schema == 0;
+    if is_new {
+        for migration in SQLITE_MIGRATIONS {
+            transaction.execute(*migration).await?;
         }
     }
-    let version = found.max(MIGRATIONS.len() as i64);
+    transaction
+        .execute("CREATE TABLE IF NOT EXISTS earlybird_addition (name TEXT NOT NULL PRIMARY KEY) STRICT")
+        .await?;
+    for (name, sql) in SQLITE_ADDITIONS {
+        let note = sqlx::query("INSERT INTO earlybird_addition (name) VALUES ($1) ON CONFLICT DO NOTHING");
+        if note.bind(name).execute(&mut *transaction).await?.rows_affected() > 0 {
+            if !is_new {
+                tracing::info!(step = name, "migrating the database");
+            }
+            transaction.execute(*sql).await?;
+        }
+    }
     // A pragma takes no parameters.
-    transaction.execute(AssertSqlSafe(format!("PRAGMA user_version = {version}"))).await?;
-    transaction.commit().await?;
-    Ok(form)
+    transaction.execute(AssertSqlSafe(format!("PRAGMA user_version = {}", Form::NEWEST.schema()))).await?;
+    transaction.commit().await
 }
 
 fn open_error(path: &Path, error: sqlx::Error) -> OpenError {

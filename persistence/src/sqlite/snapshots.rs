@@ -42,7 +42,6 @@ pub(super) async fn put(
             .bind(row.sequence.0.cast_signed())
             .bind(state.hash.as_bytes())
             .bind(&*state.made_by)
-            .bind(state.names.is_none())
             .execute(&mut *transaction)
             .await
             .map_err(before_commit)?;

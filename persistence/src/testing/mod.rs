@@ -5,6 +5,7 @@
 
 mod faulty_disk;
 mod install;
+mod old_rows;
 mod pooler;
 mod process;
 mod server;
@@ -18,6 +19,7 @@ use sqlx::{ConnectOptions as _, Connection as _};
 
 pub use faulty_disk::{DiskFault, DiskSwitch, FaultyDisk};
 pub use install::Installation;
+pub use old_rows::{insert_old_entry, insert_row_of_format_4};
 pub use pooler::TempPgBouncer;
 pub use server::TempPostgres;
 

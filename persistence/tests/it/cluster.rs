@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use earlybird_persistence::{
-    Epoch, Form, Incarnation, NewNode, NodeId, NodeRow, NodeState, PinOutcome, PinRow, Renewal, StoreError,
+    Epoch, Incarnation, NewNode, NodeId, NodeRow, NodeState, PinOutcome, PinRow, Renewal, StoreError,
     ViewVersion,
 };
 
@@ -13,7 +13,7 @@ use crate::support::{Fixture, bucket, eventually};
 pub(crate) const LONG: Duration = Duration::from_secs(300);
 
 pub(crate) fn node(id: &str) -> NewNode {
-    NewNode { id: id.into(), address: format!("http://{id}:7000"), weight: 100, form_max: Form::NEWEST }
+    NewNode { id: id.into(), address: format!("http://{id}:7000"), weight: 100 }
 }
 
 impl Fixture {
@@ -89,7 +89,7 @@ pub(crate) async fn who_has_renewed_is_not_declared_dead(fixture: &Fixture) {
     let store = &fixture.store;
     let (a, first) = fixture.join("a").await;
     let seen = fixture.renewal("a").await;
-    // A node of an older release does not count, but its lease ends at another time.
+    // A failover may repeat a count, but that lease ends at another time.
     let uncounted = Renewal { lease_until_ms: seen.lease_until_ms - 1, ..seen.clone() };
     assert!(!store.declare_dead(&uncounted).await.unwrap());
     assert!(store.renew(&a, first, LONG).await.unwrap().is_some());
@@ -152,12 +152,12 @@ pub(crate) async fn renewals_of_live_runs_are_told(fixture: &Fixture) {
     fixture.join_and_die("b").await;
     let joined = store.renewals().await.unwrap();
     let [renewal] = &joined.last[..] else { panic!("{joined:?}") };
-    assert_eq!((&renewal.node, renewal.incarnation, renewal.lease), (&a, first, Some(LONG)));
+    assert_eq!((&renewal.node, renewal.incarnation, renewal.lease), (&a, first, LONG));
     assert_eq!(joined.view_version, fixture.version().await);
     assert_eq!(store.renewals().await.unwrap(), joined, "nobody has renewed");
     store.renew(&a, first, LONG / 2).await.unwrap();
     let renewed = fixture.renewal("a").await;
-    assert_eq!((renewed.count, renewed.lease), (renewal.count + 1, Some(LONG / 2)));
+    assert_eq!((renewed.count, renewed.lease), (renewal.count + 1, LONG / 2));
 }
 
 pub(crate) async fn a_node_drains_until_its_next_run(fixture: &Fixture) {

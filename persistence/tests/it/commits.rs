@@ -4,8 +4,8 @@ use std::collections::HashMap;
 
 use earlybird_persistence::CouponStep::{Bind, Redeem};
 use earlybird_persistence::{
-    AppendBatch, CommitPlace, CommittedRow, CouponChange, Form, HoldId, HoldToken, MemberRow, OrderId,
-    PEOPLE, Sequence, Store, UnixMillis, new_alias, open,
+    AppendBatch, CommitPlace, CommittedRow, CouponChange, HoldId, HoldToken, MemberRow, OrderId, PEOPLE,
+    Sequence, Store, UnixMillis, new_alias, open,
 };
 
 use crate::coupons::{NOW, coupon};
@@ -101,17 +101,10 @@ pub(crate) async fn a_page_of_long_rows_is_short(fixture: &Fixture) {
     assert_eq!(places(&past), expected(&[("a", 2), ("a", 3)]));
 }
 
-/// They serve beside this one, and after it where somebody goes back, and know nothing of commits.
-pub(crate) async fn what_older_releases_write_has_its_place(fixture: &Fixture) {
+pub(crate) async fn rows_of_old_forms_have_their_place(fixture: &Fixture) {
     let writer = fixture.writer(5).await;
-    let mut first = writer.batch("a", 1, 1);
-    first.entries[0].form = Form::FIRST;
-    fixture.store.append(&first).await.unwrap();
     fixture.store.close().await;
-    let columns = "epoch, at_ms, kind, body";
-    let insert = format!("INSERT INTO journal (performance_id, sequence, {columns})");
-    fixture.run(&format!("{insert} SELECT 'b', 1, {columns} FROM journal")).await;
-    fixture.run(&format!("{insert} SELECT 'a', 2, {columns} FROM journal WHERE performance_id = 'b'")).await;
+    fixture.insert_old_entries(&[writer.entry("a", 1), writer.entry("b", 1), writer.entry("a", 2)]).await;
     let store = open(&fixture.url).await.unwrap();
     store.append(&writer.batch("b", 2, 2)).await.unwrap();
     let rows = all_rows(&*store, 4).await;

@@ -1,6 +1,7 @@
 //! Names of buyers: beside the journal, so that one can be erased, and everything else stays what it was.
 
 use bytes::Bytes;
+use earlybird_persistence::testing::insert_row_of_format_4;
 use earlybird_persistence::{
     AdminCallRow, AppendBatch, BuyerId, CreateOutcome, Erasure, Fingerprint, Form, JobEnd, MemberRow, NewJob,
     OrderFilter, OrderRow, PerformanceId, Sequence, SnapshotRow, StateHash, Store, StoreError, UnixMillis,
@@ -142,21 +143,17 @@ pub(crate) async fn a_buyer_is_erased_in_entries_of_old_forms(fixture: &Fixture)
         [&[form, 1, name.len() as u8][..], name.as_bytes(), b" holds"].concat().into()
     };
     let mut batch = writer.batch("a", 1, 5);
-    for (entry, form) in batch.entries.iter_mut().zip([2, 2, 4, 4, 4]) {
-        (entry.form, entry.body) = (Form(form), named(form, "ben"));
+    let old = [(2, "ben"), (2, "ann"), (4, "ben"), (4, "ann"), (4, "ben")];
+    for (entry, (form, name)) in batch.entries.iter_mut().zip(old) {
+        entry.body = named(form, name);
     }
-    for entry in [1, 3] {
-        batch.entries[entry].body = named(batch.entries[entry].form.0, "ann");
-    }
-    fixture.store.append(&batch).await.unwrap();
-    fixture.store.append(&writer.batch("a", 6, 7)).await.unwrap();
-    let state = Bytes::from_static(b"\x04\x07\x03ann");
-    let state_hash = Some(StateHash::new(&state, "1.2.3"));
-    let old_snapshot = SnapshotRow { body: state, state_hash, ..snapshot(writer, 5, "") };
-    fixture.store.put_snapshot(&old_snapshot, writer.run).await.unwrap();
-    let chain = fixture.store.journal_hash(&"a".into(), Sequence(7)).await.unwrap();
+    fixture.store.close().await;
+    fixture.insert_old_entries(&batch.entries[..2]).await;
+    insert_row_of_format_4(&fixture.url, &batch.entries[2..]).await;
+    let store = &*open(&fixture.url).await.unwrap();
+    store.append(&writer.batch("a", 6, 7)).await.unwrap();
+    let chain = store.journal_hash(&"a".into(), Sequence(7)).await.unwrap();
 
-    let store = &*fixture.store;
     let mut bodies_then = bodies(store).await;
     let rows = rows_of_ann(store).await;
     let [alone, shared] = [1..2, 2..5].map(|entries| Some(bodies_then[entries].to_vec()));
@@ -170,12 +167,10 @@ pub(crate) async fn a_buyer_is_erased_in_entries_of_old_forms(fixture: &Fixture)
     assert_eq!(bodies(store).await, bodies_then);
     assert_eq!(rows_of_ann(store).await, []);
     assert_eq!(store.journal_hash(&"a".into(), Sequence(7)).await.unwrap(), chain);
-    assert_eq!(store.latest_snapshot(&"a".into()).await.unwrap(), None);
-    assert_eq!(store.state_hashes(&"a".into(), Sequence::NONE, Sequence(7)).await.unwrap(), []);
 
     // Another one finds what the first has left, and what is damaged is not made sound by it.
     assert!(store.erase_buyer(&erased).await.unwrap());
-    fixture.store.close().await;
+    store.close().await;
     fixture.run("UPDATE journal SET at_ms = at_ms + 1 WHERE sequence = 3").await;
     let store = open(&fixture.url).await.unwrap();
     let refused = store.erase_buyer(&erased).await;

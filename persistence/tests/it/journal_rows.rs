@@ -1,10 +1,9 @@
 //! How entries are kept: what a performance commits in one go shares a row, and each row follows from the one before.
 
-use earlybird_persistence::{
-    AppendBatch, Form, JournalRecord, JournalRow, Sequence, Store, StoreError, UnixMillis, open,
-};
+use earlybird_persistence::testing::insert_row_of_format_4;
+use earlybird_persistence::{Form, JournalRecord, JournalRow, Sequence, Store, StoreError, UnixMillis, open};
 
-use crate::support::{Fixture, Writer, assert_conflict};
+use crate::support::{Fixture, Writer, assert_conflict, performance, venue};
 
 async fn journal(fixture: &Fixture, after: u64) -> Vec<JournalRecord> {
     fixture.store.journal(&"a".into(), Sequence(after), 100).await.unwrap()
@@ -41,44 +40,25 @@ pub(crate) async fn what_is_committed_together_shares_a_row(fixture: &Fixture) {
     assert_eq!(fixture.stored("journal", "a").await, [1, 11]);
 }
 
-/// Old releases read rows of one entry, and write them.
 pub(crate) async fn a_journal_of_an_old_form_is_read_on(fixture: &Fixture) {
-    let writer = fixture.writer(5).await;
-    let mut entries = writer.batch("a", 1, 9).entries;
-    entries[..5].iter_mut().for_each(|entry| entry.form = Form::FIRST);
-    for range in [0..3, 3..7, 7..9] {
-        let head = range.end as u64;
-        let batch =
-            AppendBatch { writer: writer.run, entries: entries[range].to_vec(), ..AppendBatch::default() };
-        fixture.store.append(&batch).await.unwrap();
-        assert_eq!(fixture.head("a").await, head);
-    }
+    fixture.store.create_venue(&venue("hall", 1, 1)).await.unwrap();
+    fixture.store.create_performance(&performance("a", "hall", 2, 1)).await.unwrap();
+    let writer = fixture.writer(1023).await;
+    let entries = writer.batch("a", 1, 9).entries;
+    fixture.store.close().await;
+    fixture.insert_old_entries(&entries[..5]).await;
+    let store = open(&fixture.url).await.unwrap();
+    assert_eq!(store.journal_heads(UnixMillis(0), None, 10).await.unwrap().heads, [], "it has no chain yet");
+    assert_conflict(store.append(&writer.batch("a", 5, 6)).await);
+    store.append(&writer.batch("a", 6, 7)).await.unwrap();
+    store.append(&writer.batch("a", 8, 9)).await.unwrap();
+    let read = async |after| store.journal(&"a".into(), Sequence(after), 100).await.unwrap();
     for after in 0..=9 {
-        assert_same(&journal(fixture, after).await, &entries[after as usize..]);
+        assert_same(&read(after).await, &entries[after as usize..]);
     }
-    let records = journal(fixture, 4).await;
+    let records = read(4).await;
     let kinds: Vec<&str> = records.iter().map(|record| record.kind.as_deref().unwrap_or("none")).collect();
     assert_eq!(kinds, ["seats_held", "none", "none", "none", "none"]);
-    assert_eq!(fixture.stored("journal", "a").await, [1, 2, 3, 4, 5, 6, 8]);
-}
-
-/// It serves beside this one until a new form begins, and knows none of the new columns.
-pub(crate) async fn what_an_older_release_writes_is_followed(fixture: &Fixture) {
-    let writer = fixture.writer(5).await;
-    let mut first = writer.batch("a", 1, 1);
-    first.entries[0].form = Form::FIRST;
-    fixture.store.append(&first).await.unwrap();
-    fixture.store.close().await;
-    let columns = "epoch, at_ms, kind, body";
-    let insert = format!("INSERT INTO journal (performance_id, sequence, {columns})");
-    fixture.run(&format!("{insert} SELECT performance_id, 2, {columns} FROM journal")).await;
-    let store = open(&fixture.url).await.unwrap();
-    assert_conflict(store.append(&writer.batch("a", 2, 3)).await);
-    store.append(&writer.batch("a", 3, 5)).await.unwrap();
-    store.append(&writer.batch("a", 6, 7)).await.unwrap();
-    let records = store.journal(&"a".into(), Sequence::NONE, 100).await.unwrap();
-    assert!(records.iter().map(|record| record.sequence.0).eq(1..=7));
-    assert_eq!(records[1].body, "a/1");
     store.close().await;
 }
 
@@ -104,12 +84,10 @@ pub(crate) async fn of_appends_that_overlap_one_wins(fixture: &Fixture) {
 pub(crate) async fn a_missing_row_is_not_the_end(fixture: &Fixture) {
     let writer = fixture.writer(5).await;
     for first in [1, 11, 21, 31] {
-        let mut old = writer.batch("old", first, first + 9);
-        old.entries.iter_mut().for_each(|entry| entry.form = Form::FIRST);
-        fixture.store.append(&old).await.unwrap();
         fixture.store.append(&writer.batch("new", first, first + 9)).await.unwrap();
     }
     fixture.store.close().await;
+    fixture.insert_old_entries(&writer.batch("old", 1, 40).entries).await;
     fixture.run("DELETE FROM journal WHERE sequence BETWEEN 11 AND 30").await;
     let store = open(&fixture.url).await.unwrap();
     for after in [9, 10, 15] {
@@ -163,9 +141,9 @@ pub(crate) async fn a_rewritten_row_is_noticed(fixture: &Fixture) {
 pub(crate) async fn no_row_is_passed_off_as_one_whose_names_were_erased(fixture: &Fixture) {
     let writer = fixture.writer(5).await;
     let mut forged = writer.batch("a", 1, 1);
-    (forged.entries[0].form, forged.entries[0].body) = (Form(4), "\u{4}ben".into());
-    fixture.store.append(&forged).await.unwrap();
+    forged.entries[0].body = "\u{4}ben".into();
     fixture.store.close().await;
+    insert_row_of_format_4(&fixture.url, &forged.entries).await;
     fixture.run("UPDATE journal SET performance_id = 'forged'").await;
     let store = open(&fixture.url).await.unwrap();
     store.append(&writer.batch("a", 1, 1)).await.unwrap();
@@ -218,28 +196,21 @@ pub(crate) async fn a_damaged_row_is_named(fixture: &Fixture) {
     store.close().await;
 }
 
-/// Entries of one commit are much alike. A row that begins in an older form is read by older releases, and stays as they know it.
+/// Entries of one commit are much alike.
 pub(crate) async fn a_row_has_what_differs_of_each_entry(fixture: &Fixture) {
-    let writer = fixture.writer(5).await;
-    for (performance, first_form) in [("a", 7), ("b", 6), ("c", 8)] {
-        let mut batch = writer.batch(performance, 1, 100);
-        for (number, entry) in (0_u8..).zip(&mut batch.entries) {
-            entry.form = Form(if number == 0 { first_form } else { first_form.max(7) });
-            let rest = vec![b'-'; 60 + usize::from(number % 3)];
-            entry.body =
-                [&[entry.form.0, 1, 3, b'a', b'n', b'0' + number % 10, number][..], &rest].concat().into();
-        }
-        fixture.store.append(&batch).await.unwrap();
-        let records = fixture.store.journal(&performance.into(), Sequence::NONE, 100).await.unwrap();
-        assert_same(&records, &batch.entries);
+    let mut batch = fixture.writer(5).await.batch("a", 1, 100);
+    for (number, entry) in (0_u8..).zip(&mut batch.entries) {
+        let rest = vec![b'-'; 60 + usize::from(number % 3)];
+        entry.body =
+            [&[Form::NEWEST.0, 1, 3, b'a', b'n', b'0' + number % 10, number][..], &rest].concat().into();
     }
+    fixture.store.append(&batch).await.unwrap();
+    assert_same(&journal(fixture, 0).await, &batch.entries);
     fixture.store.close().await;
     fixture.run("DELETE FROM journal WHERE length(body) > 1500").await;
     fixture.run("DELETE FROM journal_names WHERE length(names) > 500").await;
     for table in ["journal", "journal_names"] {
-        for (performance, left) in [("a", &[1][..]), ("b", &[]), ("c", &[1])] {
-            assert_eq!(fixture.stored(table, performance).await, left, "{table} of {performance}");
-        }
+        assert_eq!(fixture.stored(table, "a").await, [1], "{table}");
     }
 }
 

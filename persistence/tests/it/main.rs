@@ -16,7 +16,6 @@ mod coupon_orders;
 mod coupons;
 mod erasures;
 mod fence;
-mod forms;
 mod jobs;
 mod journal_rows;
 mod mail;
@@ -50,6 +49,7 @@ mod staff;
 mod storage_faults;
 mod support;
 mod ticket_keys;
+mod upgrades;
 mod waiting_rooms;
 mod writes;
 
@@ -234,9 +234,6 @@ conformance! {
             takeovers_and_appends_never_both_win,
             claims_of_the_same_buckets_do_not_deadlock,
         },
-        forms::{
-            a_form_begins_when_every_live_node_reads_it,
-        },
         jobs::{
             a_job_is_created_once,
             a_job_is_one_nodes_at_a_time,
@@ -249,7 +246,6 @@ conformance! {
         },
         journal_rows::{
             what_is_committed_together_shares_a_row,
-            a_journal_of_an_old_form_is_read_on,
             of_appends_that_overlap_one_wins,
         },
         members::{
@@ -362,7 +358,7 @@ conformance! {
             a_damaged_number_of_a_commit_is_named,
             a_damaged_row_of_the_outbox_is_named,
             nobody_waits_for_a_damaged_number,
-            what_older_releases_write_has_its_place,
+            rows_of_old_forms_have_their_place,
             nothing_comes_after_a_row_that_is_gone,
             a_damaged_row_keeps_no_other_from_being_read,
         },
@@ -370,12 +366,8 @@ conformance! {
             a_buyer_is_erased_in_entries_of_old_forms,
             damaged_names_are_noticed,
         },
-        forms::{
-            a_database_in_a_new_form_is_refused_to_who_cannot_read_it,
-            a_node_that_went_back_reads_the_old_form,
-        },
         journal_rows::{
-            what_an_older_release_writes_is_followed,
+            a_journal_of_an_old_form_is_read_on,
             a_missing_row_is_not_the_end,
             a_rewritten_row_is_noticed,
             no_row_is_passed_off_as_one_whose_names_were_erased,
@@ -393,20 +385,19 @@ conformance! {
         orders::{
             a_damaged_order_hides_no_other,
         },
-        owners::{
-            owners_from_before_the_cluster_may_be_followed,
-        },
         payments::{
             a_damaged_webhook_hides_no_other,
         },
         rest::{
             a_release_that_knows_no_rest_ends_it,
-            a_snapshot_of_an_older_release_gives_way_to_a_rest,
         },
         snapshots::{
             a_large_snapshot_comes_back_whole,
             a_damaged_time_of_a_snapshot_is_named,
             a_snapshot_that_has_come_to_another_performance_is_named,
+        },
+        upgrades::{
+            an_upgrade_keeps_the_journal_and_drops_only_old_snapshots,
         },
         waiting_rooms::{
             damaged_room_log_is_reported,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use earlybird_persistence::{Bucket, Epoch, Incarnation, NodeId, OwnerRow, open};
+use earlybird_persistence::{Bucket, Epoch, Incarnation, NodeId, OwnerRow};
 
 use crate::cluster::{LONG, node};
 use crate::support::{Fixture, Writer, assert_fenced, bucket};
@@ -145,47 +145,4 @@ pub(crate) async fn of_two_transfers_one_wins(fixture: &Fixture) {
     for (left, right) in left.await.unwrap().into_iter().zip(right.await.unwrap()) {
         assert_eq!(left.xor(right), Some(Epoch(2)));
     }
-}
-
-/// The schema as it was when nodes owned buckets without being known themselves.
-macro_rules! schema_before {
-    ($database:literal) => {
-        concat!(
-            include_str!(concat!("../../migrations/", $database, "/0001_initial.sql")),
-            include_str!(concat!("../../migrations/", $database, "/0002_order_details.sql")),
-            include_str!(concat!("../../migrations/", $database, "/0004_people.sql")),
-            include_str!(concat!("../../migrations/", $database, "/0005_payments.sql")),
-            include_str!(concat!("../../migrations/", $database, "/0006_order_money.sql")),
-        )
-    };
-}
-
-pub(crate) async fn owners_from_before_the_cluster_may_be_followed(fixture: &Fixture) {
-    fixture.store.close().await;
-    if let Some(file) = fixture.url.strip_prefix("sqlite://") {
-        for suffix in ["", "-wal", "-shm"] {
-            // Only the file itself is sure to be there.
-            let _ = std::fs::remove_file(format!("{file}{suffix}"));
-        }
-        std::fs::File::create(file).unwrap();
-        fixture.run(concat!(schema_before!("sqlite"), "PRAGMA user_version = 5")).await;
-    } else {
-        fixture.run("DROP SCHEMA public CASCADE; CREATE SCHEMA public").await;
-        let schema = "CREATE TABLE earlybird_schema (
-            version bigint NOT NULL PRIMARY KEY, applied_at timestamptz NOT NULL DEFAULT now());
-            INSERT INTO earlybird_schema (version) SELECT generate_series(1, 5)";
-        fixture.run(schema).await;
-        fixture.run(schema_before!("postgres")).await;
-    }
-    fixture.run("INSERT INTO bucket_owner (bucket, node, epoch) VALUES (5, 'a', 7)").await;
-    let store = open(&fixture.url).await.unwrap();
-    let a = NodeId::from("a");
-    let first = store.join(&node("a"), LONG).await.unwrap();
-    let owner = OwnerRow { bucket: bucket(5), node: a.clone(), incarnation: Incarnation(0), epoch: Epoch(7) };
-    assert_eq!(store.view().await.unwrap().owners, [owner]);
-    let claimed = store.claim_free(&a, first, &[bucket(5), bucket(6)]).await.unwrap();
-    assert_eq!(claimed, [(bucket(5), Epoch(8)), (bucket(6), Epoch(1))]);
-    assert_fenced(store.append(&writer(first, 5, 7).batch("carmen", 1, 1)).await, &[5]);
-    store.append(&writer(first, 5, 8).batch("carmen", 1, 1)).await.unwrap();
-    store.close().await;
 }

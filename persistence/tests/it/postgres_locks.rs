@@ -12,13 +12,13 @@ use crate::support::{Fixture, Writer, append_for_certain, assert_fenced, bucket,
 
 /// A transaction beside the store's, and a connection that watches: within a transaction, the server's activity would
 /// be shown as it was at the first look.
-struct Beside {
+pub(crate) struct Beside {
     transaction: PgConnection,
     watcher: PgConnection,
 }
 
 impl Beside {
-    async fn begin(fixture: &Fixture, sql: &str) -> Self {
+    pub(crate) async fn begin(fixture: &Fixture, sql: &str) -> Self {
         let watcher = PgConnection::connect(&fixture.url).await.unwrap();
         let transaction = PgConnection::connect(&fixture.url).await.unwrap();
         let mut beside = Self { transaction, watcher };
@@ -27,12 +27,12 @@ impl Beside {
         beside
     }
 
-    async fn run(&mut self, sql: &str) {
+    pub(crate) async fn run(&mut self, sql: &str) {
         sqlx::raw_sql(sqlx::AssertSqlSafe(sql)).execute(&mut self.transaction).await.unwrap();
     }
 
     /// Waits until so many of the store's statements wait for a lock.
-    async fn sees_waiting(&mut self, count: i64) {
+    pub(crate) async fn sees_waiting(&mut self, count: i64) {
         let sql = "SELECT count(*) FROM pg_stat_activity
             WHERE datname = current_database() AND application_name = 'earlybird' AND wait_event_type = 'Lock'";
         eventually(async || {

@@ -90,24 +90,6 @@ pub(crate) async fn a_release_that_knows_no_rest_ends_it(fixture: &Fixture) {
     store.close().await;
 }
 
-/// Older releases stored the time at which a snapshot was made, not that of its last entry. A start knows no other time.
-pub(crate) async fn a_snapshot_of_an_older_release_gives_way_to_a_rest(fixture: &Fixture) {
-    let writer = create(fixture, &["a"]).await;
-    writer.append(fixture, "a", 1, 5).await;
-    writer.put_to_rest(fixture, "a", 5).await;
-    fixture.store.close().await;
-    fixture.run("UPDATE snapshot SET rests = (1 = 0), at_ms = at_ms + 60000").await;
-    fixture.run("DELETE FROM state_hash").await;
-    let store = earlybird_persistence::open(&fixture.url).await.unwrap();
-    let started_from = store.latest_snapshot(&"a".into()).await.unwrap().unwrap();
-    let rest = writer.rest("a", 5);
-    assert_eq!((started_from.at.0, started_from.rests), (rest.at.0 + 60_000, false));
-    store.put_snapshot(&SnapshotRow { rests: true, ..started_from }, writer.run).await.unwrap();
-    assert_eq!(awake(&*store, 10).await, [""; 0]);
-    assert_eq!(store.latest_snapshot(&"a".into()).await.unwrap(), Some(rest));
-    store.close().await;
-}
-
 /// Its snapshot was made before the last entries, and arrives after them.
 pub(crate) async fn a_rest_that_is_over_is_none(fixture: &Fixture) {
     let writer = create(fixture, &["a"]).await;

@@ -1,6 +1,6 @@
 //! Seals: one hash over the ends of all journals.
 
-use earlybird_persistence::{Form, JournalHead, Seal, Sequence, UnixMillis};
+use earlybird_persistence::{JournalHead, Seal, Sequence, UnixMillis};
 
 use crate::support::{Fixture, performance, venue};
 
@@ -26,16 +26,13 @@ fn names(heads: &[JournalHead]) -> Vec<(&str, u64)> {
 
 pub(crate) async fn the_ends_of_journals_are_found(fixture: &Fixture) {
     fixture.store.create_venue(&venue("hall", 1, 1)).await.unwrap();
-    for (request, name) in (2..).zip(["a", "b", "c", "never-sold", "old"]) {
+    for (request, name) in (2..).zip(["a", "b", "c", "never-sold"]) {
         fixture.store.create_performance(&performance(name, "hall", request, 1)).await.unwrap();
     }
     let writer = fixture.writer(1023).await;
     for (name, entries) in [("a", 3), ("b", 7), ("c", 5)] {
         fixture.store.append(&writer.batch(name, 1, entries)).await.unwrap();
     }
-    let mut old = writer.batch("old", 1, 9);
-    old.entries.iter_mut().for_each(|entry| entry.form = Form::FIRST);
-    fixture.store.append(&old).await.unwrap();
     for limit in [1, 2, 10] {
         assert_eq!(names(&heads(fixture, UnixMillis(0), limit).await), [("a", 3), ("b", 7), ("c", 5)]);
         assert_eq!(names(&heads(fixture, decided_at(5), limit).await), [("b", 7), ("c", 5)]);

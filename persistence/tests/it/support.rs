@@ -4,11 +4,11 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use bytes::Bytes;
-use earlybird_persistence::testing::{TempPostgres, skips_postgres};
+use earlybird_persistence::testing::{TempPostgres, insert_old_entry, skips_postgres};
 use earlybird_persistence::{
-    AppendBatch, AppendError, Bucket, Epoch, Form, HoldId, Incarnation, JournalRow, MemoryDatabase,
-    NewPerformance, NewVenue, NodeId, OrderDetails, OrderId, OrderRow, PerformanceId, RequestId, Seat,
-    SeatGuardChange, Sequence, Store, StoreOptions, UnixMillis,
+    AppendBatch, AppendError, Bucket, Epoch, HoldId, Incarnation, JournalRow, MemoryDatabase, NewPerformance,
+    NewVenue, NodeId, OrderDetails, OrderId, OrderRow, PerformanceId, RequestId, Seat, SeatGuardChange,
+    Sequence, Store, StoreOptions, UnixMillis,
 };
 use sqlx::Connection;
 
@@ -62,6 +62,13 @@ impl Fixture {
         } else {
             let mut database = sqlx::PgConnection::connect(&self.url).await?;
             sqlx::raw_sql(sqlx::AssertSqlSafe(sql)).execute(&mut database).await.map(drop)
+        }
+    }
+
+    /// Adds entries as formats 2 and 3 stored them. SQLite: the store has to be closed.
+    pub(crate) async fn insert_old_entries(&self, entries: &[JournalRow]) {
+        for entry in entries {
+            insert_old_entry(&self.url, entry, "seats_held").await;
         }
     }
 
@@ -187,8 +194,6 @@ impl Writer {
             epoch: self.epoch,
             sequence: Sequence(sequence),
             at: UnixMillis(1_700_000_000_000 + sequence),
-            kind: "seats_held".into(),
-            form: Form::NEWEST,
             body: Bytes::from(format!("{performance}/{sequence}")),
         }
     }

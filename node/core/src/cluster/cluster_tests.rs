@@ -5,17 +5,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_persistence::testing::{TempPostgres, skips_postgres};
-use earlybird_persistence::{Bucket, Epoch, Form, NewNode, Renewal, Store};
+use earlybird_persistence::{Bucket, Epoch, Renewal, Store};
 use earlybird_proto::cluster::HandOverRequest;
 use earlybird_proto::cluster::peer_server::Peer as _;
 use tonic::Request;
 
-use super::Cluster;
 use super::peer_service::PeerService;
 use crate::config::{ClusterConfig, Config, NodeConfig};
 use crate::node::Node;
 use crate::node::node_tests::{House, until};
-use crate::runtime::clock::Clock;
+use crate::sale::ownership::View;
 
 /// Half a lease must be enough to reconnect, also on a busy machine.
 const LEASE: Duration = Duration::from_secs(3);
@@ -145,33 +144,6 @@ async fn a_store_that_can_only_be_read_ends_nobody() {
     }
 }
 
-/// A node of an older release crashes in the middle of an upgrade. In the new form it could not start again.
-#[tokio::test]
-async fn a_new_form_waits_for_an_older_node_that_is_gone() {
-    let folder = tempfile::tempdir().expect("a temporary folder");
-    let url = format!("sqlite://{}", folder.path().join("test.db").display());
-    let store = earlybird_persistence::open(&url).await.expect("the store opens");
-    let mut old =
-        NewNode { id: "old".into(), address: "http://old.invalid".into(), weight: 1, form_max: Form::FIRST };
-    let run = store.join(&old, LEASE).await.expect("it joins");
-    let clock = Arc::new(Clock::unsynchronised());
-    let new = Cluster::join(
-        &Config::default(),
-        Arc::new(crate::node::network_for_tests::PlainNetwork),
-        store.clone(),
-        clock,
-    )
-    .await
-    .expect("it joins");
-    let begun = async || new.read_view().await.expect("the store answers").form;
-    assert_eq!(begun().await, Form::FIRST);
-    store.leave(&old.id, run).await.expect("the store answers");
-    assert_eq!(begun().await, Form::FIRST);
-    old.form_max = Form::NEWEST;
-    store.join(&old, LEASE).await.expect("it comes back upgraded");
-    assert_eq!(begun().await, Form::NEWEST);
-}
-
 /// The node that has asked for the moves counts those that failed by their reason.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_refused_move_has_the_same_reason_for_each_bucket() {
@@ -198,7 +170,7 @@ async fn a_view_that_is_read_during_a_handoff_does_not_undo_it() {
     let no_other_refresh = cluster.refresh_lock.lock().await;
     let known_epoch = || cluster.view().owner(bucket).map(|owner| owner.epoch);
     let before = cluster.view();
-    let read = Arc::new(cluster.read_view().await.expect("the store answers"));
+    let read = Arc::new(View::new(cluster.store.view().await.expect("the store answers")));
     let next = Epoch(shard.epoch().0 + 1);
     cluster.record_owner(bucket, cluster.node(), next);
     cluster.publish_view(Arc::clone(&read), &before);

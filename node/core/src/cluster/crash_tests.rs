@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_persistence::{Bucket, Form, Incarnation, LEASE_MAX, NewNode, NodeId, Renewal, Store};
+use earlybird_persistence::{Bucket, Incarnation, LEASE_MAX, NewNode, NodeId, Renewal, Store};
 use http::Request;
 use tonic::body::Body;
 use tower::ServiceExt as _;
@@ -23,9 +23,9 @@ const REFUSING: &str = "http://refusing.invalid";
 const SILENT: &str = "http://silent.invalid";
 
 /// A run that owns all free buckets and holds its lock until its store is closed.
-async fn join(database: &Database, name: &str, address: &str, form_max: Form) -> Arc<dyn Store> {
+async fn join(database: &Database, name: &str, address: &str) -> Arc<dyn Store> {
     let (store, id) = (database.open().await, NodeId::from(name));
-    let node = NewNode { id: id.clone(), address: address.to_owned(), weight: 100, form_max };
+    let node = NewNode { id: id.clone(), address: address.to_owned(), weight: 100 };
     let run = store.join(&node, LEASE_MAX).await.expect("it joins");
     store.renew(&id, run, LEASE_MAX).await.expect("it renews");
     store.claim_free(&id, run, &Bucket::all().collect::<Vec<_>>()).await.expect("it claims");
@@ -61,26 +61,17 @@ async fn close_and_wait(store: &dyn Store, observer: &Node, name: &str) {
 #[tokio::test(flavor = "multi_thread")]
 async fn one_witness_is_not_enough() {
     let Some(database) = Database::new().await else { return };
-    let _locked = join(&database, "locked", REFUSING, Form::NEWEST).await;
-    let unlocked = join(&database, "unlocked", SILENT, Form::NEWEST).await;
+    let _locked = join(&database, "locked", REFUSING).await;
+    let unlocked = join(&database, "unlocked", SILENT).await;
     let node = database.start("a").await;
     close_and_wait(&*unlocked, &node, "unlocked").await;
     assert!(survives(&node, "locked").await && survives(&node, "unlocked").await);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn cluster_with_an_older_node_waits_for_the_lease() {
-    let Some(database) = Database::new().await else { return };
-    let old = join(&database, "old", REFUSING, Form(9)).await;
-    let node = database.start("a").await;
-    close_and_wait(&*old, &node, "old").await;
-    assert!(survives(&node, "old").await);
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn node_without_its_own_lock_trusts_no_other_lock() {
     let Some(database) = Database::new().await else { return };
-    let _peer = join(&database, "b", REFUSING, Form::NEWEST).await;
+    let _peer = join(&database, "b", REFUSING).await;
     let node = database.start("a").await;
     let mut after_restart = node.store.renewals().await.expect("the store answers");
     after_restart.unlocked = vec!["a".into(), "b".into()];
@@ -95,7 +86,7 @@ async fn short_lease_is_prolonged_after_a_broken_connection() {
         Cluster::join(&Config::default(), Arc::new(PlainNetwork), house.open().await, Arc::clone(&clock))
             .await;
     let cluster = cluster.expect("it joins");
-    let lease = Some(Duration::from_millis(1_200));
+    let lease = Duration::from_millis(1_200);
     let last = Renewal { node: "b".into(), incarnation: Incarnation(1), count: 1, lease_until_ms: 0, lease };
     let count_silent =
         || cluster.find_silent_nodes(vec![last.clone()], clock.uptime() + Duration::from_millis(1_300)).len();
@@ -107,7 +98,7 @@ async fn short_lease_is_prolonged_after_a_broken_connection() {
 #[tokio::test(flavor = "multi_thread")]
 async fn durable_performance_is_served_at_once_and_memory_after_the_lease() {
     let Some(database) = Database::new().await else { return };
-    let crashing = join(&database, "b", REFUSING, Form::NEWEST).await;
+    let crashing = join(&database, "b", REFUSING).await;
     let mut house = House::new();
     let durable = house.create(&*crashing, "durable").await;
     house.hold_ack_memory = true;
@@ -129,7 +120,7 @@ async fn call_to_a_frozen_node_ends_when_it_is_declared_dead() {
     let Some(database) = Database::new().await else { return };
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let address = format!("http://{}", listener.local_addr().expect("an address"));
-    let _frozen = join(&database, "b", &address, Form::NEWEST).await;
+    let _frozen = join(&database, "b", &address).await;
     let node = database.start("a").await;
     let channel = node.cluster.peer_channel(&address).expect("an address");
     let lost = channel.lost();

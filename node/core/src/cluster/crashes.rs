@@ -7,13 +7,11 @@
 
 use std::time::Duration;
 
-use earlybird_persistence::{Form, Renewal, Renewals};
+use earlybird_persistence::{Renewal, Renewals};
 use futures::future::join_all;
 
 use super::Cluster;
 
-/// Once this format has begun, no release without locks is live, and none can join.
-const FORM_WITH_LOCKS: Form = Form(10);
 /// The watch of the leases pauses during a dial, so a dial also ends after a tenth of the lease.
 const DIAL_MAX: Duration = Duration::from_millis(250);
 
@@ -31,15 +29,11 @@ impl Cluster {
         if renewals.unlocked.contains(&self.node) {
             self.record_broken_lock();
         }
-        if renewals.unlocked.is_empty() || !self.trusts_locks() {
+        if renewals.unlocked.is_empty() || self.has_lock_broken_within(self.config.lease) {
             return;
         }
         let suspects = renewals.last.iter().filter(|last| renewals.unlocked.contains(&last.node));
         join_all(suspects.map(|last| self.declare_crash_if_refused(last))).await;
-    }
-
-    fn trusts_locks(&self) -> bool {
-        self.view().form >= FORM_WITH_LOCKS && !self.has_lock_broken_within(self.config.lease)
     }
 
     async fn declare_crash_if_refused(&self, last: &Renewal) {

@@ -5,18 +5,16 @@
 
 use std::path::Path;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU8, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use anyhow::Context as _;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use earlybird_persistence::Form;
 use http::header::AUTHORIZATION;
 use http::{HeaderValue, Request};
 use ring::hmac;
 use secrecy::{ExposeSecret as _, SecretString};
-use subtle::ConstantTimeEq as _;
 
 use super::seen_calls::SeenCalls;
 use crate::config::read_exact_secret;
@@ -25,15 +23,6 @@ use crate::runtime::clock::Clock;
 /// The header with the proof: the run of the calling node, the number of its call, the time in milliseconds since 1970, and the
 /// signature, with dots between them.
 const PROOF_HEADER: &str = "earlybird-cluster-call";
-/// The header with a proof that is good more than once, of the time, the method and the token. Releases of form 3 of the journal send
-/// and expect it.
-const OLD_PROOF_HEADER: &str = "earlybird-cluster-proof";
-/// The header with the key itself, which releases before form 3 of the journal send and expect.
-const KEY_HEADER: &str = "earlybird-cluster-key";
-
-/// Once these forms have begun, no node is left that knows no proofs, or only old ones.
-const FORM_WITH_OLD_PROOFS: Form = Form(3);
-const FORM_WITH_PROOFS: Form = Form(4);
 
 /// How old a proof may be. After a step of the store's clock, two nodes differ by it until both have read that clock again.
 const PROOF_AGE_MS_MAX: u64 = 15 * 60 * 1000;
@@ -47,8 +36,6 @@ const KEY_BYTES_MIN: usize = 16;
 pub struct ClusterKey(Arc<Member>);
 
 struct Member {
-    secret: SecretString,
-    shown: HeaderValue,
     signing: hmac::Key,
     clock: Arc<Clock>,
     /// By which other nodes call this one.
@@ -57,8 +44,6 @@ struct Member {
     run: u64,
     calls_signed: AtomicU64,
     seen: SeenCalls,
-    /// The form of the journal that has begun, which tells how old other nodes may be.
-    form: AtomicU8,
 }
 
 /// What a node proves with a call.
@@ -72,32 +57,29 @@ impl ClusterKey {
     /// `address` is the one by which other nodes call this one.
     ///
     /// # Errors
-    /// When the key is too short or cannot be sent in a header. The text says so.
-    pub fn new(secret: SecretString, address: &str, clock: Arc<Clock>) -> Result<Self, String> {
+    /// When the key is too short, or is not one line of text. The text says so.
+    pub fn new(secret: &SecretString, address: &str, clock: Arc<Clock>) -> Result<Self, String> {
         if secret.expose_secret().len() < KEY_BYTES_MIN {
             return Err(format!("a key of at least {KEY_BYTES_MIN} bytes is needed"));
         }
-        let shown = HeaderValue::from_bytes(secret.expose_secret().as_bytes());
-        let mut shown = shown.map_err(|_| "the key must be text without control characters")?;
-        shown.set_sensitive(true);
+        if secret.expose_secret().contains(|letter: char| letter.is_ascii_control() && letter != '\t') {
+            return Err("the key must be text without control characters".to_owned());
+        }
         let signing = hmac::Key::new(hmac::HMAC_SHA256, secret.expose_secret().as_bytes());
         Ok(Self(Arc::new(Member {
-            secret,
-            shown,
             signing,
             run: clock.machine().draw_u64(),
             clock,
             address: address.into(),
             calls_signed: AtomicU64::new(0),
             seen: SeenCalls::new(Duration::from_millis(2 * PROOF_AGE_MS_MAX)),
-            form: AtomicU8::new(Form::FIRST.0),
         })))
     }
 
     /// Reads the key from the file that `cluster.key_file` names.
     pub fn read(path: &Path, address: &str, clock: &Arc<Clock>) -> anyhow::Result<Self> {
         let read =
-            || Self::new(read_exact_secret(path)?, address, Arc::clone(clock)).map_err(anyhow::Error::msg);
+            || Self::new(&read_exact_secret(path)?, address, Arc::clone(clock)).map_err(anyhow::Error::msg);
         read().with_context(|| format!("cluster.key_file {}", path.display()))
     }
 
@@ -109,15 +91,6 @@ impl ClusterKey {
         secret
     }
 
-    /// Proves the key from now on as the oldest nodes expect it that can live beside this form of the journal, and no older ones.
-    pub(super) fn follow_form(&self, form: Form) {
-        self.0.form.store(form.0, Ordering::Relaxed);
-    }
-
-    fn form(&self) -> Form {
-        Form(self.0.form.load(Ordering::Relaxed))
-    }
-
     /// Has a request prove to the node at `address` that a node of the cluster sends it.
     pub fn sign_request<B>(&self, request: &mut Request<B>, address: &str) {
         let member = &self.0;
@@ -126,32 +99,17 @@ impl ClusterKey {
         let signature = hmac::sign(&member.signing, &signed_text(request, &call, address));
         let Call { run, number, made_at_ms } = call;
         let proof = format!("{run}.{number}.{made_at_ms}.{}", URL_SAFE_NO_PAD.encode(signature));
-        insert_text(request, PROOF_HEADER, &proof);
-        if self.form() < FORM_WITH_PROOFS {
-            let signature = hmac::sign(&member.signing, &old_signed_text(request, made_at_ms));
-            let proof = format!("{made_at_ms}.{}", URL_SAFE_NO_PAD.encode(signature));
-            insert_text(request, OLD_PROOF_HEADER, &proof);
-        }
-        if self.form() < FORM_WITH_OLD_PROOFS {
-            request.headers_mut().insert(KEY_HEADER, member.shown.clone());
+        // Digits, letters and dots can always be sent.
+        if let Ok(proof) = HeaderValue::from_str(&proof) {
+            request.headers_mut().insert(PROOF_HEADER, proof);
         }
     }
 
-    /// Whether a request comes from a node of the cluster. A proof is accepted once, as soon as no older nodes are left.
+    /// Whether a request comes from a node of the cluster. A proof is accepted once.
     pub fn accept_proof<B>(&self, request: &Request<B>) -> bool {
-        let header = |name| request.headers().get(name).map(HeaderValue::as_bytes);
-        let is_old_proof = |proof| self.form() < FORM_WITH_PROOFS && self.is_old_proof(proof, request);
-        let is_key = |shown: &[u8]| {
-            self.form() < FORM_WITH_OLD_PROOFS && self.0.secret.expose_secret().as_bytes().ct_eq(shown).into()
-        };
-        header(PROOF_HEADER).is_some_and(|proof| self.is_new_proof(proof, request))
-            || header(OLD_PROOF_HEADER).is_some_and(is_old_proof)
-            || header(KEY_HEADER).is_some_and(is_key)
-    }
-
-    fn is_new_proof<B>(&self, proof: &[u8], request: &Request<B>) -> bool {
         let member = &self.0;
-        read_proof(proof).is_some_and(|(call, signature)| {
+        let proof = request.headers().get(PROOF_HEADER).and_then(|proof| read_proof(proof.as_bytes()));
+        proof.is_some_and(|(call, signature)| {
             let signed = signed_text(request, &call, &member.address);
             self.is_recent(call.made_at_ms)
                 && hmac::verify(&member.signing, &signed, &signature).is_ok()
@@ -159,26 +117,8 @@ impl ClusterKey {
         })
     }
 
-    fn is_old_proof<B>(&self, proof: &[u8], request: &Request<B>) -> bool {
-        let read = || {
-            let (made_at_ms, signature) = std::str::from_utf8(proof).ok()?.split_once('.')?;
-            Some((made_at_ms.parse().ok()?, URL_SAFE_NO_PAD.decode(signature).ok()?))
-        };
-        read().is_some_and(|(made_at_ms, signature)| {
-            let signed = old_signed_text(request, made_at_ms);
-            self.is_recent(made_at_ms) && hmac::verify(&self.0.signing, &signed, &signature).is_ok()
-        })
-    }
-
     fn is_recent(&self, made_at_ms: u64) -> bool {
         self.0.clock.store_time().0.abs_diff(made_at_ms) <= PROOF_AGE_MS_MAX
-    }
-}
-
-/// `text` has digits, letters and dots, which can always be sent.
-fn insert_text<B>(request: &mut Request<B>, header: &'static str, text: &str) {
-    if let Ok(value) = HeaderValue::from_str(text) {
-        request.headers_mut().insert(header, value);
     }
 }
 
@@ -192,16 +132,9 @@ fn read_proof(proof: &[u8]) -> Option<(Call, Vec<u8>)> {
 /// What a proof is a signature of. Neither an address, nor a path, nor a header has a line break.
 fn signed_text<B>(request: &Request<B>, call: &Call, address: &str) -> Vec<u8> {
     let Call { run, number, made_at_ms } = call;
-    [format!("{run}\n{number}\n{made_at_ms}\n{address}\n").as_bytes(), &method_and_token(request)].concat()
-}
-
-fn old_signed_text<B>(request: &Request<B>, made_at_ms: u64) -> Vec<u8> {
-    [format!("{made_at_ms}\n").as_bytes(), &method_and_token(request)].concat()
-}
-
-fn method_and_token<B>(request: &Request<B>) -> Vec<u8> {
     let token = request.headers().get(AUTHORIZATION).map_or(&b""[..], HeaderValue::as_bytes);
-    [request.uri().path().as_bytes(), b"\n", token].concat()
+    let path = request.uri().path();
+    [format!("{run}\n{number}\n{made_at_ms}\n{address}\n{path}\n").as_bytes(), token].concat()
 }
 
 #[cfg(test)]
@@ -211,14 +144,11 @@ mod tests {
     const HERE: &str = "http://node-1:50051";
 
     fn key_at(text: &str, address: &str) -> Result<ClusterKey, String> {
-        ClusterKey::new(text.into(), address, Arc::new(Clock::unsynchronised()))
+        ClusterKey::new(&text.into(), address, Arc::new(Clock::unsynchronised()))
     }
 
-    /// The key of a node that knows that no older ones are left.
     fn key(text: &str) -> ClusterKey {
-        let key = key_at(text, HERE).expect("a key");
-        key.follow_form(FORM_WITH_PROOFS);
-        key
+        key_at(text, HERE).expect("a key")
     }
 
     fn call(path: &str, token: &'static str) -> Request<()> {
@@ -258,32 +188,6 @@ mod tests {
         let late = format!("7.1.{}.{}", late.made_at_ms, URL_SAFE_NO_PAD.encode(signature));
         request.headers_mut().insert(PROOF_HEADER, late.parse().expect("a header"));
         assert!(!ours.accept_proof(&request));
-    }
-
-    #[test]
-    fn older_nodes_are_known_while_there_may_be_some() {
-        let (caller, ours) = (key("a key that all nodes share"), key("a key that all nodes share"));
-        let other = key("a key of another cluster");
-        for (form, header) in [(Form(2), KEY_HEADER), (Form(3), OLD_PROOF_HEADER)] {
-            for key in [&caller, &ours, &other] {
-                key.follow_form(form);
-            }
-            let mut request = call("/Peer/ReadAhead", "ann's");
-            caller.sign_request(&mut request, HERE);
-            assert!(!format!("{request:?}").contains("all nodes"), "the key is never logged");
-            // What nodes of that form send, and look at.
-            let mut old = call("/Peer/ReadAhead", "ann's");
-            old.headers_mut().insert(header, request.headers()[header].clone());
-            assert!(ours.accept_proof(&old) && !other.accept_proof(&old), "{old:?}");
-        }
-        let mut old = call("/Peer/ReadAhead", "ann's");
-        caller.sign_request(&mut old, HERE);
-        old.headers_mut().remove(PROOF_HEADER);
-        assert!(ours.accept_proof(&old));
-        ours.follow_form(FORM_WITH_PROOFS);
-        assert!(!ours.accept_proof(&old));
-        old.headers_mut().insert(KEY_HEADER, caller.0.shown.clone());
-        assert!(!ours.accept_proof(&old), "the key itself is no proof any more");
     }
 
     /// One of them was started after a step of the store's clock, whose deadlines the other follows for hours.

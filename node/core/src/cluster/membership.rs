@@ -103,9 +103,8 @@ impl Cluster {
         seen.record(last.into_iter().map(|renewal| (renewal.node.clone(), renewal)), self.clock.uptime());
         let grace =
             if self.has_lock_broken_within(RECONNECT_GRACE) { RECONNECT_GRACE } else { Duration::ZERO };
-        let is_silent = |renewal: &Renewal, silence| {
-            renewal.node != self.node && silence >= self.lease_of(renewal).max(grace)
-        };
+        let is_silent =
+            |renewal: &Renewal, silence| renewal.node != self.node && silence >= renewal.lease.max(grace);
         seen.all(asked)
             .filter(|(renewal, silence)| is_silent(renewal, *silence))
             .map(|(last, _)| last.clone())
@@ -127,23 +126,18 @@ impl Cluster {
         }
     }
 
-    /// The lease of a node. One of an older release does not tell: nodes usually have the same.
-    fn lease_of(&self, renewal: &Renewal) -> Duration {
-        renewal.lease.unwrap_or(self.config.lease)
-    }
-
     /// What is left of a live node's lease, in milliseconds; negative when it is over for so long. None if this node has not seen
     /// it renewed.
     pub fn lease_left_ms(&self, node: &NodeId) -> Option<i64> {
         let seen = self.renewals.lock();
         let (last, silence) = seen.unchanged_for(node, self.clock.uptime())?;
-        Some(millis(self.lease_of(last)) as i64 - millis(silence) as i64)
+        Some(millis(last.lease) as i64 - millis(silence) as i64)
     }
 
     /// Whether a live node has missed renewals: half of its lease has passed.
     pub fn is_suspected(&self, node: &NodeId) -> bool {
         let seen = self.renewals.lock();
         let last = seen.unchanged_for(node, self.clock.uptime());
-        last.is_some_and(|(last, silence)| silence > self.lease_of(last) / 2)
+        last.is_some_and(|(last, silence)| silence > last.lease / 2)
     }
 }

@@ -32,7 +32,6 @@ use std::time::Duration;
 
 use anyhow::Context;
 use earlybird_cluster::placement::{self, Candidate, Move};
-use earlybird_engine::Form;
 use earlybird_persistence::{
     Bucket, Epoch, Incarnation, Leader, NewNode, NodeId, NodeState, OwnershipStore, Renewal, StoreError,
     ViewVersion,
@@ -52,7 +51,7 @@ use crate::config::{ClusterConfig, Config};
 use crate::runtime::clock::Clock;
 use crate::runtime::last_changes::LastChanges;
 use crate::sale::directory::Directory;
-use crate::sale::ownership::{JournalForm, Lease, View};
+use crate::sale::ownership::{Lease, View};
 
 /// Metadata of a call that another node has forwarded. It must not be forwarded again.
 pub const FORWARDED: &str = "earlybird-forwarded";
@@ -64,10 +63,6 @@ pub const OWNER_WAIT_MAX: Duration = Duration::from_secs(2);
 /// Pause between look-ups of the owner by a waiting command.
 pub const OWNER_LOOK_EVERY: Duration = Duration::from_millis(25);
 
-/// How long a new form of the journal waits for a node of an older release that is gone. It may have crashed in the middle of an
-/// upgrade, and could not start again. Nodes that were upgraded keep their names, so nobody waits for them.
-const OLD_NODE_WAIT: Duration = Duration::from_secs(3_600);
-
 /// This run of the node in its cluster.
 pub struct Cluster {
     node: NodeId,
@@ -77,9 +72,6 @@ pub struct Cluster {
     store: Arc<dyn OwnershipStore>,
     clock: Arc<Clock>,
     lease: Arc<Lease>,
-    journal_form: Arc<JournalForm>,
-    /// The machine's uptime since when only nodes that are gone keep a new form of the journal from beginning.
-    form_waits_since: Mutex<Option<Duration>>,
     view: watch::Sender<Arc<View>>,
     peers: Arc<dyn Peers>,
     /// The live runs of the last view, by address.
@@ -122,17 +114,16 @@ impl Cluster {
     ) -> anyhow::Result<Arc<Self>> {
         let node = NodeId::from(config.node.id.as_str());
         let address = config.node_address();
-        let form_max = config.store.form_max;
         let config = config.cluster.clone();
         let key = match config.key.as_deref() {
             Some(key) => {
-                Some(ClusterKey::new(key.into(), &address, Arc::clone(&clock)).map_err(anyhow::Error::msg)?)
+                Some(ClusterKey::new(&key.into(), &address, Arc::clone(&clock)).map_err(anyhow::Error::msg)?)
             }
             None => {
                 config.key_file.as_deref().map(|path| ClusterKey::read(path, &address, &clock)).transpose()?
             }
         };
-        let row = NewNode { id: node.clone(), address: address.clone(), weight: config.weight, form_max };
+        let row = NewNode { id: node.clone(), address: address.clone(), weight: config.weight };
         let sent = clock.uptime();
         let incarnation =
             store.join(&row, config.lease).await.context("cannot register the node in the store")?;
@@ -148,8 +139,6 @@ impl Cluster {
             store,
             clock,
             lease,
-            journal_form: Arc::new(JournalForm::new(Form::new(form_max.0).unwrap_or(Form::OLDEST))),
-            form_waits_since: Mutex::default(),
             view: watch::Sender::default(),
             peers,
             peer_runs: Mutex::default(),
@@ -183,10 +172,6 @@ impl Cluster {
 
     pub fn lease(&self) -> Arc<Lease> {
         Arc::clone(&self.lease)
-    }
-
-    pub fn journal_form(&self) -> Arc<JournalForm> {
-        Arc::clone(&self.journal_form)
     }
 
     pub fn view(&self) -> Arc<View> {
@@ -252,8 +237,7 @@ impl Cluster {
         loop {
             let (read, before) = (directory.moment(), self.view());
             let promotions = self.store.promotions();
-            let view = Arc::new(self.read_view().await?);
-            self.journal_form.record_begun_form(view.form);
+            let view = Arc::new(View::new(self.store.view().await?));
             if self.has_peers() {
                 directory.follow_crashes(&view);
             }
@@ -293,35 +277,6 @@ impl Cluster {
             }
             is_new
         });
-    }
-
-    /// Reads the view. A new form of the journal begins here, once the last node is gone for good that does not read it.
-    async fn read_view(&self) -> Result<View, StoreError> {
-        let view = View::new(self.store.view().await?);
-        let Some(form) = self.form_to_begin(&view) else { return Ok(view) };
-        if let Err(error) = self.store.begin_form(form).await {
-            tracing::debug!(%error, %form, "cannot begin the new form of the journal yet");
-            self.request_refresh();
-            return Ok(view);
-        }
-        let view = View::new(self.store.view().await?);
-        if view.form >= form {
-            tracing::info!(%form, "all nodes read this form of the journal; older releases can no longer start");
-        }
-        Ok(view)
-    }
-
-    /// A form that every live node reads, unless an older node may come back.
-    fn form_to_begin(&self, view: &View) -> Option<earlybird_persistence::Form> {
-        let form = view.form_to_begin();
-        let mut waits_since = self.form_waits_since.lock();
-        if !form.is_some_and(|form| view.has_left_behind(form)) {
-            *waits_since = None;
-            return form;
-        }
-        let now = self.clock.uptime();
-        let waited = now.saturating_sub(*waits_since.get_or_insert(now));
-        form.filter(|_| waited >= OLD_NODE_WAIT)
     }
 
     /// Records the new owner of a bucket after a handoff, before the next view is read. Older epochs are ignored.

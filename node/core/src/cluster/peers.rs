@@ -56,11 +56,8 @@ impl Cluster {
         })
     }
 
-    /// Ends the calls and drops the connections to runs that are over, and proves the key as the nodes of the view expect.
+    /// Ends the calls and drops the connections to runs that are over.
     pub(super) fn adapt_peers_to(&self, view: &View) {
-        if let Some(key) = &self.key {
-            key.follow_form(view.form);
-        }
         let live = || view.nodes.iter().filter(|node| node.state != NodeState::Dead);
         let mut runs = self.peer_runs.lock();
         runs.retain(|address, run| {

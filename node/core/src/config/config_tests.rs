@@ -54,10 +54,7 @@ fn the_example_names_every_key_with_its_default() {
         keys
     };
     let mut config = Config::default();
-    // An installed copy that set `form_max` would hold every later release at this format.
-    let mut with_default = keys(&config.to_toml().unwrap());
-    assert!(with_default.remove("store.form_max"));
-    assert_eq!(keys(EXAMPLE), with_default);
+    assert_eq!(keys(EXAMPLE), keys(&config.to_toml().unwrap()));
     // Keys without a default are in comments.
     config.auth.hs256_secret_file = Some("x".into());
     config.auth.jwks_file = Some("x".into());
@@ -180,17 +177,17 @@ fn an_unknown_key_is_named_with_the_nearest() {
 }
 
 #[test]
-fn settings_of_earlier_versions_are_named_and_change_nothing() {
-    let file = file("[cluster]\nseeds = \"node-1:7946\"\nweight = 7\n");
-    let config = load(&sources(&file, &[("EARLYBIRD_CLUSTER__GOSSIP_LISTEN", "0.0.0.0:7946")])).unwrap();
-    assert_eq!(config.cluster, ClusterConfig { weight: 7, ..ClusterConfig::default() });
-    let shown: Vec<String> = config.removed.iter().map(ToString::to_string).collect();
-    let why = "has no effect any more, remove it: nodes discover each other through the database";
-    let expected = [
-        format!("cluster.gossip_listen: {why} (set in EARLYBIRD_CLUSTER__GOSSIP_LISTEN)"),
-        format!("cluster.seeds: {why} (set in {})", file.path().display()),
-    ];
-    assert_eq!(shown, expected);
+fn a_removed_setting_is_named_with_its_replacement() {
+    check(
+        "[cluster]\nseeds = \"node-1:7946\"\nweight = 7\n",
+        &[("EARLYBIRD_STORE__FORM_MAX", "11")],
+        &[
+            "cluster.seeds: this setting no longer exists, remove it: nodes discover each other through the database \
+             (set in FILE)",
+            "store.form_max: this setting no longer exists, remove it: a node writes only the newest format, so make \
+             a backup to keep a rollback possible (set in EARLYBIRD_STORE__FORM_MAX)",
+        ],
+    );
 }
 
 #[test]

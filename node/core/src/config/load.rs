@@ -23,14 +23,11 @@ const PREFIX: &str = "EARLYBIRD_";
 /// for a service of that name.
 const SEPARATOR: &str = "__";
 
-/// Settings of earlier versions that have no effect any more. They are no faults: an upgrade should not need another configuration,
-/// and nodes of both versions may share one until it is complete.
-const REMOVED_KEYS: [(&str, &str); 2] = [
-    (
-        "cluster.gossip_listen",
-        "has no effect any more, remove it: nodes discover each other through the database",
-    ),
-    ("cluster.seeds", "has no effect any more, remove it: nodes discover each other through the database"),
+/// Settings of earlier releases, each with what takes its place.
+const REMOVED_KEYS: [(&str, &str); 3] = [
+    ("cluster.gossip_listen", "nodes discover each other through the database"),
+    ("cluster.seeds", "nodes discover each other through the database"),
+    ("store.form_max", "a node writes only the newest format, so make a backup to keep a rollback possible"),
 ];
 
 /// Where a configuration comes from, besides the defaults.
@@ -51,14 +48,8 @@ pub struct Sources {
 pub fn load(sources: &Sources) -> Result<Config, ConfigError> {
     let figment = merge_sources(sources)?;
     let mut faults = Vec::new();
-    let mut config =
+    let config =
         extract_config(&figment, &mut faults).ok_or_else(|| ConfigError { faults: faults.clone() })?;
-    for (key, message) in REMOVED_KEYS {
-        if figment.find_value(key).is_ok() {
-            let origin = find_origin(&figment, sources, key);
-            config.removed.push(ConfigFault { key: key.into(), message: message.into(), origin });
-        }
-    }
     for (key, message) in Checks::find_faults(&config) {
         if !faults.iter().any(|fault| fault.key == key) {
             let origin = find_origin(&figment, sources, &key);
@@ -129,11 +120,6 @@ fn extract_config(figment: &Figment, faults: &mut Vec<ConfigFault>) -> Option<Co
             return None;
         }
     };
-    for (key, _) in REMOVED_KEYS {
-        let path: Vec<String> = key.split('.').map(str::to_owned).collect();
-        // Nothing to remove is the usual case.
-        let _ = remove_value(&mut dict, &path);
-    }
     for _ in 0..FAULTS_MAX {
         let error = match Value::from(dict.clone()).deserialize::<Config>() {
             Ok(config) => return Some(config),
@@ -144,7 +130,12 @@ fn extract_config(figment: &Figment, faults: &mut Vec<ConfigFault>) -> Option<Co
             if path.last() != Some(name) {
                 path.push(name.clone());
             }
-            add_fault(path.join("."), describe_unknown_key(name, known));
+            let key = path.join(".");
+            let message = match REMOVED_KEYS.iter().find(|(removed, _)| *removed == key) {
+                Some((_, replacement)) => format!("this setting no longer exists, remove it: {replacement}"),
+                None => describe_unknown_key(name, known),
+            };
+            add_fault(key, message);
             remove_value(&mut dict, &path)?;
         } else {
             add_fault(path.join("."), describe_error(&error.kind));

@@ -92,9 +92,6 @@ pub struct Config {
     pub auth: AuthConfig,
     pub log: LogConfig,
     pub traces: TracesConfig,
-    /// Settings of earlier versions that were found, and have no effect.
-    #[serde(skip)]
-    pub removed: Vec<ConfigFault>,
 }
 
 impl Config {

@@ -145,7 +145,6 @@ impl Node {
             clock: Arc::clone(&clock),
             lanes: lanes.clone(),
             lease: cluster.lease(),
-            journal_form: cluster.journal_form(),
             backlog: payments.backlog(),
             snapshots: snapshots.clone(),
             config: config.shard.clone(),
@@ -170,10 +169,7 @@ impl Node {
         tasks.spawn(Arc::clone(&webhooks).review_until_dropped());
         tasks.spawn(Arc::clone(&payments).count_differences());
         tasks.spawn(keep_sealing(store.clone()));
-        let nodes = Arc::clone(&cluster);
-        tasks.spawn(keep_indexing(store.clone(), move || {
-            nodes.journal_form().form_to_write() >= earlybird_engine::Form::V11
-        }));
+        tasks.spawn(keep_indexing(store.clone()));
         let shows = Shows::new(store.clone(), Arc::clone(&clock));
         tasks.spawn(Arc::clone(&shows).follow_changes());
         tasks.spawn(Arc::clone(&shows).report_sales(Arc::clone(&directory)));
@@ -199,7 +195,6 @@ impl Node {
             contacts: Arc::clone(&contacts),
             directory: Arc::clone(&directory),
             ticket_keys: Arc::clone(&ticket_keys),
-            journal_form: cluster.journal_form(),
         });
         mail.fix_cursor().await.context("cannot read the position of mail in the change feed")?;
         tasks.spawn(Arc::clone(&mail).run());
@@ -327,13 +322,8 @@ fn job_kinds(
     };
     let own = Arc::downgrade(waiting_rooms);
     let rooms = Arc::new(ClusterEntrants { cluster: Arc::clone(cluster), own });
-    let erasure = BuyerErasureJob {
-        directory: Arc::downgrade(directory),
-        store: store.clone(),
-        journal_form: cluster.journal_form(),
-        rooms,
-        retention,
-    };
+    let erasure =
+        BuyerErasureJob { directory: Arc::downgrade(directory), store: store.clone(), rooms, retention };
     vec![Arc::new(ReconciliationJob::new(reconciliation.clone())), Arc::new(cancellation), Arc::new(erasure)]
 }
 

@@ -168,12 +168,17 @@ async fn find_outbox_faults(store: &dyn Store) -> anyhow::Result<Vec<String>> {
     }
 }
 
-async fn open_store(url: &str) -> anyhow::Result<Arc<dyn Store>> {
-    // Opening a SQLite store creates a missing file, and the audit of an empty store would find no violation.
+/// Opening an SQLite store creates a missing file, in which an audit or a migration would find nothing wrong.
+pub(super) fn require_existing_file(url: &str) -> anyhow::Result<()> {
     let path = url.strip_prefix("sqlite://").or_else(|| url.strip_prefix("sqlite:"));
     if let Some(path) = path.filter(|path| !path.is_empty() && !Path::new(path).exists()) {
         bail!("there is no database {path}");
     }
+    Ok(())
+}
+
+async fn open_store(url: &str) -> anyhow::Result<Arc<dyn Store>> {
+    require_existing_file(url)?;
     match open(url).await {
         Err(error @ OpenError::InUse { .. }) => Err(error).context(
             "a node is using this store: run `earlybirdctl audit`, call AuditPerformance of its Admin service, or stop it",

@@ -5,6 +5,7 @@ mod check_files;
 mod demo;
 mod doctor;
 mod keys;
+mod migrate;
 mod reconcile;
 mod serve;
 
@@ -18,10 +19,7 @@ use std::sync::LazyLock;
 /// The release on the first line, where scripts look for it, and its storage formats on the second.
 static VERSION: LazyLock<String> = LazyLock::new(|| {
     let (oldest, newest) = (Form::OLDEST.number(), Form::NEWEST.number());
-    format!(
-        "{}\nreads formats {oldest} to {newest}; writes format {newest}, or an older one with store.form_max",
-        env!("CARGO_PKG_VERSION")
-    )
+    format!("{}\nreads formats {oldest} to {newest}; writes format {newest}", env!("CARGO_PKG_VERSION"))
 });
 
 /// A seat reservation engine for ticket sales with far more buyers than seats.
@@ -44,6 +42,8 @@ enum Command {
     /// Creates the first API key directly in the database
     #[command(subcommand)]
     Keys(keys::KeysCommand),
+    /// Upgrades a database of an older format without serving it; `serve` does the same when it starts
+    Migrate(migrate::MigrateArgs),
     /// Runs a node: the gRPC API, and HTTP for metrics and health probes
     Serve(serve::ServeArgs),
     /// Reconciles orders with the payment provider's records, through a running node
@@ -58,6 +58,7 @@ impl Cli {
             Command::Demo(args) => demo::run(&args),
             Command::Doctor(args) => doctor::run(args),
             Command::Keys(command) => keys::run(command),
+            Command::Migrate(args) => migrate::run(args),
             Command::Reconcile(args) => reconcile::run(&args),
             Command::Serve(args) => serve::run(args),
         }

@@ -87,9 +87,6 @@ pub(super) fn run(args: ServeArgs) -> ExitCode {
 }
 
 fn check_config(config: &Config) -> anyhow::Result<ExitCode> {
-    for setting in &config.removed {
-        eprintln!("{setting}");
-    }
     for warning in trace_export::find_ignored_variables(config) {
         eprintln!("{warning}");
     }
@@ -105,9 +102,6 @@ fn check_config(config: &Config) -> anyhow::Result<ExitCode> {
 
 fn run_server(config: Config, ready_file: Option<PathBuf>) -> anyhow::Result<()> {
     logs::start_logging(&config.log)?;
-    for setting in &config.removed {
-        tracing::warn!("{setting}");
-    }
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     let result = runtime.block_on(server::serve(config, ready_file));
     // A blocking read of the store that is still running must not delay the end of the process.

@@ -2,11 +2,9 @@
 //! cluster's nodes and owners. Nothing here calls the store or another node; `cluster/` keeps it up to date.
 
 mod epochs;
-mod journal_form;
 mod lease;
 mod view;
 
 pub(crate) use epochs::{Epochs, Moment};
-pub(crate) use journal_form::JournalForm;
 pub use lease::Lease;
 pub use view::View;

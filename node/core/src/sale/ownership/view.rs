@@ -4,14 +4,12 @@ use std::sync::Arc;
 
 use earlybird_cluster::bucket_of;
 use earlybird_persistence::{
-    Bucket, ClusterView, Epoch, Form, Incarnation, NodeId, NodeRow, NodeState, PinRow, ViewVersion,
+    Bucket, ClusterView, Epoch, Incarnation, NodeId, NodeRow, NodeState, PinRow, ViewVersion,
 };
 
 #[derive(Debug, Default)]
 pub struct View {
     pub version: ViewVersion,
-    /// The form of journals that has begun.
-    pub form: Form,
     /// In the order of their names.
     pub nodes: Vec<Arc<NodeRow>>,
     /// Indexed by the number of the bucket.
@@ -35,7 +33,7 @@ impl BucketOwner {
 
 impl View {
     pub fn new(rows: ClusterView) -> Self {
-        let ClusterView { version, form, nodes, owners: rows, pins } = rows;
+        let ClusterView { version, nodes, owners: rows, pins } = rows;
         let nodes: Vec<Arc<NodeRow>> = nodes.into_iter().map(Arc::new).collect();
         let mut owners = vec![None; Bucket::all().count()];
         for row in rows {
@@ -43,7 +41,7 @@ impl View {
             let node = nodes.iter().find(is_owner).filter(|node| is_alive(node)).cloned();
             owners[usize::from(row.bucket.number())] = Some(BucketOwner { node, epoch: row.epoch });
         }
-        Self { version, form, nodes, owners, pins }
+        Self { version, nodes, owners, pins }
     }
 
     /// Whether nothing has changed from one view to the other. The version alone does not tell: a failover of the database may have
@@ -53,7 +51,7 @@ impl View {
         let owner = |owner: &Option<BucketOwner>| {
             owner.as_ref().map(|owner| (owner.epoch, owner.node.as_ref().map(|node| node.incarnation)))
         };
-        (self.version, self.form, &self.pins) == (other.version, other.form, &other.pins)
+        (self.version, &self.pins) == (other.version, &other.pins)
             && self.nodes.iter().map(run).eq(other.nodes.iter().map(run))
             && self.owners.iter().map(owner).eq(other.owners.iter().map(owner))
     }
@@ -65,7 +63,7 @@ impl View {
             *owner = Some(BucketOwner { node: self.live_node(id.as_str()).cloned(), epoch });
         }
         let (nodes, pins) = (self.nodes.clone(), self.pins.clone());
-        Self { version: self.version, form: self.form, nodes, owners, pins }
+        Self { version: self.version, nodes, owners, pins }
     }
 
     /// This view with the handoffs that were recorded while it was read, since it may be from before them: `known` was `before` when the
@@ -124,17 +122,6 @@ impl View {
         self.nodes.iter().filter(move |node| node.state == wanted)
     }
 
-    /// A newer form than has begun, if every live node reads it.
-    pub(crate) fn form_to_begin(&self) -> Option<Form> {
-        let readable = self.nodes.iter().filter(|node| is_alive(node)).map(|node| node.form_max).min();
-        readable.filter(|readable| *readable > self.form)
-    }
-
-    /// Whether the last run of a node that is gone did not read this form. It may have crashed, and come back as it was.
-    pub(crate) fn has_left_behind(&self, form: Form) -> bool {
-        self.nodes.iter().any(|node| !is_alive(node) && node.form_max < form)
-    }
-
     pub fn pinned_to(&self, bucket: Bucket) -> Option<&NodeId> {
         self.pins.iter().find(|pin| pin.bucket == bucket).map(|pin| &pin.node)
     }
@@ -148,25 +135,19 @@ fn is_alive(node: &NodeRow) -> bool {
 mod tests {
     use super::*;
 
-    /// Nodes in these states that read these forms, where form 2 has begun.
-    fn view(nodes: &[(NodeState, u8)]) -> View {
-        let row = |(number, (state, form)): (usize, &(NodeState, u8))| NodeRow {
+    fn candidates(states: &[NodeState]) -> Vec<usize> {
+        let row = |(number, state): (usize, &NodeState)| NodeRow {
             id: NodeId::from(number.to_string()),
             incarnation: Incarnation(1),
             address: String::new(),
             weight: 1,
-            form_max: Form(*form),
             state: *state,
             lease_left_ms: 1_000,
             has_crashed: false,
         };
-        let nodes = nodes.iter().enumerate().map(row).collect();
-        let (version, form, owners, pins) = (ViewVersion(1), Form(2), Vec::new(), Vec::new());
-        View::new(ClusterView { version, form, nodes, owners, pins })
-    }
-
-    fn candidates(states: &[NodeState]) -> Vec<usize> {
-        let view = view(&states.iter().map(|state| (*state, 2)).collect::<Vec<_>>());
+        let nodes = states.iter().enumerate().map(row).collect();
+        let view =
+            View::new(ClusterView { version: ViewVersion(1), nodes, owners: Vec::new(), pins: Vec::new() });
         view.candidates().map(|node| node.id.as_str().parse().expect("a number")).collect()
     }
 
@@ -176,21 +157,5 @@ mod tests {
         assert_eq!(candidates(&[Active, Draining, Active, Dead]), [0, 2]);
         assert_eq!(candidates(&[Dead, Draining]), [1]);
         assert!(candidates(&[Dead]).is_empty());
-    }
-
-    #[test]
-    fn a_form_begins_when_every_live_node_reads_it() {
-        use NodeState::{Active, Dead, Draining};
-        for (nodes, expected) in [
-            (&[(Active, 3), (Active, 2)][..], None),
-            (&[(Active, 3), (Draining, 2)], None),
-            (&[(Active, 3), (Dead, 2)], Some(Form(3))),
-            (&[(Active, 2)], None),
-            (&[(Dead, 3)], None),
-        ] {
-            assert_eq!(view(nodes).form_to_begin(), expected, "{nodes:?}");
-        }
-        assert!(view(&[(Active, 3), (Dead, 2)]).has_left_behind(Form(3)));
-        assert!(!view(&[(Active, 3), (Dead, 3)]).has_left_behind(Form(3)));
     }
 }

@@ -11,7 +11,6 @@ use std::process::ExitCode;
 
 use clap::Args;
 use earlybird_core::config::load;
-use earlybird_persistence::Form;
 
 use super::check_files::find_file_faults;
 use super::serve::add_environment;
@@ -63,11 +62,6 @@ async fn diagnose(file: Option<PathBuf>) -> Vec<Diagnosis> {
         return faults.iter().map(|fault| Diagnosis::problem("settings", fault, fix)).collect();
     }
     let mut found = vec![Diagnosis::ok("settings", source)];
-    found.extend(config.removed.iter().map(|setting| Diagnosis::warning("settings", setting, "Remove it.")));
-    if config.store.form_max < Form::NEWEST {
-        let fault = "store.form_max holds an older format, so the features of newer ones are off";
-        found.push(Diagnosis::warning("settings", fault, "Remove it once you need no rollback."));
-    }
     let (services, websites) =
         tokio::join!(services::check_services(&config), websites::check_websites(&config));
     found.extend(services.into_iter().chain(websites));

@@ -191,7 +191,16 @@ impl Victim {
             self.postgres.crash();
             self.postgres.start().expect("the server starts again");
         });
-        self.outage = self.outage.max(began.elapsed());
+        self.allow_outage(began.elapsed());
+    }
+
+    /// Tells the audit that no hold could expire for so long.
+    pub(super) fn allow_outage(&mut self, outage: Duration) {
+        self.outage = self.outage.max(outage);
+    }
+
+    pub(super) async fn run_in_database(&self, statement: &str) {
+        self.postgres.execute(&self.cluster.url, statement).await.expect("the statement runs");
     }
 
     /// Cuts the nodes' connections to the database. Returns how many there were.

@@ -1,1 +1,0 @@
-DELETE FROM snapshot WHERE performance_id = $1 AND sequence = $2
