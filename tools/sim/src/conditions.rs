@@ -31,8 +31,6 @@ pub(crate) struct Conditions {
     pub crashes_after_write: bool,
     /// The receiver of webhooks does not answer.
     pub receiver_down: u32,
-    /// Nodes that start from now on may write the newest format.
-    pub is_upgraded: bool,
     /// All hosts skip so much time before their next step.
     pub leap_ms: u64,
     /// Grows with each failover of the store.

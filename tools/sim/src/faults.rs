@@ -47,17 +47,6 @@ pub(crate) async fn leap(around: &Surroundings, ms: u64) {
     around.world.record_fault(FaultKind::Freeze { node: 0, stops_clock: false }, from);
 }
 
-/// Restarts the nodes one after another, without their limit on the format.
-pub(crate) async fn upgrade(around: &Surroundings) {
-    around.world.note("FAULT", "the nodes are upgraded");
-    around.conditions.lock().is_upgraded = true;
-    for node in 0..around.world.nodes() {
-        let from = around.world.now();
-        inject(around, &Fault::Drain { node }, Duration::from_secs(1)).await;
-        around.world.record_fault(FaultKind::Move, from);
-    }
-}
-
 pub(crate) async fn find_owner(around: &Surroundings, performance: &str) -> Option<usize> {
     let bucket = bucket_of(performance.rsplit('/').next()?);
     let view = around.database.connect_directly().view().await.ok()?;

@@ -47,8 +47,7 @@ pub(crate) struct Surroundings {
 
 /// Runs on the process's host until the process ends.
 pub(crate) async fn run_node(around: Arc<Surroundings>, process: Arc<Process>, rng: StdRng) {
-    let is_upgraded = around.conditions.lock().is_upgraded;
-    let config = draw_config(&around.world, process.node, is_upgraded).expect("the settings are valid");
+    let config = draw_config(&around.world, process.node).expect("the settings are valid");
     let node = match start_node(&around, &process, &config, rng).await {
         Ok(node) => node,
         Err(error) => return process.end(format_args!("cannot start: {error:#}")),

@@ -8,7 +8,7 @@ use rand::seq::IndexedRandom as _;
 use rand::{RngExt as _, SeedableRng as _};
 
 use crate::conditions::OUTSIDE;
-use crate::settings::{NEWEST_FORMAT, Profile};
+use crate::settings::Profile;
 use crate::world::{DAY_MS, World};
 
 /// Prefixes of the failpoints in the core.
@@ -220,8 +220,7 @@ impl Round {
 pub(crate) fn draw_rounds(world: &World) -> Vec<Round> {
     let rng = &mut world.rng("faults");
     let mut kinds: Vec<Kind> = (0..rng.random_range(2..=7)).map(|_| pick(rng, &KINDS)).collect();
-    // Before format 9, no call commits without changing a seat. The checks need one to find the end of a lost history.
-    if rng.random_bool(FAILOVER_SHARE) && Profile::of_world(world).format == NEWEST_FORMAT {
+    if rng.random_bool(FAILOVER_SHARE) {
         kinds.extend([Kind::StoreFailover; 2]);
     }
     let (count, has_faults) = (pick(rng, &[1, 1, 1, 2, 2, 3]), Profile::of_world(world).has_faults);

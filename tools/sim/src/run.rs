@@ -139,9 +139,6 @@ async fn play_and_check(around: Arc<Surroundings>) -> Vec<String> {
     tokio::spawn(run_bank(Arc::clone(&around)));
     let (readers, mut violations) = (crowd.start_readers(), Vec::new());
     for (number, round) in rounds.iter().enumerate() {
-        if number == 1 && !crowd.sale.has_newest_format() {
-            faults::upgrade(&around).await;
-        }
         let faults_and_recovery = async {
             tokio::join!(
                 faults::inject_faults(&around, &crowd.sale, round),

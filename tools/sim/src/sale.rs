@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use earlybird_proto::v1;
 
-use crate::settings::{NEWEST_FORMAT, Profile};
+use crate::settings::Profile;
 
 pub(crate) const CODE_SET: &str = "accessCodeSets/fans";
 
@@ -35,11 +35,6 @@ pub(crate) struct Hall {
 }
 
 impl Sale {
-    /// Older formats lack features, and have other rules in details. Their runs check only the invariants.
-    pub(crate) fn has_newest_format(&self) -> bool {
-        self.profile.format == NEWEST_FORMAT
-    }
-
     pub(crate) fn is_behind_room(&self, performance: usize) -> bool {
         self.performances[performance].phases.iter().any(|phase| !phase.waiting_room.is_empty())
     }

@@ -7,8 +7,7 @@ use crate::network::address_of;
 use crate::process::name_node;
 use crate::world::{LEASE, World};
 
-pub(crate) const NEWEST_FORMAT: u8 = earlybird_engine::Form::NEWEST.number();
-/// All seeds from this one on pay through Stripe, and up to a quarter of the others.
+/// All seeds from this one on pay through Stripe, and a quarter of the others.
 pub(crate) const FIRST_STRIPE_SEED: u64 = 1_000_000;
 /// The nodes' `coupons.reserved_for_max`.
 pub(crate) const COUPON_RESERVED_MS: u64 = 15 * 60_000;
@@ -17,8 +16,6 @@ const CLUSTER_KEY: &str = "the key of the cluster in the simulation";
 /// The choices that clients and checks must know too.
 #[derive(Clone, Copy)]
 pub(crate) struct Profile {
-    /// The nodes' first `store.form_max`.
-    pub format: u8,
     pub rebalances: bool,
     pub passivates: bool,
     /// Whether a node may refuse a call as `OVERLOADED`.
@@ -33,25 +30,22 @@ pub(crate) struct Profile {
 impl Profile {
     pub(crate) fn of_world(world: &World) -> Self {
         let dice = Dice::new(world, "profile");
-        let format =
-            if dice.roll(0.1) { dice.pick(&[2, 2, 3, 3, 4, 5, 6, 7, 8, 9, 10]) } else { NEWEST_FORMAT };
-        let has_stripe =
-            world.seed() >= FIRST_STRIPE_SEED || world.seed() % 4 == 2 && format == NEWEST_FORMAT;
+        // This draw decides nothing. Without it, each of the kept seeds would get another profile.
+        dice.roll(0.5);
         Self {
-            format: if has_stripe { NEWEST_FORMAT } else { format },
-            has_stripe,
+            has_stripe: world.seed() >= FIRST_STRIPE_SEED || world.seed() % 4 == 2,
             rebalances: dice.roll(0.25),
             passivates: dice.roll(0.5),
             has_tiny_queues: dice.roll(0.2),
             has_faults: dice.roll(0.85),
-            has_handovers: dice.roll(0.55) && format == NEWEST_FORMAT,
-            has_mail: dice.roll(0.5) && format == NEWEST_FORMAT,
+            has_handovers: dice.roll(0.55),
+            has_mail: dice.roll(0.5),
         }
     }
 }
 
 /// Goes through the node's own parser and checks, so that every run has settings which an operator could choose.
-pub(crate) fn draw_config(world: &World, node: usize, is_upgraded: bool) -> anyhow::Result<Config> {
+pub(crate) fn draw_config(world: &World, node: usize) -> anyhow::Result<Config> {
     let (dice, profile) = (Dice::new(world, "config"), Profile::of_world(world));
     let queue = |tiny: &[&str], usual: &str| {
         if dice.roll(0.5) && profile.has_tiny_queues { dice.text(tiny) } else { usual.to_owned() }
@@ -63,7 +57,6 @@ pub(crate) fn draw_config(world: &World, node: usize, is_upgraded: bool) -> anyh
         ("cluster.rebalance", if profile.rebalances { "auto" } else { "manual" }.to_owned()),
         ("cluster.weight", [100, dice.pick(&[100, 100, 90])][node % 2].to_string()),
         ("store.url", "postgres://store.invalid/earlybird".to_owned()),
-        ("store.form_max", if is_upgraded { NEWEST_FORMAT } else { profile.format }.to_string()),
         ("store.call_timeout", dice.text(&["1s", "2s"])),
         ("store.statement_timeout", "500ms".to_owned()),
         ("store.lock_timeout", "400ms".to_owned()),

@@ -33,7 +33,6 @@ pub(super) fn check_availability(records: &Records<'_>, allowances: &Allowances)
             Reason::Internal => !(records.sale().may_lose_commits && call.client.starts_with("curator")),
             Reason::RequestIdReused => !records.outside.erased.iter().any(|buyer| names_buyer(call, buyer)),
             Reason::PerformanceNotFound => call.performance.is_some(),
-            Reason::OlderNodes => records.sale().has_newest_format(),
             // The late repetition of a refused postponement can name a time that has passed. A node whose clock is behind can
             // make a key start before its predecessor.
             Reason::InvalidField
@@ -47,7 +46,6 @@ pub(super) fn check_availability(records: &Records<'_>, allowances: &Allowances)
             Reason::InvalidField | Reason::InvalidPerformance => {
                 !["SettleRefund", "SkipDelivery"].iter().any(|name| call.request.method().ends_with(name))
                     && !records.sale().may_lose_commits
-                    && records.sale().has_newest_format()
             }
             Reason::Overloaded => {
                 is_calm && !profile.has_tiny_queues && !call.request.method().ends_with("AuditPerformance")

@@ -31,7 +31,7 @@ pub(super) fn check_coupons(records: &Records<'_>, allowances: &Allowances) -> V
     violations.extend(
         records.outside.coupons.iter().filter_map(|(name, row)| check_last_state(records, name, row)),
     );
-    if !records.sale().may_lose_commits && records.sale().has_newest_format() {
+    if !records.sale().may_lose_commits {
         let judged = records
             .attempts()
             .filter(|(call, _)| !records.outside.erased.iter().any(|buyer| names_buyer(call, buyer)));

@@ -155,7 +155,7 @@ fn is_scan_recorded(
         || told.scanner != call.scanner.as_ref().map_or(0, |scanner| scanner.number);
     let is_same = (&told.id, told.verdict, told.seat, told.direction() == Direction::Exit)
         == (&sent.id, recorded.verdict, recorded.seat, sent.direction() == Direction::Exit);
-    is_input && has_offline_verdict && is_same || !evidence.outside.sale.has_newest_format()
+    is_input && has_offline_verdict && is_same
 }
 
 /// `reads.rs` compares the other fields of an order. `latest` is the last state that the attempt may have seen.
@@ -222,7 +222,7 @@ fn find_difference(
         Event::TicketReissued { seat, issued_at, .. } => attempt
             .reply::<v1::IssuedTicket>()
             .is_some_and(|told| (told.seat, told.issue_time) == (seat.0, wire_time(issued_at.0))),
-        Event::TermsChanged { .. } if evidence.outside.sale.has_newest_format() => attempt
+        Event::TermsChanged { .. } => attempt
             .reply::<v1::Performance>()
             .is_some_and(|told| told.etag == state.terms.revision.to_string()),
         Event::ScannerCreated { scanner } => {
@@ -253,7 +253,7 @@ fn compare_hold(
     }
     let remaining_ms = to_time(expected.expire_time)?.saturating_sub(to_time(told.server_time).unwrap_or(0));
     (expected.server_time, expected.remaining) = (told.server_time, wire_span(remaining_ms));
-    if !evidence.outside.sale.has_newest_format() || evidence.is_about_erased(call) {
+    if evidence.is_about_erased(call) {
         expected = v1::Hold { name: expected.name, seats: expected.seats, ..told.clone() };
     }
     (expected != *told).then(|| describe_difference(&expected, told))

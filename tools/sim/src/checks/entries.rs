@@ -89,9 +89,6 @@ impl Decision<'_> {
         let Evidence { journal, outside, .. } = self.evidence;
         let is_later = sequence == 1 || journal.epoch(sequence - 1) <= journal.epoch(sequence);
         require!(is_later || outside.sale.may_lose_commits, "I9: a former owner has committed");
-        if !outside.sale.has_newest_format() {
-            return Ok(());
-        }
         let call = self.call.filter(|call| !self.evidence.is_about_erased(call));
         call.map_or(Ok(()), |call| self.check_acceptance(call))?;
         check_cutoffs(self)?;

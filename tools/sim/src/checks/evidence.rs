@@ -73,8 +73,8 @@ impl<'a> Evidence<'a> {
 
     /// The attempts whose answers the model can judge in detail.
     pub(super) fn judged_attempts(&self) -> impl Iterator<Item = (&'a Call, &'a Attempt)> {
-        let is_judged = |call: &Call| self.outside.sale.has_newest_format() && !self.is_about_erased(call);
-        self.attempts().filter(move |(call, attempt)| !self.may_see_lost_history(attempt) && is_judged(call))
+        self.attempts()
+            .filter(move |(call, attempt)| !self.may_see_lost_history(attempt) && !self.is_about_erased(call))
     }
 
     pub(super) fn is_about_erased(&self, call: &Call) -> bool {

@@ -20,9 +20,6 @@ pub(super) fn check_feeds(records: &Records<'_>) -> Vec<String> {
 }
 
 pub(super) fn strip_change(outside: &Outside<'_>, mut change: v1::Change) -> v1::Change {
-    if !outside.sale.has_newest_format() {
-        return message!(Change { id: change.id, r#type: change.r#type });
-    }
     outside.hide_erased(&mut change.buyer_id);
     if change.seats.is_empty() {
         change.taxes.clear();

@@ -29,7 +29,7 @@ pub(super) async fn check_forgeries(
     let (world, mut violations) = (&crowd.around.world, Vec::new());
     let dice = Dice::new(world, "forger");
     let journal = &records.journals[dice.index(records.journals.len())];
-    if !dice.roll(0.3) || !crowd.sale.has_newest_format() || !records.outside.erased.is_empty() {
+    if !dice.roll(0.3) || !records.outside.erased.is_empty() {
         return Ok(violations);
     }
     let machine: Arc<dyn Machine> =
@@ -97,12 +97,7 @@ async fn is_noticed(
         created_at: now,
     })
     .await?;
-    let node = store::NewNode {
-        id: "forger".into(),
-        address: "forger.invalid".into(),
-        weight: 100,
-        form_max: store::Form::NEWEST,
-    };
+    let node = store::NewNode { id: "forger".into(), address: "forger.invalid".into(), weight: 100 };
     let writer = copy.join(&node, crate::world::LEASE).await?;
     let (_, epoch) = copy.claim_free(&node.id, writer, &[bucket]).await?[0];
     let write_row = |entry: &Entry| store::JournalRow {
@@ -111,8 +106,6 @@ async fn is_noticed(
         epoch,
         sequence: store::Sequence(entry.sequence.0),
         at: UnixMillis(entry.at.0),
-        kind: entry.events[0].kind().into(),
-        form: store::Form::NEWEST,
         body: encode_entry(entry).into(),
     };
     copy.append(&store::AppendBatch {

@@ -136,7 +136,7 @@ impl SaleJournal {
     }
 }
 
-/// The first call with each request id, or scan id and scanner. From format 7 on, entries have the hash of a request id.
+/// The first call with each request id, or scan id and scanner. An entry has the hash of a request id.
 fn index_calls(told: &Told) -> BTreeMap<(RequestId, u32), usize> {
     let mut calls = BTreeMap::new();
     for (index, call) in told.calls.iter().enumerate().rev() {
@@ -146,18 +146,10 @@ fn index_calls(told: &Told) -> BTreeMap<(RequestId, u32), usize> {
             }
             _ => (&[][..], 0),
         };
-        for id in call
-            .request
-            .id()
-            .into_iter()
-            .chain(scans.iter().map(|scan| &*scan.id))
-            .filter_map(|id| Uuid::try_parse(id).ok())
-        {
-            calls.extend(
-                [RequestId(id.into_bytes()), RequestId(id.into_bytes()).hashed()]
-                    .map(|id| ((id, scanner), index)),
-            );
-        }
+        let parse = |id: &str| Uuid::try_parse(id).ok().map(|id| RequestId(id.into_bytes()));
+        let request_id = call.request.id().and_then(parse).map(RequestId::hashed);
+        let scan_ids = scans.iter().filter_map(|scan| parse(&scan.id));
+        calls.extend(request_id.into_iter().chain(scan_ids).map(|id| ((id, scanner), index)));
     }
     calls
 }

@@ -22,24 +22,11 @@ pub(crate) async fn check_recovery(crowd: &Crowd) -> Vec<String> {
 /// The scan of a text that is no ticket is committed like any change, but needs no admission and takes no seat.
 async fn probe_performance(crowd: &Crowd, index: usize, node: usize) -> Option<String> {
     let (client, name) = (crowd.hire("probe", index), &crowd.sale.performances[index].name);
-    let error = if crowd.sale.has_newest_format() {
-        let scan = || {
-            message!(Scan {
-                id: client.dice.uuid(),
-                ticket: Some(v1::scan::Ticket::Code("probe".to_owned()))
-            })
-        };
-        client
-            .probe(Some(node), || v1::CheckInRequest { performance: name.clone(), scans: vec![scan()] })
-            .await
-            .err()
-    } else {
-        client
-            .probe(Some(node), || v1::ListHoldsRequest { parent: name.clone(), buyer_id: "probe".into() })
-            .await
-            .err()
+    let scan = || {
+        message!(Scan { id: client.dice.uuid(), ticket: Some(v1::scan::Ticket::Code("probe".to_owned())) })
     };
-    error.map(|error| describe_failure(name, node, &error))
+    let check_in = || v1::CheckInRequest { performance: name.clone(), scans: vec![scan()] };
+    client.probe(Some(node), check_in).await.err().map(|error| describe_failure(name, node, &error))
 }
 
 /// Each attempt names a new buyer, because the room answers a known one without a commit.

@@ -11,7 +11,7 @@ use crate::told::{Attempt, Call};
 
 pub(super) fn check_retries(records: &Records<'_>, allowances: &Allowances) -> Vec<String> {
     let mut violations = Vec::new();
-    if records.sale().may_lose_commits || !records.sale().has_newest_format() {
+    if records.sale().may_lose_commits {
         return violations;
     }
     for call in

@@ -17,7 +17,7 @@ impl Crowd {
     pub(crate) async fn open_ballot(&self) -> anyhow::Result<()> {
         let client = self.hire("fan-club", 0);
         let dice = &client.dice;
-        if !self.sale.has_newest_format() || self.sale.may_lose_commits || !dice.roll(0.3) {
+        if self.sale.may_lose_commits || !dice.roll(0.3) {
             return Ok(());
         }
         let seats = dice.pick(&[3, 4]);

@@ -127,7 +127,7 @@ impl Client {
             .find(|allotment| allotment.seats.contains(&seat));
         match known {
             Some(allotment) if self.dice.roll(0.75) => allotment.id.clone(),
-            _ if self.dice.roll(0.04) && self.sale.has_newest_format() => self.dice.text(&ALLOTMENTS),
+            _ if self.dice.roll(0.04) => self.dice.text(&ALLOTMENTS),
             _ => String::new(),
         }
     }

@@ -122,11 +122,7 @@ impl Client {
             let v1::QuotePriceRequest { hold: name, buyer_id, coupon, tickets, grade, access_code } = quote;
             let (amount_minor, request_id) =
                 (amount_minor + i64::from(self.dice.has_habit("wrong amounts", 0.02)), self.dice.uuid());
-            let reference = if self.sale.has_newest_format() {
-                self.dice.text(&["", "", "A-1", "B-2"])
-            } else {
-                String::new()
-            };
+            let reference = self.dice.text(&["", "", "A-1", "B-2"]);
             let answer = if self.dice.has_habit("own payments", 0.13) {
                 let (payment_key, settle_within) =
                     (format!("invoice-{request_id}"), wire_span(self.dice.between(1_000..=2_500)));

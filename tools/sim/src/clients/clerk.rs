@@ -44,7 +44,7 @@ impl Client {
             GiveAway => self.give_away().await?,
             MoveBuyer => drop(self.exchange(&order()?, "", &Credentials::default()).await?),
             RefundAsAdmin => drop(self.refund(&order()?, "").await?),
-            BookRefund if self.sale.has_newest_format() => self.book_refund(&order()?).await?,
+            BookRefund => self.book_refund(&order()?).await?,
             Settle => {
                 let order =
                     self.obtain(v1::GetOrderRequest { name: order()?.name, with_actions: false }).await?;
@@ -70,7 +70,7 @@ impl Client {
                 }))
                 .await?,
             ),
-            BookRefund | ListOrders => self.list_orders().await?,
+            ListOrders => self.list_orders().await?,
         }
         Ok(())
     }
@@ -97,7 +97,7 @@ impl Client {
                 }))
                 .await?
             }
-            5..7 if self.sale.has_newest_format() => {
+            5..7 => {
                 let expire_time =
                     wire_time(self.now_ms() + self.dice.pick(&[700, 4_000, 9_000, 15 * DAY_MS]));
                 self.obtain(message!(CreateLongHoldRequest {

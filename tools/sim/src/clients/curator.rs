@@ -14,7 +14,6 @@ impl Client {
     pub(super) async fn curate(&self) -> Step {
         let id = format!("spare-{:06x}", self.dice.below(1 << 24));
         match self.dice.below(3) {
-            _ if !self.sale.has_newest_format() => Ok(()),
             _ if self.sale.has_shows && self.dice.roll(0.7) => self.curate_show(id).await,
             0 => self.curate_room(&id).await,
             _ => self.curate_venue(id).await,

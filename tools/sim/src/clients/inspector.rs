@@ -142,29 +142,27 @@ impl Client {
             _ => history.seat = Some(self.draw_seat(&self.dice)),
         }
         read_pages!(self, history, changes);
-        if self.sale.has_newest_format() {
-            read_pages!(
-                self,
-                message!(ListTicketsRequest { parent: self.target(), without_codes: true }),
-                tickets
-            );
-            let seat = self
-                .recall(|board| &board.tickets)
-                .ok()
-                .map(|ticket| ticket.seat)
-                .filter(|_| self.dice.roll(0.3));
-            read_pages!(
-                self,
-                message!(ListCheckInsRequest {
-                    parent: self.target(),
-                    conflicts_only: self.dice.roll(0.2),
-                    seat
-                }),
-                scans
-            );
-            self.ask(v1::GetDoorStatusRequest { performance: self.target() }).await?.ok();
-            self.refresh_table().await?;
-        }
+        read_pages!(
+            self,
+            message!(ListTicketsRequest { parent: self.target(), without_codes: true }),
+            tickets
+        );
+        let seat = self
+            .recall(|board| &board.tickets)
+            .ok()
+            .map(|ticket| ticket.seat)
+            .filter(|_| self.dice.roll(0.3));
+        read_pages!(
+            self,
+            message!(ListCheckInsRequest {
+                parent: self.target(),
+                conflicts_only: self.dice.roll(0.2),
+                seat
+            }),
+            scans
+        );
+        self.ask(v1::GetDoorStatusRequest { performance: self.target() }).await?.ok();
+        self.refresh_table().await?;
         Ok(())
     }
 

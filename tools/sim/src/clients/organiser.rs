@@ -95,8 +95,8 @@ impl Client {
                 .ok();
             }
             Resume => drop(self.insist(v1::ResumeSaleRequest { performance, request_id }).await?),
-            Postpone if self.sale.has_newest_format() => self.postpone().await?,
-            UpdateTerms | Postpone => self.update_terms().await?,
+            Postpone => self.postpone().await?,
+            UpdateTerms => self.update_terms().await?,
             ReleaseAllotment => drop(
                 self.insist(v1::ReleaseAllotmentRequest {
                     performance,
@@ -134,13 +134,11 @@ impl Client {
 
     async fn update_terms(&self) -> Step {
         let first = &self.sale.performances[self.performance];
-        let (format, room) = (self.sale.profile.format, &first.phases[0].waiting_room);
         let draft = TermsDraft {
             dice: &self.dice,
             hall: &self.sale.hall,
-            format,
             now_ms: self.now_ms(),
-            room,
+            room: &first.phases[0].waiting_room,
             is_plain: false,
             has_handovers: self.sale.profile.has_handovers,
         };

@@ -33,7 +33,7 @@ impl Client {
         let (guest, trades) = (self.hire_guest(self.end), u32::from(self.sale.profile.has_handovers));
         let scenes =
             [(Scene::ResellTwoSeats, 5 * trades), (Scene::RefundReceivedTicket, trades), (Scene::LoseFee, 1)];
-        match self.dice.pick_habit(&scenes).filter(|_| self.sale.has_newest_format()).ok_or(Gone)? {
+        match self.dice.pick_habit(&scenes).ok_or(Gone)? {
             Scene::ResellTwoSeats => guest.resell_two_seats().await,
             Scene::RefundReceivedTicket => guest.refund_received_ticket().await,
             Scene::LoseFee => guest.lose_fee().await,

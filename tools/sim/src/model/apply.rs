@@ -109,7 +109,7 @@ impl SaleModel {
                     Some(Request::UpdatePerformance(sent)) => {
                         let has_buyers = !self.sellers.is_empty()
                             || self.claims.values().any(|claim| !matches!(claim, Claim::Blocked));
-                        self.terms.update(sent, has_buyers || entry.form < earlybird_engine::Form::V11)
+                        self.terms.update(sent, has_buyers)
                     }
                     Some(Request::PostponePerformance(sent)) => {
                         self.terms.postpone(sent, at, decided.settings.allotments())
@@ -135,10 +135,6 @@ impl SaleModel {
             | Event::ScannerCreated { .. }
             | Event::ScannerRevoked { .. } => self.apply_at_door(entry, event, request)?,
             Event::RequestsForgotten | Event::RequestRecorded | Event::PerformanceDeleted => {}
-            Event::SeatsExchanged { old_seats, .. } if entry.form < earlybird_engine::Form::V10 => {
-                old_seats.iter().for_each(|seat| self.forget_passages(seat.0));
-                self.apply_to_order(outside, at, event, request)?;
-            }
             _ => self.apply_to_order(outside, at, event, request)?,
         }
         self.has_withheld_offers |=

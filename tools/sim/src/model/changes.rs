@@ -1,6 +1,6 @@
 //! The change that the feed must report for an event, from `changes.proto`.
 
-use earlybird_engine::{Entry, Event, Form, Listing};
+use earlybird_engine::{Entry, Event, Listing};
 use earlybird_proto::v1::change::Type;
 use earlybird_proto::v1::recorded_scan::Conflict;
 use earlybird_proto::v1::scan::Direction;
@@ -27,8 +27,7 @@ pub(crate) fn expect_change(
 ) -> Option<ExpectedChange> {
     let (at, event, name) = (entry.at.0, &entry.events[part], after.name());
     let mut wire = describe_event(before, after, at, event)?;
-    let place = format!("{name}/changes/{}-{part}", entry.sequence);
-    wire.id = if entry.form >= Form::V5 { format!("{place}-{at}") } else { place };
+    wire.id = format!("{name}/changes/{}-{part}-{at}", entry.sequence);
     (wire.change_time, wire.performance) = (wire_time(at), name.to_owned());
 
     let hold =

@@ -71,13 +71,6 @@ impl SaleModel {
         self.orders.entry(number).and_modify(|order| Arc::make_mut(order).issued_at[line] = issued_at);
     }
 
-    /// Before format 10, the new ticket of an exchange can enter although the old one is inside.
-    pub(super) fn forget_passages(&mut self, seat: u32) {
-        if let Some(line) = self.find_ticket(seat) {
-            Arc::make_mut(&mut self.door).passages.remove(&line);
-        }
-    }
-
     fn find_last_passage(&self, line: OrderLine) -> Option<&v1::RecordedScan> {
         Some(&self.door.scans[*self.door.passages.get(&line)?.last()?].wire)
     }

@@ -12,7 +12,7 @@ const SIZES: [(u32, u32); 12] =
     [(1, 2), (2, 2), (2, 4), (3, 4), (4, 4), (4, 5), (4, 6), (4, 7), (5, 8), (6, 7), (3, 70), (4, 9)];
 const LARGEST: (u32, u32) = (40, 50);
 
-pub(super) fn draw_venue(dice: &Dice, format: u8) -> v1::ImportVenueRequest {
+pub(super) fn draw_venue(dice: &Dice) -> v1::ImportVenueRequest {
     let (rows, seats_per_row) = if dice.roll(0.015) { LARGEST } else { dice.pick(&SIZES) };
     let has_balcony = dice.roll(0.4);
     let mut seat_list = "zone,row,seat,category,companion\n".to_owned();
@@ -33,7 +33,7 @@ pub(super) fn draw_venue(dice: &Dice, format: u8) -> v1::ImportVenueRequest {
             add_seat(if is_last && has_balcony { "Balcony" } else { "Stalls" }, row, seat, category, "no");
         }
     }
-    let has_extras = format >= 9 && rows > 1;
+    let has_extras = rows > 1;
     for pair in 0..if has_extras { dice.pick(&[0, 0, 1, 2]) } else { 0 } {
         add_seat("Stalls", rows + pair, 1, "Wheelchair", "no");
         add_seat("Stalls", rows + pair, 2, "Front", "yes");

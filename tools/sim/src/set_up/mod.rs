@@ -11,7 +11,7 @@ use std::time::Duration;
 use anyhow::bail;
 use earlybird_proto::time::{duration, timestamp};
 use earlybird_proto::v1::change::Type;
-use earlybird_proto::{Reason, names, v1};
+use earlybird_proto::{names, v1};
 use tokio::time::sleep;
 
 use self::terms::TermsDraft;
@@ -22,7 +22,7 @@ use crate::methods::{Request, Rpc, message};
 use crate::plan::Round;
 use crate::receiver::{SIGNING_KEYS, write_secret};
 use crate::sale::{CODE_SET, Hall, Sale};
-use crate::settings::{NEWEST_FORMAT, Profile};
+use crate::settings::Profile;
 use crate::told::{Attempt, Call, Told};
 use crate::wire::{Headers, send};
 use crate::world::World;
@@ -45,11 +45,10 @@ pub(crate) async fn set_up(world: &World, rounds: &[Round]) -> anyhow::Result<(S
         Dice::new(world, "sale"),
     );
     let profile = Profile::of_world(world);
-    let is_new = profile.format == NEWEST_FORMAT;
-    let hall = Arc::new(organiser.import_hall(profile.format).await?);
+    let hall = Arc::new(organiser.import_hall().await?);
     let buyers: Vec<String> =
         (0..dice.pick(&[6, 12, 20, 40])).map(|number| format!("buyer-{number:02}")).collect();
-    let receiver = if is_new && dice.roll(0.2) { Some(organiser.put_receiver().await?) } else { None };
+    let receiver = if dice.roll(0.2) { Some(organiser.put_receiver().await?) } else { None };
     let grades = organiser.import_members(&buyers).await?;
 
     for buyer in buyers.iter().filter(|_| profile.has_mail) {
@@ -59,7 +58,6 @@ pub(crate) async fn set_up(world: &World, rounds: &[Round]) -> anyhow::Result<(S
     let mut draft = TermsDraft {
         dice: &dice,
         hall: &hall,
-        format: profile.format,
         now_ms: 0,
         room: "",
         is_plain: false,
@@ -73,8 +71,7 @@ pub(crate) async fn set_up(world: &World, rounds: &[Round]) -> anyhow::Result<(S
             buyer_id: "organiser".into()
         }))
         .await?;
-    let room =
-        if profile.format >= 9 && dice.roll(0.4) { Some(organiser.create_room().await?) } else { None };
+    let room = if dice.roll(0.4) { Some(organiser.create_room().await?) } else { None };
     for index in 1..dice.pick(if room.is_some() { &[2, 2, 3] } else { &[1, 1, 2] }) {
         draft.room = room.as_ref().map_or("", |room| &room.name);
         performances.push(organiser.create_performance(&mut draft, index).await?);
@@ -83,7 +80,7 @@ pub(crate) async fn set_up(world: &World, rounds: &[Round]) -> anyhow::Result<(S
     let (mut campaigns, mut codes) = (Vec::new(), Vec::new());
     for index in 0..dice.pick(&[0, 0, 1, 2, 3]) {
         let mut campaign =
-            offers::draw_campaign(&dice, index, &performances, world.store_unix_ms().cast_unsigned(), is_new);
+            offers::draw_campaign(&dice, index, &performances, world.store_unix_ms().cast_unsigned());
         let campaign_id = format!("offer-{index}");
         campaign.name = names::of_campaign(&campaign_id);
         organiser
@@ -95,7 +92,7 @@ pub(crate) async fn set_up(world: &World, rounds: &[Round]) -> anyhow::Result<(S
             .await?;
         campaigns.push(campaign);
     }
-    for index in 0..if is_new { dice.pick(&[0, 0, 1, 2]) } else { 0 } {
+    for index in 0..dice.pick(&[0, 0, 1, 2]) {
         let request = v1::CreateAccessCodesRequest {
             parent: CODE_SET.into(),
             ..offers::draw_codes(&dice, index, &performances)
@@ -103,7 +100,7 @@ pub(crate) async fn set_up(world: &World, rounds: &[Round]) -> anyhow::Result<(S
         codes.extend(organiser.call(request).await?.access_codes);
     }
     let may_lose_commits = rounds.iter().any(Round::may_lose_commits);
-    let has_shows = is_new && dice.roll(0.25);
+    let has_shows = dice.roll(0.25);
     let sale = Sale {
         profile,
         may_lose_commits,
@@ -121,8 +118,8 @@ pub(crate) async fn set_up(world: &World, rounds: &[Round]) -> anyhow::Result<(S
 }
 
 impl Organiser<'_> {
-    async fn import_hall(&mut self, format: u8) -> anyhow::Result<Hall> {
-        let venue = self.call(hall::draw_venue(&self.dice, format)).await?;
+    async fn import_hall(&mut self) -> anyhow::Result<Hall> {
+        let venue = self.call(hall::draw_venue(&self.dice)).await?;
         let seats = self
             .call(message!(ListSeatsRequest { parent: venue.name.clone(), page_size: 10_000 }))
             .await?
@@ -216,9 +213,7 @@ impl Organiser<'_> {
                 self.told.calls.push(call);
                 return Ok(reply);
             }
-            if !attempt.outcome.needs_retry()
-                && attempt.refusal().is_none_or(|failure| failure.reason != Reason::OlderNodes)
-            {
+            if !attempt.outcome.needs_retry() {
                 break;
             }
             sleep(RETRY_PAUSE).await;

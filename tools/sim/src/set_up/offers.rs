@@ -8,13 +8,11 @@ use crate::dice::Dice;
 use crate::methods::message;
 use crate::world::DAY_MS;
 
-/// `is_new`: the store has the newest format.
 pub(super) fn draw_campaign(
     dice: &Dice,
     index: u32,
     performances: &[v1::Performance],
     now_ms: u64,
-    is_new: bool,
 ) -> v1::Campaign {
     let (birthday, is_share) = (dice.roll(0.12), dice.roll(0.6));
     let claimable = !birthday && dice.roll(0.85);
@@ -47,14 +45,10 @@ pub(super) fn draw_campaign(
         end_time: draw_time(0.15, 4_000, 9_000),
         claimable,
         claim_grades: if claimable && dice.roll(0.2) { vec!["vip".into()] } else { Vec::new() },
-        promo_code: if is_new && claimable && dice.roll(0.35) {
-            format!("SPRING-{index}")
-        } else {
-            String::new()
-        },
-        discounted_seats_max: if is_new { dice.pick(&[0, 0, 1]) } else { 0 },
-        waives_booking_fee: is_new && dice.roll(0.25),
-        orders_max: if is_new { dice.pick(&[0, 0, 1, 2]) } else { 0 },
+        promo_code: if claimable && dice.roll(0.35) { format!("SPRING-{index}") } else { String::new() },
+        discounted_seats_max: dice.pick(&[0, 0, 1]),
+        waives_booking_fee: dice.roll(0.25),
+        orders_max: dice.pick(&[0, 0, 1, 2]),
     })
 }
 

@@ -11,7 +11,6 @@ use crate::dice::Dice;
 use crate::methods::message;
 use crate::model::{to_time, wire_span};
 use crate::sale::Hall;
-use crate::settings::NEWEST_FORMAT;
 use crate::world::DAY_MS;
 
 pub(crate) const ALLOTMENTS: [&str; 2] = ["fan-club", "house"];
@@ -22,7 +21,6 @@ pub(crate) const POPULAR_SEATS: u32 = 24;
 pub(crate) struct TermsDraft<'d> {
     pub dice: &'d Dice,
     pub hall: &'d Hall,
-    pub format: u8,
     pub now_ms: u64,
     /// Empty for no waiting room.
     pub room: &'d str,
@@ -56,12 +54,12 @@ fn add_tax_rates(terms: &mut v1::Performance) {
 impl TermsDraft<'_> {
     pub(crate) fn draw(&self) -> v1::Performance {
         let dice = self.dice;
-        let start_time = if self.has_feature(4, 0.15) {
+        let start_time = if self.has_feature(0.15) {
             self.draw_time(4_000, 12_000)
         } else {
             self.draw_time(2 * DAY_MS, 9 * DAY_MS)
         };
-        let has_returns = self.has_feature(4, 0.35);
+        let has_returns = self.has_feature(0.35);
         let mut terms = message!(Performance {
             display_name: dice.text(&["Carmen", "Tosca", "카르멘"]),
             venue: self.hall.venue.name.clone(),
@@ -76,13 +74,13 @@ impl TermsDraft<'_> {
             limits: Some(self.draw_limits()),
             hold_ack: if dice.roll(0.25) { v1::HoldAck::Memory } else { v1::HoldAck::Durable }.into(),
             refund_policy: Some(self.draw_refund_policy()),
-            deposit_ttl: self.has_feature(2, 0.5).then(|| duration(60_000)),
-            ticket_types: if self.has_feature(NEWEST_FORMAT, 0.5) || self.has_feature(4, 0.1) {
+            deposit_ttl: self.has_feature(0.5).then(|| duration(60_000)),
+            ticket_types: if self.has_feature(0.5) || self.has_feature(0.1) {
                 self.draw_ticket_types()
             } else {
                 Vec::new()
             },
-            booking_fee_minor: if self.has_feature(4, 0.4) { 500 } else { 0 },
+            booking_fee_minor: if self.has_feature(0.4) { 500 } else { 0 },
             return_policy: has_returns.then(|| {
                 let (shortest_ms, longest_ms) = dice.pick(&[(0, 0), (200, 1_000), (0, 300), (500, 500)]);
                 v1::ReturnPolicy {
@@ -91,17 +89,13 @@ impl TermsDraft<'_> {
                     draw: longest_ms == 0 || dice.roll(0.4),
                 }
             }),
-            seat_prices: if self.has_feature(5, 0.25) { self.draw_seat_prices() } else { Vec::new() },
-            allotments: if self.has_feature(9, 0.4) { self.draw_allotments() } else { Vec::new() },
-            companion_release_time: if self.has_feature(9, 0.3) {
-                self.draw_time(2_000, 9_000)
-            } else {
-                None
-            },
-            exchanges_max: if self.format >= 9 { dice.pick(&[0, 1, 1, 2]) } else { 0 },
-            reveal_before_start: self.has_feature(9, 0.1).then(|| duration(3 * DAY_MS.cast_signed())),
+            seat_prices: if self.has_feature(0.25) { self.draw_seat_prices() } else { Vec::new() },
+            allotments: if self.has_feature(0.4) { self.draw_allotments() } else { Vec::new() },
+            companion_release_time: if self.has_feature(0.3) { self.draw_time(2_000, 9_000) } else { None },
+            exchanges_max: dice.pick(&[0, 1, 1, 2]),
+            reveal_before_start: self.has_feature(0.1).then(|| duration(3 * DAY_MS.cast_signed())),
         });
-        if self.format == NEWEST_FORMAT && !self.is_plain {
+        if !self.is_plain {
             add_tax_rates(&mut terms);
             terms.offer_ttl_max =
                 start_time.filter(|time| time.nanos / 1_000_000 % 7 < 2).map(|_| duration(4_000));
@@ -133,8 +127,8 @@ impl TermsDraft<'_> {
         });
     }
 
-    fn has_feature(&self, first_format: u8, share: f64) -> bool {
-        self.dice.roll(share) && !self.is_plain && self.format >= first_format
+    fn has_feature(&self, share: f64) -> bool {
+        self.dice.roll(share) && !self.is_plain
     }
 
     fn draw_time(&self, soonest_ms: u64, latest_ms: u64) -> Option<Timestamp> {
@@ -197,7 +191,7 @@ impl TermsDraft<'_> {
         let dice = self.dice;
         let (per_hold, hold_ms) = (dice.pick(&[1, 2, 2, 3, 4]), dice.between(1_000..=4_000).cast_signed());
         let offer_ms = dice.between(1_000..=4_000).cast_signed();
-        let has_pace = self.has_feature(4, 0.35);
+        let has_pace = self.has_feature(0.35);
         v1::Limits {
             seats_per_hold_max: Some(per_hold),
             seats_per_buyer_max: Some(per_hold + dice.pick(&[0, 1, 2, 4])),
@@ -214,10 +208,7 @@ impl TermsDraft<'_> {
             offer_ttl: dice.roll(0.7).then(|| duration(offer_ms.min(2 * hold_ms))),
             hold_total_max: dice.roll(0.3).then(|| duration(hold_ms.max(offer_ms) + dice.pick(&[0, 300]))),
             payment_attempts_max: dice.pick(&[None, None, Some(1), Some(2)]),
-            hold_again_after: dice
-                .pick(&[Some(0), Some(1_000), None])
-                .filter(|_| self.format >= 4)
-                .map(duration),
+            hold_again_after: dice.pick(&[Some(0), Some(1_000), None]).map(duration),
             unpaid_holds_per_day_max: has_pace.then(|| dice.pick(&[0, 1, 3])),
             unpaid_seat_time_per_day_max: has_pace.then(|| duration(dice.pick(&[0, 2_000, 6_000]))),
             commands_per_minute_max: has_pace.then(|| dice.pick(&[0, 2, 5])),
@@ -228,18 +219,18 @@ impl TermsDraft<'_> {
         let dice = self.dice;
         let draw_step = |_| v1::RefundStep {
             days_after_payment_max: dice.pick(&[None, None, Some(0)]),
-            hours_after_payment_max: if self.has_feature(10, 0.3) { 24 } else { 0 },
+            hours_after_payment_max: if self.has_feature(0.3) { 24 } else { 0 },
             days_before_start_min: dice.pick(&[0, 2, 4, 7]),
             fee_basis_points: dice.pick(&[None, Some(1_000), Some(3_333)]),
             fee_per_seat_minor: dice.pick(&[None, Some(2_000)]),
             booking_fee_returned: dice.roll(0.5),
         };
-        let has_schedule = self.has_feature(4, 0.3);
+        let has_schedule = self.has_feature(0.3);
         let close_before_start = (has_schedule && dice.roll(0.4))
             .then(|| v1::CloseBeforeStart { days: dice.pick(&[1, 3]), time: "17:00".into() });
         v1::RefundPolicy {
-            buyers_forbidden: self.has_feature(2, 0.05),
-            close_time: if close_before_start.is_none() && self.has_feature(2, 0.1) {
+            buyers_forbidden: self.has_feature(0.05),
+            close_time: if close_before_start.is_none() && self.has_feature(0.1) {
                 self.draw_time(3_000, 9_000)
             } else {
                 None
@@ -253,7 +244,7 @@ impl TermsDraft<'_> {
             steps: (0..if has_schedule { 1 + dice.below(3) } else { 0 }).map(draw_step).collect(),
             close_before_start,
             time_zone: if has_schedule { "Asia/Seoul".into() } else { String::new() },
-            remaining_seats_must_qualify: self.has_feature(NEWEST_FORMAT, 0.4),
+            remaining_seats_must_qualify: self.has_feature(0.4),
         }
     }
 
@@ -261,9 +252,9 @@ impl TermsDraft<'_> {
         let draw_type = |name: &str| v1::TicketType {
             name: name.into(),
             prices: self.draw_prices(&[6_000, 6_000, 3_001, 0], 0.8),
-            box_office_only: name == "staff" && self.format >= 9,
-            grades: if name == "member" && self.format >= 9 { vec!["vip".into()] } else { Vec::new() },
-            waives_booking_fee: self.has_feature(9, 0.3),
+            box_office_only: name == "staff",
+            grades: if name == "member" { vec!["vip".into()] } else { Vec::new() },
+            waives_booking_fee: self.has_feature(0.3),
             tax_rate: String::new(),
         };
         TICKET_TYPES.map(draw_type).into()

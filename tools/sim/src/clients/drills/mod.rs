@@ -70,7 +70,7 @@ impl Crowd {
     pub(crate) async fn run_drills(&self) -> Option<String> {
         let dice = Dice::new(&self.around.world, "drills");
         self.around.mail_server.calm_down();
-        let is_exact = self.sale.has_newest_format() && !self.sale.may_lose_commits;
+        let is_exact = !self.sale.may_lose_commits;
         for (name, drill, _) in DRILLS.into_iter().filter(|(.., share)| is_exact && dice.roll(*share)) {
             if let Err(violation) = drill(&self.hire("driller", 0)).await {
                 return Some(format!("{name} drill: {violation:#}"));
