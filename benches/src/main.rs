@@ -41,8 +41,9 @@ async fn run(options: Options) -> anyhow::Result<()> {
         Some(Role::EngineWork { pairs, batches, .. }) => {
             return instructions::run_engine_work(*pairs, *batches);
         }
-        Some(Role::Instructions { profiles }) => {
-            return instructions::print_counts(&World::new(false, options.old)?, profiles.as_deref()).await;
+        Some(Role::Instructions { program, profiles }) => {
+            let world = World::new(false, options.old)?;
+            return instructions::print_counts(&world, program.as_deref(), profiles.as_deref()).await;
         }
         None => {}
     }

@@ -35,6 +35,9 @@ pub struct Options {
 pub enum Role {
     /// Counts instructions with callgrind, instead of measuring time.
     Instructions {
+        /// Counts this `earlybird` instead of the one beside this program, and leaves out the engine's own counts.
+        #[arg(long, value_name = "PROGRAM")]
+        program: Option<PathBuf>,
         /// Keeps callgrind's profiles of the node in this folder, for `callgrind_annotate`.
         #[arg(long, value_name = "FOLDER")]
         profiles: Option<PathBuf>,

@@ -72,8 +72,10 @@ READS: dict[str, Read] = {
     "Cash-up: yesterday": partial(cash_up, 1),
     "Cash-up: in the first weeks": lambda house: cash_up(house.history.dates * 7 // 10, house),
 }
-# The others need this release.
-OLD_READS = [label for label in READS if label.startswith(("Shop", "Cash-up: y")) or label.endswith("Elise Quill")]
+
+
+def print_heading(title: str, dates: int) -> None:
+    print(f"\n{title:56}{dates // 10:10}{dates:10}{'ratio':>8}")
 
 
 def report(label: str, figures: list[float]) -> None:
@@ -92,7 +94,7 @@ def measure(label: str, houses: list[OldHouse], rounds: int, read: Read, prepare
     report(f"{label}, ms", [statistics.median(taken[1:]) for taken in times])
 
 
-def measure_reads(houses: list[OldHouse], programs: Path, labels: list[str], rounds: int) -> None:
+def measure_reads(houses: list[OldHouse], programs: Path, rounds: int) -> None:
     def start(house: OldHouse) -> object:
         house.start_node(programs)
         return house.running
@@ -103,9 +105,9 @@ def measure_reads(houses: list[OldHouse], programs: Path, labels: list[str], rou
     report("Idle node, MB", [read_processes({node: "node"})[node][2] for node in nodes])
     for house in houses:
         house.start_shop(programs)
-    for label in labels:
+    for label, read in READS.items():
         prepare: Read = (lambda _: time.sleep(CACHE_S / 2)) if "expired" in label else (lambda _: None)
-        measure(label, houses, rounds, READS[label], prepare)
+        measure(label, houses, rounds, read, prepare)
     for house in houses:
         house.stop()
     report("Store, MB", [house.measure_store_mb() for house in houses])
@@ -120,21 +122,20 @@ def compare_houses(programs: Path, old: Path | None, store: str, dates: int, rou
                 OldHouse(History(count), folder, programs / "temp-postgres" if store == "postgres" else None, cleanup)
             )
             houses[-1].fill(old or programs)
+        print_heading(store + ", older release" if old else store, dates)
+        report("Filling the search index, s", [house.fill_search_index(old or programs) for house in houses])
         if old:
-            print(f"\n{store + ', older release':56}{dates // 10:10}{dates:10}{'ratio':>8}")
-            measure_reads(houses, old, OLD_READS, min(rounds, 5))
-        print(f"\n{store:56}{dates // 10:10}{dates:10}{'ratio':>8}")
-        migrations = [house.migrate(programs) for house in houses]
-        report("Migration: until the node serves, s", [serves_s for serves_s, _ in migrations])
-        report("Migration: search index, s", [indexed_s for _, indexed_s in migrations])
-        measure_reads(houses, programs, list(READS), rounds)
+            measure_reads(houses, old, rounds)
+            print_heading(store, dates)
+            report("Upgrade: until the node serves, s", [house.upgrade(programs) for house in houses])
+        measure_reads(houses, programs, rounds)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("programs", type=Path, help="the folder of the programs")
     parser.add_argument(
-        "--old", type=Path, help="the folder of 5f07d615's programs, which write the history and are measured first"
+        "--old", type=Path, help="the folder of an older release's programs, which write the history and run first"
     )
     parser.add_argument("--only", choices=["postgres", "sqlite"], action="append")
     parser.add_argument("--dates", type=int, default=5_000, help="of the larger house; a multiple of 100, from 200 on")

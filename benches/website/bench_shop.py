@@ -3,16 +3,14 @@
 import argparse
 from pathlib import Path
 
-from scenarios import COMPARED, SCENARIOS, Figures
+from scenarios import SCENARIOS, Figures
 from servers import Setup
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("programs", type=Path, help="the folder of the programs")
-    parser.add_argument(
-        "--old", type=Path, help="the folder of an older release's programs, which run first and behind Caddy"
-    )
+    parser.add_argument("--old", type=Path, help="the folder of an older release's programs, which run first")
     parser.add_argument("--proxy", choices=["nginx", "caddy"], default="nginx")
     parser.add_argument("--only", choices=SCENARIOS, action="append")
     flags = parser.parse_args()
@@ -20,9 +18,9 @@ def main() -> None:
     old: Figures = {}
     new: Figures = {}
     for name in flags.only or SCENARIOS:
-        if flags.old and name in COMPARED:
+        if flags.old:
             print(f"\n== {name}, older release")
-            old |= SCENARIOS[name](Setup(programs, flags.old.resolve(), "caddy"))
+            old |= SCENARIOS[name](Setup(programs, flags.old.resolve(), flags.proxy))
         print(f"\n== {name}")
         new |= SCENARIOS[name](Setup(programs, programs, flags.proxy))
     print(f"\n{'':50}{'this':>10}{'older':>10}{'ratio':>8}")

@@ -114,12 +114,16 @@ class History:
             )
 
 
-# Format 10 has no contacts of single orders. Every second order gets one, as after sales in format 11.
+# Every second order gets a contact of its own.
 ADD_ORDER_CONTACTS = """
     INSERT INTO order_contact (buyer_id, performance_id, hold_id, name, email, phone, language, email_key,
         search_text, payer_id, is_account, terms_version, secret, corrections, updated_at_ms)
     SELECT buyer_id, performance_id, hold_id, name, email, phone, language, email_key, search_text, buyer_id,
         0, '', payment_key, '', created_at_ms
     FROM orders JOIN contact USING (buyer_id) WHERE order_id % 2 = 0 ORDER BY created_at_ms;
+"""
+# A node enters earlier rows into the search index in larger steps than queued ones, and logs when it has all.
+RESTART_SEARCH_INDEX = """
     DELETE FROM search_queue;
+    UPDATE search_progress SET stage = 1, buyer_id = '', scope = '', number = 0;
 """

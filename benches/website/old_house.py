@@ -14,7 +14,7 @@ from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import Any
 
-from history import ADD_ORDER_CONTACTS, DATES_PER_SHOW, GUEST_COOKIE, History, Row
+from history import ADD_ORDER_CONTACTS, DATES_PER_SHOW, GUEST_COOKIE, RESTART_SEARCH_INDEX, History, Row
 from servers import ROOT, find_port, is_listening
 
 PATIENCE_S = 3_600
@@ -112,8 +112,7 @@ class OldHouse:
             self.run_sql("VACUUM ANALYZE")
 
     def fill(self, programs: Path) -> None:
-        """Writes the history in format 10."""
-        self.start_node(programs, STORE__FORM_MAX="10", SHARD__PASSIVATE_AFTER="1s")
+        self.start_node(programs, SHARD__PASSIVATE_AFTER="1s")
         plan, history = base64.b64encode((ROOT / "venues/arena.json").read_bytes()).decode(), self.history
         categories = self.change("Catalog/ImportVenue", venueId="hall", seatingPlan=plan)["categories"]
         for first in range(0, history.dates, DATES_PER_SHOW):
@@ -132,23 +131,27 @@ class OldHouse:
         self.stop()
         self.load("contact", self.history.list_contacts())
         self.load("orders", self.history.list_orders("{}" if self.is_postgres else "[]"))
-        self.vacuum()
-
-    def migrate(self, programs: Path) -> tuple[float, float]:
-        """The seconds until the upgraded node serves, and those in which it fills the search index."""
-        began = time.monotonic()
-        self.start_node(programs, STORE__FORM_MAX="10")
-        serves_s = time.monotonic() - began
-        self.stop()
         self.run_sql(ADD_ORDER_CONTACTS)
         self.vacuum()
+
+    def fill_search_index(self, programs: Path) -> float:
+        """Returns the seconds that it took."""
+        self.run_sql(RESTART_SEARCH_INDEX)
+        log = self.folder / "log"
+        log.write_text("")
         began = time.monotonic()
         self.start_node(programs)
-        self.wait_until(lambda: "the search index has read" in (self.folder / "log").read_text(), 0.5)
+        self.wait_until(lambda: "the search index has read" in log.read_text(), 0.5)
         indexed_s = time.monotonic() - began
         self.stop()
         self.vacuum()
-        return serves_s, indexed_s
+        return indexed_s
+
+    def upgrade(self, programs: Path) -> float:
+        """Returns the seconds until a newer release serves the store of a stopped node."""
+        began = time.monotonic()
+        self.start_node(programs)
+        return time.monotonic() - began
 
     def measure_store_mb(self) -> float:
         size = (

@@ -55,8 +55,7 @@ def count_rejections(site: Website) -> int:
 
 def measure_rejections(site: Website) -> dict[str, float]:
     performance = open_sale(site)
-    host = "seats" if "https://seats." in (site.folder / "shop.toml").read_text() else "tickets"
-    arguments = [f"{host}.{DOMAIN}", site.url]
+    arguments = [f"tickets.{DOMAIN}", site.url]
     site.call("Seating/HoldSeats", performance=performance, buyerId="first", seats=[0], requestId=str(uuid.uuid4()))
     for buyer in (f"buyer-{number}" for number in range(BUYERS)):
         token = site.call("Browsers/CreateBrowserSession", performance=performance, buyerId=buyer, origin=site.url)[

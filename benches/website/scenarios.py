@@ -149,14 +149,11 @@ def measure_mission(setup: Setup) -> Figures:
     }
 
 
-# These also run on an older release.
-COMPARED: dict[str, Callable[[Setup], Figures]] = {
+SCENARIOS: dict[str, Callable[[Setup], Figures]] = {
     "buyers": measure_buyers,
     "holds": measure_holds,
     "viewers": measure_viewers,
     "orders": measure_orders,
-}
-SCENARIOS = COMPARED | {
     "faults": measure_faults,
     "overload": measure_overload,
     "growth": measure_growth,

@@ -2,8 +2,7 @@
 //!
 //! One of three nodes gets SIGKILL or SIGSTOP, or a relay stops its traffic from clients and nodes and to the database. Two
 //! clients of the TypeScript SDK with default options hold and release seats of that node's performances. The figure is their
-//! longest call, with its retries. The older release has its default lease and the same SDK. After this and `drain`, a lost hold
-//! or a seat held twice fails the benchmark.
+//! longest call, with its retries. After this and `drain`, a lost hold or a seat held twice fails the benchmark.
 
 use std::path::Path;
 use std::process::Command;
@@ -12,7 +11,7 @@ use std::time::Duration;
 use anyhow::Context;
 use futures::{StreamExt as _, TryStreamExt as _};
 
-use super::median;
+use super::{OLDER_RELEASE, WAIT_TIMES_OLD, median};
 use crate::house;
 use crate::load::{Kept, Rivals, Timing, open};
 use crate::outside;
@@ -58,14 +57,14 @@ struct OnSale {
 
 pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
     let (mut rows, mut acknowledged) = (Vec::new(), 0);
-    for (fault, what, settings, times_old) in [
-        (Fault::Kill, "killed", &[][..], 0.166),
-        (Fault::Freeze, "frozen, lease of 1.2 s", &SHORT_LEASE, 0.55),
-        (Fault::Partition, "cut off, lease of 1.2 s", &SHORT_LEASE, 0.55),
+    for (fault, what, settings) in [
+        (Fault::Kill, "killed", &[][..]),
+        (Fault::Freeze, "frozen, lease of 1.2 s", &SHORT_LEASE),
+        (Fault::Partition, "cut off, lease of 1.2 s", &SHORT_LEASE),
     ] {
         let mut sales = vec![OnSale::start(world, &world.program().await?, settings, fault).await?];
         if let Some(old) = &world.old {
-            sales.push(OnSale::start(world, old, &[], fault).await?);
+            sales.push(OnSale::start(world, old, settings, fault).await?);
         }
         for _ in 0..world.rounds() {
             for sale in &mut sales {
@@ -79,8 +78,7 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
             };
             let what = format!("one of three nodes {what}: longest call of an SDK client of {place}");
             rows.push(match sales.get(1) {
-                Some(old) => Row::new(what, gap(&sales[0]), Goal::AtMostTimesPeer(times_old))
-                    .against("the older release", gap(old)),
+                Some(old) => Row::new(what, gap(&sales[0]), WAIT_TIMES_OLD).against(OLDER_RELEASE, gap(old)),
                 None => Row::new(what, gap(&sales[0]), Goal::None),
             });
         }

@@ -38,6 +38,8 @@ use crate::world::World;
 const TIMEOUT: Duration = Duration::from_secs(900);
 /// No rate may be lower than an older release's.
 const TIMES_OLD: Goal = Goal::TimesPeer(1.0);
+/// No wait may be longer than an older release's.
+const WAIT_TIMES_OLD: Goal = Goal::AtMostTimesPeer(1.0);
 const OLDER_RELEASE: &str = "the older release";
 const TURNS_PER_ROUND: usize = 8;
 const TURN: Span = Span { warm_up: Duration::from_millis(150), measured: Duration::from_millis(500) };

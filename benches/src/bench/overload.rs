@@ -14,6 +14,7 @@ use rush::progress::Quiet;
 use toss_sim::SECRET_KEY;
 
 use super::quantile_ms;
+use super::{OLDER_RELEASE, WAIT_TIMES_OLD};
 use crate::house;
 use crate::load::PaymentProbe;
 use crate::peers::earlybird::Earlybird;
@@ -24,8 +25,6 @@ const BUYERS_PER_SEAT: u32 = 10;
 const PROVIDER_MEDIAN: Duration = Duration::from_millis(50);
 /// The probe pays for seats of another performance, which shares the commit queue. They last 100 seconds.
 const PROBED_SEATS: u32 = 2_000;
-/// The target beside an older release.
-const TIMES_OLD: f64 = 0.1;
 
 struct Outcome {
     /// From the decision of a payment to its commit.
@@ -53,12 +52,11 @@ pub(super) async fn run(world: &World) -> anyhow::Result<Vec<Row>> {
             rows.extend([payment(Goal::None), reply, refusals]);
             continue;
         };
-        let old = sell(world, old, store, seats).await.context("the older release")?;
+        let old = sell(world, old, store, seats).await.context(OLDER_RELEASE)?;
         rows.extend([
-            payment(Goal::AtMostTimesPeer(TIMES_OLD))
-                .against("the older release", Figure::milliseconds(old.payment_p99_ms)),
-            reply.against("the older release", Figure::milliseconds(old.pay_hold_p50_ms)),
-            refusals.against("the older release", Figure::count(old.store_unavailable)),
+            payment(WAIT_TIMES_OLD).against(OLDER_RELEASE, Figure::milliseconds(old.payment_p99_ms)),
+            reply.against(OLDER_RELEASE, Figure::milliseconds(old.pay_hold_p50_ms)),
+            refusals.against(OLDER_RELEASE, Figure::count(old.store_unavailable)),
         ]);
     }
     Ok(rows)

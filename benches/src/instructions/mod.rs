@@ -26,10 +26,15 @@ const CHURN_BURSTS: u32 = 160;
 const CALLS_DIVISOR: u32 = 8;
 
 /// Prints the instructions of a rejected hold and of an accepted hold with its release, in the engine and in a whole node.
+/// The engine is linked into this program, so it is not counted beside `other_program`, which is another build.
 ///
 /// # Errors
 /// When valgrind is missing, or a command gets another reply than expected.
-pub async fn print_counts(world: &World, profiles: Option<&Path>) -> anyhow::Result<()> {
+pub async fn print_counts(
+    world: &World,
+    other_program: Option<&Path>,
+    profiles: Option<&Path>,
+) -> anyhow::Result<()> {
     run_program("valgrind", ["--version"]).context("`make bench-instructions` installs valgrind")?;
     let mut table = Table::new();
     table.load_style(ASCII_MARKDOWN).set_header([
@@ -40,8 +45,13 @@ pub async fn print_counts(world: &World, profiles: Option<&Path>) -> anyhow::Res
     let mut add_row = |name: &str, [rejected, pair]: [f64; 2]| {
         table.add_row([name, &format!("{rejected:.0}"), &format!("{pair:.0}")]);
     };
-    add_row("engine", [count_in_engine(world, &[])?, count_in_engine(world, &["--pairs"])?]);
-    let program = world.program().await?;
+    let program = if let Some(program) = other_program {
+        // A node starts in a folder of its own.
+        std::path::absolute(program)?
+    } else {
+        add_row("engine", [count_in_engine(world, &[])?, count_in_engine(world, &["--pairs"])?]);
+        world.program().await?
+    };
     let ways = [
         ("Session", Protocol::Stream(Method::Session)),
         ("BatchSession", Protocol::Stream(Method::BatchSession)),
@@ -62,6 +72,13 @@ pub async fn print_counts(world: &World, profiles: Option<&Path>) -> anyhow::Res
         }
     }
     println!("{table}");
+    if other_program.is_none() {
+        print_offer_counts(world)?;
+    }
+    Ok(())
+}
+
+fn print_offer_counts(world: &World) -> anyhow::Result<()> {
     for (rule, flags) in [("in order", &[][..]), ("by a draw", &["--draw"])] {
         let count = |groups| count_in_engine(world, &[flags, &["--groups", groups]].concat());
         println!(

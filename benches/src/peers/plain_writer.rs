@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use earlybird_persistence::{
-    AppendBatch, Bucket, Epoch, Form, Incarnation, JournalRecord, JournalRow, NewNode, PerformanceId,
-    Sequence, Store, open,
+    AppendBatch, Bucket, Epoch, Incarnation, JournalRecord, JournalRow, NewNode, PerformanceId, Sequence,
+    Store, open,
 };
 use hdrhistogram::Histogram;
 use tokio::time::{Instant, sleep_until};
@@ -41,12 +41,7 @@ impl PlainWriter {
         journals.retain(|(_, records)| !records.is_empty());
         ensure!(!journals.is_empty(), "there is nothing to write");
         let store = open(to).await?;
-        let node = NewNode {
-            id: "plain".into(),
-            address: "http://plain:7000".to_owned(),
-            weight: 100,
-            form_max: Form::NEWEST,
-        };
+        let node = NewNode { id: "plain".into(), address: "http://plain:7000".to_owned(), weight: 100 };
         let run = store.join(&node, LEASE).await?;
         let bucket = Bucket::new(0).context("there is no bucket")?;
         let owned =
@@ -118,8 +113,6 @@ impl PlainWriter {
                     epoch,
                     sequence: Sequence(place as u64 + 1),
                     at: record.at,
-                    kind: "".into(),
-                    form: Form(record.body.first().copied().unwrap_or_default()),
                     body: record.body.clone(),
                 }
             }));

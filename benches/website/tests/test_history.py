@@ -13,7 +13,7 @@ from bench_history import READS, compare_houses
 class HistoryTest(unittest.TestCase):
     @patch("history.COMMON_NAMES", {"Kim": 0.3, "Smith": 0.3, "Jacobi": 0.3})
     @patch("history.ORDERS_PER_DATE", 3)
-    def test_every_read_is_answered_after_the_migration(self):
+    def test_every_read_is_answered(self):
         with redirect_stdout(io.StringIO()) as printed:
             compare_houses(Path(os.environ["PROGRAMS"]), None, "sqlite", dates=200, rounds=1)
         self.assertEqual([label for label in READS if f"{label}, ms" not in printed.getvalue()], [])
