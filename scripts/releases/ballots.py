@@ -1,4 +1,4 @@
-"""Records of format 10 about ballots, in each state that lasts."""
+"""Records about ballots, in each state that lasts."""
 
 from datetime import UTC, datetime, timedelta
 

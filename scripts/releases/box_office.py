@@ -1,4 +1,4 @@
-"""Records of format 9 about inventory and orders: standing areas, allotments, codes, sales channels and exchanges."""
+"""Records about inventory and orders: standing areas, allotments, codes, sales channels and exchanges."""
 
 import base64
 from datetime import UTC, datetime, timedelta

@@ -1,4 +1,4 @@
-"""Records of format 9 about tickets: keys, reissues, scanners, and scans with each verdict and each conflict."""
+"""Records about tickets: keys, reissues, scanners, and scans with each verdict and each conflict."""
 
 import json
 import urllib.request

@@ -1,4 +1,6 @@
-"""Records of format 10 about seats that change hands: groups on waitlists, transfers and resale."""
+"""Records about seats that change hands: groups on waitlists, transfers and resale."""
+
+from datetime import UTC, datetime, timedelta
 
 from client import Json
 from shop import Shop
@@ -46,3 +48,27 @@ def resell_seats(shop: Shop) -> None:
     hold = shop.hold(resold, "eve", 2)
     call("Orders/WithdrawFromResale", name=order["name"], seats=[2])
     shop.release(hold)
+
+
+def pass_over_group(shop: Shop) -> None:
+    """A buyer waits for a pair, and gives one back twice. Another group gets the first, and the second stays free."""
+    call = shop.client.call
+    barred = shop.create_performance("barred", venue="venues/hall", limits={"hold_again_after": "60s"})
+    call("Admin/BlockSeats", performance=barred, seats=[2, *range(5, 12)])
+    holds = [shop.hold(barred, "ann", 0, 1), shop.hold(barred, "ann", 3, 4)]
+    for buyer in ("ann", "bob"):
+        call("Waitlist/JoinWaitlist", performance=barred, buyer_id=buyer, category="VIP", count=2)
+    for hold in holds:
+        shop.release(hold)
+    shop.pay(shop.holds(barred, "bob")[0], "barred-bob")
+
+
+def bound_deadlines(shop: Shop) -> None:
+    """A refund ends a transfer link, and the close of resale shortens the hold on a listed seat."""
+    start = (datetime.now(UTC) + timedelta(seconds=7_200 + 200)).isoformat()
+    bounded = shop.create_performance("running-resale", start_time=start, **POLICIES)
+    order = shop.pay(shop.hold(bounded, "ann", 0, 1), "running-resale-ann")
+    offer_transfer(shop, order, 0)
+    shop.refund(order, "PARTIALLY_REFUNDED", seats=[0])
+    shop.client.call("Orders/ListForResale", name=order["name"], buyer_id="ann", seats=[1])
+    shop.hold(bounded, "bob", 1)

@@ -26,18 +26,25 @@ class Inbox:
         return {
             "EARLYBIRD_MAIL__SMTP_URL": f"smtp://127.0.0.1:{self.port}",
             "EARLYBIRD_MAIL__FROM": "tickets@example.com",
+            "EARLYBIRD_MAIL__ORDER_URL": "https://shop.example/{order}?key={key}",
             "EARLYBIRD_MAIL__TRANSFER_URL": "https://shop.example/performances/{performance}/transfers/{token}",
         }
 
-    def read_code(self, address: str) -> str:
-        """Waits for a sign-in code."""
+    def read_latest(self, address: str, pattern: str) -> str:
+        """Waits for a message to this address in which the pattern matches."""
 
-        def list_codes() -> list[str]:
+        def list_matches() -> list[str]:
             own = (mail for mail in map(json.loads, self.lines) if address in mail["recipients"])
-            return [code for mail in own for code in re.findall(r"\b\d{6}\b", mail["text"])]
+            return [found for mail in own for found in re.findall(pattern, mail["text"])]
 
-        wait_until(f"{address} has a code", list_codes)
-        return list_codes()[-1]
+        wait_until(f"{address} has a message with {pattern}", list_matches)
+        return list_matches()[-1]
+
+    def read_code(self, address: str) -> str:
+        return self.read_latest(address, r"\b\d{6}\b")
+
+    def read_link_secret(self, address: str) -> str:
+        return self.read_latest(address, r"&secret=(\S+)")
 
 
 @contextmanager

@@ -1,4 +1,4 @@
-"""Records of format 10 about people: contacts, sign-ins, staff, API keys and mail."""
+"""Records about people: contacts, sign-ins, staff, API keys and mail."""
 
 from client import Json, wait_until
 from inbox import Inbox

@@ -1,11 +1,6 @@
-"""Records the data, answers and interfaces of a release in node/tests/released/, with the release's own programs.
+"""Records the data, answers, names and templates of a release in node/tests/released/, with its own programs.
 
-Build the programs from the release's commit first:
-
-    git worktree add --detach target/releases/COMMIT COMMIT
-    (cd target/releases/COMMIT && cargo build --locked --target-dir target --workspace --bins)
-
-They are then in target/releases/COMMIT/target/debug. docs/internals/released-data.md has the other steps.
+Run it in a checkout of the release's commit, after `make test`. docs/internals/released-data.md has all steps.
 """
 
 import argparse
@@ -15,12 +10,12 @@ import re
 import sqlite3
 import subprocess
 import tempfile
-from contextlib import ExitStack, closing
-from dataclasses import dataclass
+from contextlib import closing
 from pathlib import Path
 
 import ballots
-import interfaces
+import names
+import order_contacts
 import people
 import scenario
 from answers import read_answers
@@ -31,35 +26,23 @@ from rooms import run_relay
 from shop import REPOSITORY, Shop
 
 RELEASED = REPOSITORY / "node/tests/released"
+VARIABLES = {
+    "EARLYBIRD_SHARD__SNAPSHOT_EVERY_ENTRIES": "1",
+    "EARLYBIRD_SHARD__PASSIVATE_AFTER": "1s",
+    "EARLYBIRD_JOBS__POLL_EVERY": "100ms",
+    "EARLYBIRD_WEBHOOKS__PRIVATE_ADDRESSES": "true",
+    "EARLYBIRD_CONSOLE__LISTEN": "127.0.0.1:0",
+    "EARLYBIRD_BROWSERS__LISTEN": "127.0.0.1:0",
+    "EARLYBIRD_BROWSERS__ORIGINS": '["https://shop.example"]',
+}
 
 
-@dataclass
-class Release:
-    commit: str
-    programs: Path
-    # The format version to write.
-    form: int
-
-    def variables(self, relay: str) -> dict[str, str]:
-        settings = {"SHARD__SNAPSHOT_EVERY_ENTRIES": "1", "SHARD__PASSIVATE_AFTER": "1s", "JOBS__POLL_EVERY": "100ms"}
-        if self.form > 2:
-            settings |= {
-                "STORE__FORM_MAX": str(self.form),
-                "WEBHOOKS__PRIVATE_ADDRESSES": "true",
-                "CONSOLE__LISTEN": "127.0.0.1:0",
-                "BROWSERS__LISTEN": "127.0.0.1:0",
-                "BROWSERS__ORIGINS": '["https://shop.example"]',
-            }
-        if self.form >= 9:
-            settings["WAITING_ROOMS__BEACON_URL"] = relay
-        return {f"EARLYBIRD_{key}": value for key, value in settings.items()}
-
-    def open_shop(self, node: Node, provider: Provider) -> Shop:
-        """Imports the club, unless an earlier node has."""
-        shop = Shop(node.client, provider, self.form)
-        if not node.client.call("Catalog/ListVenues")["venues"]:
-            shop.import_venue("club")
-        return shop
+def open_shop(node: Node, provider: Provider) -> Shop:
+    """Imports the club, unless an earlier node has."""
+    shop = Shop(node.client, provider)
+    if not node.client.call("Catalog/ListVenues")["venues"]:
+        shop.import_venue("club")
+    return shop
 
 
 def write_compressed(path: Path, content: bytes) -> None:
@@ -67,64 +50,58 @@ def write_compressed(path: Path, content: bytes) -> None:
     path.write_bytes(gzip.compress(content, mtime=0))
 
 
-def sell_days_ago(release: Release, folder: Path, store: str, provider: Provider) -> None:
+def sell_days_ago(programs: Path, folder: Path, store: str, provider: Provider) -> None:
     """Writes the records that take a day. It needs SQLite, because a node takes its time from the store."""
-    variables = {"EARLYBIRD_STORE__FORM_MAX": str(release.form), "EARLYBIRD_CLUSTER__LEASE": "10m"}
+    variables = {"EARLYBIRD_CLUSTER__LEASE": "10m"}
     clock = fake_clock("-3d") | {"FAKETIME_DONT_FAKE_MONOTONIC": "1"}
-    with run_node(release.programs, folder, store, provider, variables | clock) as node:
-        scenario.sell_days_ago(release.open_shop(node, provider))
+    with run_node(programs, folder, store, provider, variables | clock) as node:
+        scenario.sell_days_ago(open_shop(node, provider))
     # The daily digest is written 30 minutes after the start, so this clock runs fast.
-    with run_node(release.programs, folder, store, provider, variables | fake_clock("-1d x60")) as node:
-        shop = Shop(node.client, provider, release.form)
+    with run_node(programs, folder, store, provider, variables | fake_clock("-1d x60")) as node:
+        shop = Shop(node.client, provider)
         wait_until(
             "the performances are loaded", lambda: shop.load("performances/old") and shop.load("performances/busy")
         )
         wait_until("the journals are sealed", lambda: "the journals are sealed" in node.log.read_text())
 
 
-def sell(release: Release, folder: Path, store: str, output: Path | None) -> None:
-    """Fills a store. With `output`, also writes the answers, the provider's ledger and the interfaces there."""
-    has_past = output is not None and release.form >= 6 and store.startswith("sqlite:")
-    with run_provider(release.programs, folder) as provider, run_relay() as relay, ExitStack() as services:
-        if has_past:
-            sell_days_ago(release, folder, store, provider)
-        variables = release.variables(relay)
-        if release.form >= 10:
-            inbox = services.enter_context(run_inbox())
-            variables |= inbox.variables() | services.enter_context(run_stripe(release.programs, folder))
-            without_beacon = {name: value for name, value in variables.items() if "BEACON" not in name}
-            with run_node(release.programs, folder, store, provider, without_beacon) as node:
-                shop = release.open_shop(node, provider)
-                people.add_contacts(shop, *ballots.APPLICANTS)
-                ballots.draw_ballots(shop)
-        with run_node(release.programs, folder, store, provider, variables) as node:
-            shop = release.open_shop(node, provider)
+def sell(programs: Path, folder: Path, store: str, output: Path) -> None:
+    """Fills a store, and writes its answers, its API keys and the provider's ledger to `output`."""
+    with (
+        run_provider(programs, folder) as provider,
+        run_stripe(programs, folder) as stripe,
+        run_relay() as relay,
+        run_inbox() as inbox,
+    ):
+        if store.startswith("sqlite:"):
+            sell_days_ago(programs, folder, store, provider)
+        variables = VARIABLES | inbox.variables() | stripe
+        with run_node(programs, folder, store, provider, variables) as node:
+            shop = open_shop(node, provider)
+            people.add_contacts(shop, *ballots.APPLICANTS)
+            ballots.draw_ballots(shop)
+        variables["EARLYBIRD_WAITING_ROOMS__BEACON_URL"] = relay
+        with run_node(programs, folder, store, provider, variables) as node:
+            shop = open_shop(node, provider)
             scenario.sell_everything(shop, node.ports)
-            if output is None:
-                return
-            if release.form >= 10:
-                write_compressed(output / "keys.json.gz", json.dumps(people.open_accounts(shop, inbox)).encode())
-                people.leave_mail_waiting(shop, inbox)
-            write_compressed(output / "answers.json.gz", json.dumps(read_answers(shop), indent=1).encode())
-            if store.startswith("sqlite:"):
-                stripe = variables.get("EARLYBIRD_PAYMENTS__STRIPE__BASE_URL", "").removeprefix("http://")
-                simulators = {"toss-sim": provider.address, "stripe-sim": stripe}
-                lines = interfaces.list_interfaces(release.commit, release.form, release.programs, node, simulators)
-                (output.parent / "interfaces.txt").write_text("\n".join(lines) + "\n")
+            visits = order_contacts.sell_with_contacts(shop, inbox)
+            write_compressed(output / "keys.json.gz", json.dumps(people.open_accounts(shop, inbox)).encode())
+            people.leave_mail_waiting(shop, inbox)
+            write_compressed(output / "answers.json.gz", json.dumps(read_answers(shop, visits), indent=1).encode())
     write_compressed(output / "ledger.gz", (folder / "ledger").read_bytes())
 
 
-def record_sqlite(release: Release, folder: Path, file: Path, output: Path | None) -> None:
+def record_sqlite(programs: Path, folder: Path, output: Path) -> None:
     database = folder / "store.db"
-    sell(release, folder, f"sqlite://{database}", output)
+    sell(programs, folder, f"sqlite://{database}", output)
     with closing(sqlite3.connect(database)) as connection:
         connection.execute("PRAGMA wal_checkpoint(TRUNCATE)")
-    write_compressed(file, database.read_bytes())
+    write_compressed(output / "store.db.gz", database.read_bytes())
 
 
-def record_postgres(release: Release, folder: Path, temp_postgres: Path, output: Path) -> None:
+def record_postgres(programs: Path, folder: Path, temp_postgres: Path, output: Path) -> None:
     with run_postgres(temp_postgres) as url:
-        sell(release, folder, url, output)
+        sell(programs, folder, url, output)
         command = ["pg_dump", "--inserts", "--no-owner", "--no-privileges", url]
         dump = subprocess.run(command, check=True, capture_output=True, text=True).stdout
     # Commands of psql are no SQL, and PostgreSQL before 17 does not know this setting.
@@ -132,32 +109,39 @@ def record_postgres(release: Release, folder: Path, temp_postgres: Path, output:
     write_compressed(output / "store.sql.gz", dump.encode())
 
 
+def record_names(commit: str, programs: Path, folder: Path) -> None:
+    with run_provider(programs, folder) as provider, run_stripe(programs, folder) as stripe:
+        with run_node(programs, folder, f"sqlite://{folder}/store.db", provider, VARIABLES | stripe) as node:
+            lines = names.list_documented_names(commit, programs, node, open_shop(node, provider))
+    (RELEASED / "names.txt").write_text("".join(f"{line}\n" for line in lines))
+
+
 def record_templates(commit: str) -> None:
     """Operators start their own templates and texts as copies of the built-in ones."""
     for folder in ("shop/templates", "shop/texts", "mail/texts"):
-        archive = subprocess.check_output(["git", "-C", REPOSITORY, "archive", f"{commit}:node/{folder}"])
-        write_compressed(RELEASED / commit / f"{folder.replace('/', '-')}.tar.gz", archive)
+        tree = f"{commit}:{names.find_path(commit, folder)}"
+        archive = subprocess.check_output(["git", "-C", REPOSITORY, "archive", tree])
+        write_compressed(RELEASED / "templates" / f"{folder.replace('/', '-')}.tar.gz", archive)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("commit", help="the release's commit, which names its folder")
-    parser.add_argument("programs", type=Path, help="folder with the release's programs")
-    parser.add_argument("part", choices=["sqlite", "postgres", "templates", "format"], help="what to record")
-    parser.add_argument("--format", type=int, required=True, help="format version: the newest, except for `format`")
-    parser.add_argument("--temp-postgres", type=Path, default=REPOSITORY / "target/debug/temp-postgres")
+    parser.add_argument("part", choices=["sqlite", "postgres", "names", "templates"], help="what to record")
+    built = REPOSITORY / "target/programs"
+    parser.add_argument("--programs", type=Path, default=built, help="folder with the release's programs")
+    parser.add_argument("--temp-postgres", type=Path, default=built / "temp-postgres")
     arguments = parser.parse_args()
-    release = Release(arguments.commit, arguments.programs.resolve(), arguments.format)
-    output = RELEASED / release.commit / arguments.part
+    programs, output = arguments.programs.resolve(), RELEASED / arguments.commit / arguments.part
     with tempfile.TemporaryDirectory() as name:
-        if arguments.part == "postgres":
-            record_postgres(release, Path(name), arguments.temp_postgres, output)
-        elif arguments.part == "sqlite":
-            record_sqlite(release, Path(name), output / "store.db.gz", output)
-        elif arguments.part == "templates":
-            record_templates(release.commit)
+        if arguments.part == "sqlite":
+            record_sqlite(programs, Path(name), output)
+        elif arguments.part == "postgres":
+            record_postgres(programs, Path(name), arguments.temp_postgres, output)
+        elif arguments.part == "names":
+            record_names(arguments.commit, programs, Path(name))
         else:
-            record_sqlite(release, Path(name), RELEASED / f"formats/{release.form}.db.gz", None)
+            record_templates(arguments.commit)
 
 
 if __name__ == "__main__":

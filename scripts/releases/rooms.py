@@ -1,4 +1,4 @@
-"""Records of format 9 about waiting rooms: settings, the log with and without a draw, and admissions."""
+"""Records about waiting rooms: settings, the log with and without a draw, and admissions."""
 
 import http.server
 import json
@@ -79,7 +79,7 @@ def draw_numbers(shop: Shop) -> None:
 
 
 def admit_to_waitlist(shop: Shop) -> None:
-    """From format 10 on, a date without free seats gives turns for its waitlists."""
+    """A date without free seats gives turns for its waitlists."""
     call, room = shop.client.call, "waitingRooms/full"
     call("WaitingRooms/CreateWaitingRoom", name=room, waiting_room={"display_name": "Full", "tick": "0.200s"})
     sale = {"kind": "GENERAL", "open_time": "2020-01-01T00:00:00Z", "close_time": FAR_FUTURE, "waitlist_open": True}

@@ -12,6 +12,7 @@ import box_office
 import door
 import handovers
 import rooms
+import sellers
 import taxed_sales
 from client import Json, wait_until
 from shop import ACCOUNT, FAR_FUTURE, Shop, prices
@@ -42,26 +43,28 @@ def sell_everything(shop: Shop, ports: Json) -> None:
     let_holds_expire(shop)
     cancel_performance(shop)
     sell_to_crowd(shop)
-    if shop.form >= 3:
-        manage_catalog(shop)
-        deliver_webhooks(shop)
-        find_differences(shop)
-    if shop.form >= 4:
-        change_terms(shop)
-        draw_returned_seats(shop)
-        settle_outside(shop)
-    if shop.form >= 9:
-        box_office.sell_in_hall(shop)
-        box_office.withhold_offer(shop)
-        door.check_in(shop, ports["browsers"])
-        rooms.admit_buyers(shop)
-        rooms.draw_numbers(shop)
-    if shop.form >= 10:
-        rooms.admit_to_waitlist(shop)
-        handovers.transfer_tickets(shop)
-        handovers.resell_seats(shop)
-        taxed_sales.sell_with_tax(shop)
-        taxed_sales.pay_through_stripe(shop)
+    manage_catalog(shop)
+    deliver_webhooks(shop)
+    find_differences(shop)
+    change_terms(shop)
+    draw_returned_seats(shop)
+    settle_outside(shop)
+    box_office.sell_in_hall(shop)
+    box_office.withhold_offer(shop)
+    door.check_in(shop, ports["browsers"])
+    rooms.admit_buyers(shop)
+    rooms.draw_numbers(shop)
+    rooms.admit_to_waitlist(shop)
+    handovers.transfer_tickets(shop)
+    handovers.resell_seats(shop)
+    taxed_sales.sell_with_tax(shop)
+    taxed_sales.pay_through_stripe(shop)
+    handovers.pass_over_group(shop)
+    handovers.bound_deadlines(shop)
+    taxed_sales.lose_fees(shop)
+    taxed_sales.owe_money(shop)
+    sellers.describe_sellers(shop)
+    sellers.plan_dates(shop)
     leave_sale_running(shop, coupons["rex"])
 
 
@@ -83,20 +86,15 @@ def issue_coupons(shop: Shop) -> dict[str, str]:
     brief = issue("brief", "ann")
     share = {"percent_basis_points": 1_000, "discount_max_minor": 15_000, "spend_min_minor": 20_000}
     create("tenth", **share, stock=50, per_member_max=3, categories=["VIP", "R"], returns_on_refund=True)
-    create("welcome", amount_minor=2_000, per_member_max=1, **({"claimable": True} if shop.form > 2 else {}))
+    create("welcome", amount_minor=2_000, per_member_max=1, claimable=True)
     call("Coupons/ClaimCoupon", campaign="campaigns/welcome", member_id="ann")
     create("birthday", amount_minor=3_000, birthday=True)
     shop.run_job("birthday", campaign="birthday", date=f"{now.year - (now.month < 4)}-03-14")
     create("ended", amount_minor=4_000)
     shop.await_job(call("Coupons/IssueCoupons", campaign="campaigns/ended", grade="gold")["name"])
     call("Coupons/EndCampaign", name="campaigns/ended")
-    if shop.form == 2:
-        # Later releases read `--` as the end of an organiser's name.
-        create("sale--2027", amount_minor=7_000)
-        issue("sale--2027", "sam")
-    else:
-        call("Coupons/RevokeCoupon", name=issue("tenth", "bob"))
-        call("Coupons/UpdateCampaign", campaign={"name": "campaigns/tenth", "stock": 60}, update_mask="stock")
+    call("Coupons/RevokeCoupon", name=issue("tenth", "bob"))
+    call("Coupons/UpdateCampaign", campaign={"name": "campaigns/tenth", "stock": 60}, update_mask="stock")
 
     def has_expired() -> bool:
         return datetime.now(UTC) > now + timedelta(seconds=4)
@@ -146,9 +144,8 @@ def sell_gala(shop: Shop, coupons: dict[str, str]) -> None:
     shop.reconcile()
     shop.await_order(late, "REFUNDED")
 
-    if shop.form >= 5:
-        shop.refund(shop.pay(shop.hold(gala, "erased", 11), "gala-11"), "REFUNDED")
-        shop.run_job("buyer-erasure", buyer="erased")
+    shop.refund(shop.pay(shop.hold(gala, "erased", 11), "gala-11"), "REFUNDED")
+    shop.run_job("buyer-erasure", buyer="erased")
 
 
 def pay_by_deposit(shop: Shop, performance: str, buyer: str, seat: int, faults: str = "") -> Json:
@@ -215,9 +212,8 @@ def manage_catalog(shop: Shop) -> None:
         "age_min": 12,
     }
     call("Shows/CreateShow", show_id="winter", show=show | {"dates": [{"performance": "performances/gala"}]})
-    if shop.form >= 4:
-        call("Catalog/UpdateVenue", venue={"name": "venues/club", "time_zone": "Asia/Seoul"}, update_mask="timeZone")
-        call("Admin/DeletePerformance", name=shop.create_performance("deleted"))
+    call("Catalog/UpdateVenue", venue={"name": "venues/club", "time_zone": "Asia/Seoul"}, update_mask="timeZone")
+    call("Admin/DeletePerformance", name=shop.create_performance("deleted"))
 
 
 class AcceptingHandler(http.server.BaseHTTPRequestHandler):
@@ -240,11 +236,9 @@ def deliver_webhooks(shop: Shop) -> None:
         receiver = {"name": name, "url": url, "types": ["BLOCKED"], "tries_max": 7}
         call("Webhooks/PutReceiver", receiver=receiver)
         call("Admin/BlockSeats", performance="performances/gala", seats=[53])
-        if shop.form >= 4:
-            wait_until("a change is delivered", lambda: call("Webhooks/ListDeliveries", **delivered)["deliveries"])
-        if shop.form >= 9:
-            rotated = receiver | {"secret": "whsec_" + "A" * 32}
-            call("Webhooks/PutReceiver", receiver=rotated, previous_secret_ttl="3600s")
+        wait_until("a change is delivered", lambda: call("Webhooks/ListDeliveries", **delivered)["deliveries"])
+        rotated = receiver | {"secret": "whsec_" + "A" * 32}
+        call("Webhooks/PutReceiver", receiver=rotated, previous_secret_ttl="3600s")
         call("Webhooks/DisableReceiver", name=name, reason="Replaced")
         server.shutdown()
 
@@ -269,6 +263,7 @@ def change_terms(shop: Shop) -> None:
     terms: Json = {
         "limits": LIMITS | LIMITS_OVER_TIME,
         "ticket_types": [{"name": "child", "prices": prices(45_000)}],
+        "seat_prices": [{"seats": [20], "amount_minor": 11_000}, {"seats": [21], "category": "A"}],
         "booking_fee_minor": 1_100,
         "refund_policy": {
             "steps": steps,
@@ -276,8 +271,6 @@ def change_terms(shop: Shop) -> None:
             "time_zone": "Asia/Seoul",
         },
     }
-    if shop.form >= 5:
-        terms["seat_prices"] = [{"seats": [20], "amount_minor": 11_000}, {"seats": [21], "category": "A"}]
     changed = shop.create_performance("changed", **terms)
     shop.release(shop.hold(changed, "browser", 9))
     shop.pay(shop.hold(changed, "ann", 0, 1), "changed-ann", tickets=[{"seat": 1, "ticket_type": "child"}])
@@ -314,10 +307,9 @@ def settle_outside(shop: Shop) -> None:
     refund = call("Orders/GetOrder", name=order["name"])["refunds"][0]["number"]
     call("Orders/SettleRefund", name=order["name"], refund=refund, outcome="MOVED")
     shop.refund(shop.pay(shop.hold(outside, "bob", 2), "outside-bob"), "REFUNDED", paid_outside=True, reason="In cash")
-    if shop.form >= 5:
-        order = shop.pay(shop.hold(outside, "cem", 3), "outside-cem")
-        shop.provider.post("/v1/payments/outside-cem/cancel", {"cancelReason": "By hand"})
-        shop.refund(order, "REFUNDED", paid_by_provider=True, fee_minor=0, reason="In the provider's console")
+    order = shop.pay(shop.hold(outside, "cem", 3), "outside-cem")
+    shop.provider.post("/v1/payments/outside-cem/cancel", {"cancelReason": "By hand"})
+    shop.refund(order, "REFUNDED", paid_by_provider=True, fee_minor=0, reason="In the provider's console")
 
 
 def leave_sale_running(shop: Shop, coupon: str) -> None:
@@ -335,8 +327,7 @@ def leave_sale_running(shop: Shop, coupon: str) -> None:
     shop.release(hold)
     hold = shop.hold(running, "xia", 4, 5)
     shop.client.call("Seating/ExtendHold", name=hold["name"], buyer_id="xia")
-    if shop.form >= 9:
-        shop.client.call("Seating/HoldSeats", performance=running, buyer_id="yan", seats=[7], box_office=True)
+    shop.client.call("Seating/HoldSeats", performance=running, buyer_id="yan", seats=[7], box_office=True)
 
 
 def sell_days_ago(shop: Shop) -> None:

@@ -24,8 +24,6 @@ def prices(vip: int) -> list[Json]:
 class Shop:
     client: Client
     provider: Provider
-    # The format version that the node writes. Only the first release has 2, and it lacks many calls.
-    form: int
 
     def import_venue(self, venue: str) -> None:
         plan = base64.b64encode((REPOSITORY / "venues/club.json").read_bytes()).decode()

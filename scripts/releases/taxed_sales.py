@@ -1,4 +1,4 @@
-"""Records of format 10 about money: tax, limits of codes and coupons, postponements, long holds and Stripe."""
+"""Records about money: tax, limits of codes and coupons, postponements, long holds, Stripe, lost fees and debts."""
 
 import base64
 import uuid
@@ -71,3 +71,26 @@ def pay_through_stripe(shop: Shop) -> None:
     order = shop.pay(hold, "ctoken_sim.action.3", "PAYING", tickets=[])
     shop.client.call("Orders/CancelPayment", name=order["name"])
     shop.release(hold)
+
+
+def lose_fees(shop: Shop) -> None:
+    """A refund keeps a fee, which the provider then pays back too. The tax rate has a third decimal."""
+    rates = [{"name": "city", "basis_points": 887, "basis_point_tenths": 5}]
+    lost = shop.create_performance("lost", tax_rates=rates, default_tax_rate="city")
+    order = shop.pay(shop.hold(lost, "ann", 0), "lost-ann")
+    shop.refund(order, "REFUNDED", fee_minor=4_321)
+    shop.provider.post("/v1/payments/lost-ann/cancel", {"cancelReason": "By hand"})
+    shop.reconcile()
+    assert shop.client.call("Orders/GetOrder", name=order["name"])["fees_minor"] == "0"
+
+
+def owe_money(shop: Shop) -> None:
+    """Two refunds of one order wait for the box office, while its third ticket is reissued."""
+    call = shop.client.call
+    owed = shop.create_performance("owed")
+    hold = call("Seating/HoldSeats", performance=owed, buyer_id="ann", seats=[0, 1, 2], box_office=True)
+    sale = {"hold": hold["name"], "buyer_id": "ann", "amount_minor": hold["amount_minor"]}
+    order = call("BoxOffice/SellHold", **sale, channel="BOX_OFFICE_CASH")
+    for seat in (0, 1):
+        shop.refund(order, "REFUNDING", seats=[seat])
+    call("Tickets/ReissueTicket", performance=owed, seat=2)

@@ -1,4 +1,4 @@
-// Cookies and seals as released shops write them. Browsers keep them through an upgrade, so never change these functions.
+// Cookies, seals and link keys as the last release writes them. Browsers keep them through an upgrade.
 
 import { createHash, createHmac } from "node:crypto";
 
@@ -13,8 +13,9 @@ export function signValue(purpose, value) {
 }
 
 export const nameGuest = secret => `guest-${hash(secret).slice(0, 20)}`;
-export const sealAsGuest = (hold, secret) => hash(`${hold} ${secret}`).slice(0, 32);
-export const writeSession = buyer => `session=${signValue("session", { buyer, email: `${buyer}@example.com` })}`;
+export const sealAsGuest = (hold, secret) => hash(`checkout ${hold} ${secret}`).slice(0, 32);
+export const writeSession = buyer =>
+  `session=${signValue("session", { buyer, email: `${buyer}@example.com`, generation: 0 })}`;
 export const writeLinks = order => `links=${hash(`${order.name} ${order.buyerId}`).slice(0, 32)}`;
 export const writeCodes = (performance, code) => `codes=${encode(`${performance} ${code}`)}`;
 

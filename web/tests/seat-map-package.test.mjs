@@ -10,7 +10,7 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { listDeclaredNames } from "../../sdk/typescript/tests/declared-names.mjs";
-import { checkReleasedNames } from "../../sdk/typescript/tests/released.mjs";
+import { checkDocumentedNames } from "../../sdk/typescript/tests/released.mjs";
 import { listElementNames } from "./element-names.mjs";
 import { findMap, house, openOwnHouse, page, press, shows, visit } from "./seat-map.mjs";
 
@@ -93,8 +93,9 @@ test("the type check accepts the examples and reports each mistake", async () =>
   }
 });
 
-test("every released export, attribute, event, part and style of the elements still exists", async () => {
-  checkReleasedNames("seat-map.txt", [...listDeclaredNames(join(project, "node_modules/@earlybird/seat-map")), ...(await listElementNames())]);
+test("every documented export, attribute, event, part and style of the elements still exists", async () => {
+  const declared = listDeclaredNames(join(project, "node_modules/@earlybird/seat-map"));
+  checkDocumentedNames("element", [...declared, ...(await listElementNames())]);
 });
 
 test("a server without a DOM can import each entry point", async () => {

@@ -1,27 +1,29 @@
-// A venue's copies of released templates and texts keep working, and each page keeps its variables.
+// A venue's copies of the last release's templates and texts keep working, with the documented variables.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { appendFileSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { before, test } from "node:test";
 import { timestampFromDate } from "@earlybird/sdk";
-import { checkReleasedNames } from "../../sdk/typescript/tests/released.mjs";
+import { readDocumentedNames } from "../../sdk/typescript/tests/released.mjs";
 import { findFreePort, openShopHouse, PLANS } from "./house.mjs";
 import { opened, openShop } from "./own-node.mjs";
 import { createAccount, SHOP_SECRET, signValue, writeSession } from "./released-cookies.mjs";
 import { concert, sell, sellThroughRoom } from "./sales.mjs";
 
-const RELEASED = join(import.meta.dirname, "../../node/tests/released");
+const RELEASED = join(import.meta.dirname, "../../node/tests/released/templates");
 const SHOP = join(import.meta.dirname, "../../shop");
 const FRAME = ["layout.html", "parts.html"];
+/** Parts of other pages, and pages that need a refusal or a further cookie. The shop only checks their syntax. */
+const UNVISITED = ["address", "duplicate", "event-row", "old-link", "retry", "waitlist"].map(name => `${name}.html`);
 const performance = "performances/gala";
 
 let buyerId;
 let house;
-/** Addresses that together use every template. */
+/** Addresses that together use the other templates. */
 let paths;
 
 before(async () => {
@@ -44,7 +46,11 @@ before(async () => {
   await api.ballots.apply({ ballot: "ballots/fans", buyerId, seats: 1, choices: [{ performance, category }] });
 
   const hold = (date, buyer, ...seats) => api.seating.holdSeats({ performance: date, buyerId: buyer, seats });
-  const pay = async (held, paymentKey = randomUUID()) => (await api.orders.payHold({ hold: held.name, buyerId: held.buyerId, amountMinor: held.amountMinor, paymentKey })).name;
+  async function pay({ name, buyerId: payer, amountMinor }, paymentKey = randomUUID()) {
+    const contact = { name: payer, email: `${payer}@example.com` };
+    await api.orderContacts.setOrderContact({ name, visitor: { accountId: payer }, contact });
+    return (await api.orders.payHold({ hold: name, buyerId: payer, amountMinor, paymentKey })).name;
+  }
   const offer = async (order, payer, seat) => (await api.tickets.transferTicket({ order, buyerId: payer, seats: [seat] })).token;
   await api.admin.updatePerformance({ performance: { name: performance, limits: { seatsPerBuyerMax: 9 } }, updateMask: { paths: ["limits"] } });
   const [order, gift] = [await pay(await hold(performance, buyerId, 0, 1, 2)), await pay(await hold(performance, "friend", 3, 4))];
@@ -52,35 +58,26 @@ before(async () => {
   await offer(order, buyerId, 2);
   await api.tickets.acceptTransfer({ performance, buyerId, token: await offer(gift, "friend", 3) });
   await api.waitlist.joinWaitlist({ performance, buyerId, seat: 4 });
+  const unpaid = (await hold(performance, buyerId, 6)).name;
   paths = [
-    "", "events/gala", "terms", "unknown", performance, "queue/performances/encore-first-night", `pay/${(await hold(performance, buyerId, 6)).name}`,
+    "", "events/gala", "terms", "unknown", performance, "queue/performances/encore-first-night", `pay/${unpaid}`,
+    `disown/${unpaid}`, `payment/${unpaid}?attempt=1&until=${Date.now() + 3_600_000}`, `address/${order}`, "forget",
     "orders", order, deposit, `cancel/${deposit}`, `tickets/${order}`, `refund/${order}?seat=0`, `resell/${order}`, `resell/${order}?seat=0`,
     `exchange/${order}`, `exchange/${order}?old=0`, `exchange/${order}?old=0&new=7`, `transfer/${order}`, `received/${gift}`,
     `${performance}/transfers/${await offer(gift, "friend", 4)}`, "ballots/fans", "sign-in", "sign-in/code", "account", "account/erasure",
   ];
 });
 
-/** Template code that prints the path of each variable. A template cannot list its variables, so each released name and each in the shop's source is tried. */
-function writeProbe() {
-  const sources = readdirSync(join(SHOP, "src"), { recursive: true }).filter(file => file.endsWith(".rs"));
-  const names = new Set(sources.flatMap(file => readFileSync(join(SHOP, "src", file), "utf8").match(/\b[a-z][a-z_]*(?= =>|,| \})/g) ?? []));
-  for (const name of releases.flatMap(release => readFileSync(join(RELEASED, release, "shop-variables.txt"), "utf8").match(/(?<=html )\w+$/gm))) names.add(name);
-  for (const word of ["true", "false", "none", "not", "self", "loop", "if", "in", "is", "or", "and", "parts"]) names.delete(word);
-  return `{% macro probe(path, value) %}<var>{{ probed_page }} {{ path }}</var>
-    {% if path == "event.places" %}{{ probe(path ~ "[]", value[0]) }}{% elif path is endingwith(".ranks") or path is endingwith(".places") %}
-    {% elif value is mapping %}{% for key in value %}{{ probe(path ~ "." ~ key, value[key]) }}{% endfor %}
-    {% elif value is sequence %}{% for item in value %}{{ probe(path ~ "[]", item) }}{% endfor %}{% endif %}{% endmacro %}
-    ${[...names].map(name => `{% if ${name} is defined %}{{ probe("${name}", ${name}) }}{% endif %}`).join("")}`;
-}
-
 /**
- * Reads all pages from a shop with a release's texts, and those of its templates that `isKept` accepts. The layout gets `ending`. A page
- * without it has failed, and is the built-in one.
+ * Reads all pages from a shop with the released texts, and those of the released templates that `isKept` accepts. The
+ * layout gets a mark and `ending`. A page without the mark has failed, and is the built-in one.
  */
-async function readPages(release, isKept, ending, languages = ["en", "ko"]) {
+async function readPages(isKept, ending = "", languages = ["en", "ko"]) {
   const folder = mkdtempSync(join(tmpdir(), "earlybird-templates-"));
   opened.push(() => rmSync(folder, { recursive: true }));
-  for (const archive of ["shop-templates", "shop-texts"]) execFileSync("tar", ["-xzf", join(RELEASED, release, `${archive}.tar.gz`)], { cwd: folder });
+  for (const archive of ["shop-templates", "shop-texts"]) {
+    execFileSync("tar", ["-xzf", join(RELEASED, `${archive}.tar.gz`)], { cwd: folder });
+  }
   const templates = readdirSync(folder).filter(name => name.endsWith(".html"));
   for (const name of templates) {
     if (!isKept(name)) cpSync(join(SHOP, "templates", name), join(folder, name));
@@ -101,21 +98,20 @@ async function readPages(release, isKept, ending, languages = ["en", "ko"]) {
       pages.push(page);
     }
   }
-  assert.deepEqual([...unused], FRAME);
+  assert.deepEqual(unused, new Set([...FRAME, ...UNVISITED]));
   return pages;
 }
 
-const releases = readdirSync(RELEASED).filter(release => existsSync(join(RELEASED, release, "shop-templates.tar.gz")));
-
 test("released texts, pages and frames each work beside today's other templates", async () => {
-  assert.ok(releases.length > 0);
-  for (const release of releases) {
-    for (const isKept of [() => false, name => FRAME.includes(name), name => !FRAME.includes(name)]) await readPages(release, isKept, "");
+  for (const isKept of [() => false, name => FRAME.includes(name), name => !FRAME.includes(name)]) {
+    await readPages(isKept);
   }
 });
 
-test("each page has its released variables", async () => {
-  const pages = [];
-  for (const release of releases) pages.push(...(await readPages(release, () => true, writeProbe(), ["en"])));
-  checkReleasedNames("shop-variables.txt", pages.flatMap(page => [...page.matchAll(/<var>(.*?)</g)].map(([, line]) => line)));
+test("released templates work together, and every documented variable is defined", async () => {
+  const names = [...readDocumentedNames("shop-template"), "shop.made_up"];
+  const probe = names.map(name => `{% if ${name} is undefined %}<var>${name}</var>{% endif %}`).join("");
+  for (const page of await readPages(() => true, probe, ["en"])) {
+    assert.deepEqual(page.match(/(?<=<var>).+?(?=<)/g), ["shop.made_up"]);
+  }
 });

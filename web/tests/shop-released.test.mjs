@@ -1,23 +1,20 @@
-// The routes, variables, settings and cookies of each released shop still work. The tests start the shop as a program, and use only HTTP.
+// The documented names of the last release still work, and so do its cookies. The shop runs as a program.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { before, test } from "node:test";
 import { Earlybird, timestampFromDate } from "@earlybird/sdk";
-import { readReleasedNames, recordNames } from "../../sdk/typescript/tests/released.mjs";
+import { readDocumentedNames } from "../../sdk/typescript/tests/released.mjs";
 import { concert, payThroughStripe, sell } from "./sales.mjs";
 import { eventually, findFreePort, PLANS, PROGRAMS } from "./house.mjs";
 import { opened, openNode, openShop, sign } from "./own-node.mjs";
 import { createAccount, nameGuest, SHOP_SECRET, sealAsGuest, signValue, writeCodes, writeLinks, writeSession } from "./released-cookies.mjs";
-import { listShopNames } from "./shop-names.mjs";
-
-recordNames("shop.txt", listShopNames());
 
 const performance = "performances/late-set";
 const SHOP_URL = "https://shop.example";
@@ -53,7 +50,7 @@ before(async () => {
   address = `http://${HOST.includes(":") ? `[${HOST}]` : HOST}:${PORT}`;
   await openShop({
     NODE: `http://${node.grpc}`, BROWSERS: `http://${node.browsers}`, TOKEN: sign("web", "bff"), SHOP_URL, HOST, PORT,
-    TIME_ZONE: "Asia/Kathmandu", PICTURES: "https://pictures.example", TOSS_CLIENT_KEY: "test_gck_released",
+    PICTURES: "https://pictures.example", TOSS_CLIENT_KEY: "test_gck_released",
   }, "earlybird-shop", "--config", join(folder, "shop.toml"));
 });
 
@@ -74,27 +71,22 @@ const holdSeat = buyerId => api.seating.holdSeats({ performance, buyerId, seats:
 const payHold = ({ name: hold, buyerId, amountMinor }) => api.orders.payHold({ hold, buyerId, amountMinor, paymentKey: randomUUID() });
 const get = (path, cookie) => fetch(`${address}/${path}`, { headers: { cookie }, redirect: "manual" });
 
-/** @type {(prefix: string) => string[]} */
-const listReleased = prefix => readReleasedNames("shop.txt").filter(line => line.startsWith(prefix)).map(line => line.slice(prefix.length));
-
 /**
  * Requests a route, such as `GET /orders`, as a new buyer who owns the hold or the order in its path.
  * @type {(route: string) => Promise<Response>}
  */
 async function request(route) {
   const [method, template] = route.split(" ");
-  const account = template.startsWith("/account") ? [writeSession(member)] : [];
   const session = await fetch(`${address}/session/${performance}`);
-  const headers = { origin: SHOP_URL, cookie: session.headers.getSetCookie().map(cookie => cookie.split(";")[0]).concat(account).join("; ") };
+  const cookie = session.headers.getSetCookie().map(line => line.split(";")[0]).join("; ");
+  const headers = { origin: SHOP_URL, cookie };
   const { buyer: buyerId } = await session.json();
   const names = { performance, ballot: "fans" };
   // This node has no mail server, so the sign-in gets no address.
   const form = new URLSearchParams({ buyerName: "Ann", email: template === "/sign-in" ? "" : "ann@example.com" });
-  if (/\{token\}|^\/received/.test(template)) {
+  if (template.includes("{token}")) {
     const { name: order, buyerId: payer, seats } = await payHold(await holdSeat(randomUUID()));
-    const { token } = await api.tickets.transferTicket({ order, buyerId: payer, seats });
-    if (!template.includes("{token}")) await api.tickets.acceptTransfer({ performance, token, buyerId });
-    Object.assign(names, { order, token });
+    names.token = (await api.tickets.transferTicket({ order, buyerId: payer, seats })).token;
   } else if (/\{(hold|order)\}/.test(template)) {
     const { name: hold, amountMinor } = await api.seating.holdSeats({ performance, buyerId, seats: [nextSeat++] });
     const payment = await (await fetch(`${address}/pay/${hold}`, { headers })).text();
@@ -109,14 +101,11 @@ async function request(route) {
 /** @type {(route: string) => Promise<string>} */
 const read = async route => (await request(route)).text();
 
-/** @type {(target: string, hasEffect: Record<string, boolean>) => void} */
-const checkVariables = (target, hasEffect) => assert.deepEqual(listReleased(`variable ${target} `).filter(name => !hasEffect[name]), []);
-
-test("every released route answers, unlike an unknown one", async () => {
+test("every documented route answers, unlike an unknown one", async () => {
   const unknown = ["GET /unknown/performances/{performance}", "POST /unknown/performances/{performance}"];
   const failed = [];
   await eventually("ballot record", () => api.ballots.getBallotRecord({ name: "ballots/fans" }).catch(() => null));
-  for (const route of [...listReleased("route "), ...unknown]) {
+  for (const route of [...readDocumentedNames("shop-route"), ...unknown]) {
     const answer = await request(route);
     await answer.arrayBuffer();
     if (answer.status >= 400) failed.push(`${route} ${answer.status}`);
@@ -124,7 +113,7 @@ test("every released route answers, unlike an unknown one", async () => {
   assert.deepEqual(failed, unknown.map(route => `${route} 404`));
 });
 
-test("every released variable of make own-shop has its effect", async () => {
+test("every documented variable of make own-shop has its effect", async () => {
   const answer = await request("GET /");
   const list = await answer.text();
   const PORT = String(await findFreePort());
@@ -133,58 +122,65 @@ test("every released variable of make own-shop has its effect", async () => {
   await openShop({ NODE, TOKEN: sign("web", "bff"), PORT, STRIPE_KEY: "pk_test_released", STRIPE_METHODS: "card,ideal" });
   const hold = await stripeApi.seating.holdSeats({ performance: await sell(stripeApi, join(PLANS, "club.json"), "gala", "Gala"), buyerId: nameGuest("stripe"), seats: [0] });
   const withStripe = await (await fetch(`http://127.0.0.1:${PORT}/pay/${hold.name}`, { headers: { cookie: "guest=stripe" } })).text();
-  checkVariables("own-shop", {
+  const hasEffect = {
     STRIPE_KEY: withStripe.includes("pk_test_released"),
     STRIPE_METHODS: withStripe.includes("ideal"),
     HOST: answer.ok,
     PORT: answer.ok,
     NODE: list.includes("Late set"),
     TOKEN: list.includes("Late set"),
-    TIME_ZONE: list.includes("16:15"),
     PICTURES: /img-src[^;]* https:\/\/pictures\.example/.test(answer.headers.get("content-security-policy")),
     // The shop accepts forms only from its own origin.
     SHOP_URL: (await request("POST /code/performances/{performance}")).status === 303,
     BROWSERS: (await read("GET /performances/{performance}")).includes(`server="http://${node.browsers}"`),
     TOSS_CLIENT_KEY: (await read("GET /pay/performances/{performance}/holds/{hold}")).includes("test_gck_released"),
-  });
+  };
+  assert.deepEqual(readDocumentedNames("shop-variable").filter(name => !hasEffect[name]), []);
 });
 
-test("make shop sells a hall of one's own, and every released variable has its effect", async () => {
+test("make shop sells a hall of one's own, and each of its variables has its effect", async () => {
   const [PORT, ORIGIN] = [String(await findFreePort()), "https://page.example"];
   await openShop({ PROGRAMS, PORT, ORIGIN, STRIPE: "1" }, "local-shop", join(PLANS, "club.json"));
   const answer = await fetch(`http://127.0.0.1:${PORT}/`);
   const [, browsers] = /connect-src 'self' ([^;]+)/.exec(answer.headers.get("content-security-policy"));
   const preflight = await fetch(`${browsers}/earlybird.v1.Seating/HoldSeats`, { method: "OPTIONS", headers: { origin: ORIGIN, "access-control-request-method": "POST" } });
-  checkVariables("shop", {
+  const hasEffect = {
     PORT: answer.ok,
     STRIPE: existsSync(new URL("../../target/shop/stripe-sim.json", import.meta.url)),
     PROGRAMS: (await answer.text()).includes("Opening night"),
     ORIGIN: preflight.headers.get("access-control-allow-origin") === ORIGIN,
-  });
+  };
+  assert.deepEqual(Object.keys(hasEffect).filter(name => !hasEffect[name]), []);
 });
 
-test("every released setting is accepted", async () => {
-  // A shop has the key of one provider.
+test("every documented setting is accepted", async () => {
+  const ISSUER = "http://127.0.0.1:1";
+  // A shop has the keys of one provider.
   for (const other of ["stripe_key", "toss_client_key"]) {
-    const settings = new Map(listReleased("setting ").map(line => [line.split(" ")[0], line.replace("https://id.example.com", "http://127.0.0.1:1")]));
-    assert.ok(settings.delete(other));
+    const lines = readDocumentedNames("shop-setting").map(line => line.replace("https://id.example.com", ISSUER));
+    const settings = new Map(lines.map(line => [line.split(" ")[0], line]));
+    for (const key of settings.keys()) if (key.endsWith(other)) settings.delete(key);
     await writeFile(join(folder, "all.toml"), [...settings.values()].join("\n"));
     assert.match(execFileSync(join(PROGRAMS, "earlybird-shop"), ["--config", join(folder, "all.toml"), "--check-config"], { encoding: "utf8", env: {} }), /valid/);
   }
 });
 
-test("the status port has its released routes and metrics", async () => {
+test("the status port has its documented routes and metrics", async () => {
   await read("GET /");
   for (const path of ["healthz", "readyz"]) assert.equal((await fetch(`http://${statusAddress}/${path}`)).status, 200);
   const metrics = await (await fetch(`http://${statusAddress}/metrics`)).text();
   for (const series of [/^earlybird_shop_requests_total\{route=.*status=/m, /^earlybird_shop_request_seconds_count\{route=/m, /^earlybird_shop_node_calls_total\{method=.*code=/m]) assert.match(metrics, series);
+  // Some series begin with a refusal under load, so only the program has their names.
+  const program = readFileSync(join(PROGRAMS, "earlybird-shop"));
+  assert.deepEqual(readDocumentedNames("shop-metric").filter(name => !program.includes(name)), []);
 });
 
-test("every released cookie has its effect", async () => {
+test("every cookie of the last release has its effect", async () => {
   const has = async (path, cookie, text) => (await (await get(path, cookie)).text()).includes(text) && !(await (await get(path, "")).text()).includes(text);
   const [ofGuest, ofMember] = [await payHold(await holdSeat(nameGuest("kept"))), await payHold(await holdSeat(member))];
   await api.accessCodes.createAccessCodes({ parent: "accessCodeSets/fans", grade: "fan", buyersMax: 9, codes: ["FAN-CLUB-1"] });
-  const attempt = signValue("openid", { state: "s", nonce: "n", verifier: "v".repeat(43), next: "/account" });
+  const proofs = { state: "s", nonce: "n", verifier: "v".repeat(43) };
+  const attempt = signValue("openid", { ...proofs, next: "/account", provider: "Town ID" });
   const hasEffect = {
     guest: await has(ofGuest.name, "guest=kept", ofGuest.bookingReference),
     links: await has(ofGuest.name, writeLinks(ofGuest), "Mail a new link"),
@@ -194,12 +190,16 @@ test("every released cookie has its effect", async () => {
     address: await has("sign-in/code", `address=${signValue("address", "ann@example.com")}`, "ann@example.com"),
     openid: (await get("sign-in/openid/return?state=s&code=c", `openid=${attempt}`)).headers.get("location") === "/account",
   };
-  assert.deepEqual(listReleased("cookie ").filter(name => !hasEffect[name]), []);
+  const cookies = [...Object.keys(hasEffect), ...readDocumentedNames("shop-cookie")];
+  assert.deepEqual(cookies.filter(name => !hasEffect[name]), []);
 });
 
-test("a checkout that a release has opened, with or without a secret, is paid on the return from the provider", async () => {
-  for (const seal of [hold => signValue(hold.name, hold.buyerId), hold => sealAsGuest(hold.name, "paying")]) {
+test("a checkout of the last release, with or without a secret, is paid on the return from the provider", async () => {
+  const signSeal = hold => signValue(`checkout ${hold.name}`, hold.buyerId);
+  for (const seal of [signSeal, hold => sealAsGuest(hold.name, "paying")]) {
     const hold = await holdSeat(nameGuest("paying"));
+    const form = { contact: { name: "Ann", email: "ann@example.com" }, termsVersion: "terms.md" };
+    await api.orderContacts.setOrderContact({ name: hold.name, visitor: { guestId: hold.buyerId }, ...form });
     const { payableMinor: amount } = await api.coupons.quotePrice({ hold: hold.name, buyerId: hold.buyerId });
     const comeBack = sent => get(`paid/${hold.name}?${new URLSearchParams({ seal: sent, amount, paymentKey: randomUUID() })}`, "guest=paying");
     assert.equal((await comeBack(sealAsGuest(hold.name, "another"))).status, 403);

@@ -10,14 +10,14 @@ use serde_json::{Value, json};
 use tonic_types::StatusExt as _;
 
 use super::calls::{buy, call, hold, try_call};
-use super::stores::ReleasedStore;
+use super::stores::{ReleasedStore, open_upgraded};
 use super::{RELEASES, find_differences, unpack};
 use crate::support::{Server, run};
 
 const GALA: &str = "performances/gala";
 
 /// Fields that differ from one call or day to the next, by method.
-const CHANGING: [(&str, &[&str]); 5] = [
+const CHANGING: [(&str, &[&str]); 7] = [
     // A new owner begins a new series of versions.
     ("Seating/GetSeatMap", &["generation", "version"]),
     // `clean` has the result of the checks, whose list grows with the product.
@@ -26,11 +26,14 @@ const CHANGING: [(&str, &[&str]); 5] = [
     ("CheckIns/GetScannerTable", &["version", "table_time"]),
     // The forecast counts the buyers whose admissions have not ended yet.
     ("WaitingRooms/GetWaitingRoomStatus", &["update_time", "choosing", "unlikely_from"]),
+    // The recording node had a mail server.
+    ("OrderContacts/GetOrderContact", &["mail_off"]),
+    ("OrderContacts/OpenOrder", &["mail_off"]),
 ];
 
 /// Fields that depend on the clock, by the resource that a request names. The sale `running` was recorded with live holds, an offer,
 /// a payment, a refund and an awaited deposit, whose deadlines pass. The coupon of `rex` is reserved for that deposit.
-const BY_THE_CLOCK: [(&str, &[&str]); 3] = [
+const BY_THE_CLOCK: [(&str, &[&str]); 4] = [
     (
         "performances/running",
         &[
@@ -43,10 +46,14 @@ const BY_THE_CLOCK: [(&str, &[&str]); 3] = [
             "state",
             "update_time",
             "decline_reason",
+            "decline_cause",
+            "owed_minor",
             "failure",
             "virtual_account",
         ],
     ),
+    // The close of resale ends a listing.
+    ("performances/running-resale", &["resales", "seats_left"]),
     ("rex", &["state", "order"]),
     // A member gets another coupon every year.
     ("campaigns/birthday", &["issued"]),
@@ -101,10 +108,10 @@ async fn check_store(store: &ReleasedStore) {
     assert_audit_is_clean(store).await;
 }
 
-/// A node deletes a job 30 days after its end, so jobs are read from the store before a node runs.
+/// A node deletes a job 30 days after its end, so jobs are read from the upgraded store before a node runs.
 async fn assert_jobs_are_stored(released: &ReleasedStore, jobs: &[Recorded]) {
     assert!(jobs.len() >= 4, "{} has {} jobs", released.recording, jobs.len());
-    let store = earlybird_persistence::open(&released.url).await.expect("the store opens");
+    let store = open_upgraded(&released.url).await;
     for Recorded { answer, .. } in jobs {
         let id = answer["name"].as_str().and_then(|name| name.strip_prefix("jobs/")).expect("a job's name");
         let row = store.job(&JobId::new(id)).await.expect("a readable job").expect("the job");

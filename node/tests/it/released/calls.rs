@@ -16,8 +16,8 @@ use crate::support::{PATIENCE, Server};
 pub(crate) static API: LazyLock<DescriptorPool> =
     LazyLock::new(|| DescriptorPool::decode(FILE_DESCRIPTOR_SET).expect("the API's description"));
 
-/// Sends one message to a method such as `grpc.health.v1.Health/Check`, and returns the first message of the answer.
-pub(super) async fn send(server: &Server, method: &str, message: Vec<u8>) -> Result<Option<Bytes>, Status> {
+/// Sends one message to a method such as `earlybird.v1.Seating/HoldSeats`, and returns the first message of the answer.
+async fn send(server: &Server, method: &str, message: Vec<u8>) -> Result<Option<Bytes>, Status> {
     let mut client = tonic::client::Grpc::new(server.channel());
     client.ready().await.expect("the server is there");
     let path = format!("/{method}").parse().expect("a path");

@@ -7,7 +7,7 @@ use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::calls::call;
-use super::stores::ReleasedStore;
+use super::stores::{ReleasedStore, open_upgraded};
 use crate::support::Server;
 
 #[tokio::test]
@@ -15,7 +15,7 @@ async fn retried_import_is_answered_from_the_stored_venue() {
     let plans = [("read", "zone,row,seat,category\nFloor,A,1,Stalls\n"), ("refused", "no plan")];
     let plans = plans.map(|(id, plan)| (id, plan, Uuid::new_v4()));
     let released = ReleasedStore::on_sqlite("7bf3f11").await;
-    let store = earlybird_persistence::open(&released.url).await.unwrap();
+    let store = open_upgraded(&released.url).await;
     let club = store.venue(&"club".into()).await.unwrap().unwrap();
     // Each row says that the release has made the club out of that plan.
     for (id, plan, request_id) in plans {

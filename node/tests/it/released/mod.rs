@@ -1,4 +1,4 @@
-//! Today's programs against the data and interfaces that earlier releases recorded in `node/tests/released`.
+//! Today's programs against the data and names that earlier releases recorded in `node/tests/released`.
 //! `docs/internals/released-data.md` describes the files.
 
 mod answers;
@@ -6,8 +6,9 @@ pub(crate) mod calls;
 mod codes;
 mod formats;
 mod imports;
-mod interfaces;
 mod mail;
+mod migrations;
+mod names;
 mod publications;
 mod stores;
 
@@ -17,7 +18,7 @@ use std::process::Command;
 use serde_json::Value;
 
 /// The commits of all releases, the oldest first.
-const RELEASES: [&str; 4] = ["557500f", "7bf3f11", "03a1bfe4", "5f07d615"];
+const RELEASES: [&str; 5] = ["557500f", "7bf3f11", "03a1bfe4", "5f07d615", "4b5b7f38"];
 
 fn list_releases_since(first: &str) -> &'static [&'static str] {
     &RELEASES[RELEASES.iter().position(|release| *release == first).expect("a release")..]

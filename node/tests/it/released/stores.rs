@@ -1,11 +1,23 @@
 //! Copies of the stores that releases wrote, each with the books of its payment provider.
 
+use std::sync::Arc;
+use std::time::Duration;
+
 use earlybird_persistence::testing::TempPostgres;
+use earlybird_persistence::{Store, StoreOptions};
 use tempfile::TempDir;
 use toss_sim::{Behaviour, Simulator};
 
 use super::{list_releases_since, unpack};
 use crate::support::Options;
+
+/// Opens a store of any released format, as `earlybird migrate` does.
+pub(super) async fn open_upgraded(url: &str) -> Arc<dyn Store> {
+    let options = StoreOptions { url: url.into(), ..StoreOptions::default() };
+    // The recorded nodes have left the cluster, so no lease is waited for.
+    let opened = earlybird_persistence::open_and_upgrade(options, Duration::from_secs(1)).await;
+    opened.expect("the store opens")
+}
 
 pub(super) struct ReleasedStore {
     /// Where its files are among the recorded data, such as `557500f/sqlite`.

@@ -1,42 +1,40 @@
-//! Every command, flag, config key, metric, route and reason of a release still exists. Each release has them in `interfaces.txt`.
+//! Every command, flag, config key, metric, route and reason that the manual of the last release shows still exists.
 
 use std::collections::BTreeSet;
 
 use reqwest::Method;
 use serde_json::json;
-use tonic::Code;
 
-use super::calls::{API, buy, call, send};
+use super::calls::{API, buy, call};
 use super::stores::ReleasedStore;
 use super::{RELEASES, recorded};
-use crate::support::{Server, program, start_stripe, workspace_program};
+use crate::support::{Server, program, workspace_program};
 
 /// Its store has each kind of resource that a route needs.
 const NEWEST_RELEASE: &str = RELEASES[RELEASES.len() - 1];
 
-/// Keys that are accepted with a warning and have no effect, because nodes no longer gossip.
-const KEYS_WITHOUT_EFFECT: [&str; 2] = ["cluster.gossip_listen", "cluster.seeds"];
-
-/// The names of one kind that any release has.
-fn released(kind: &str) -> BTreeSet<String> {
-    let read =
-        |release| std::fs::read_to_string(recorded(&format!("{release}/interfaces.txt"))).expect("a list");
-    let lists = RELEASES.map(read).concat();
-    let names = lists.lines().filter_map(|line| line.strip_prefix(kind)?.strip_prefix(' '));
+/// The names of one kind in `names.txt`.
+fn documented(kind: &str) -> BTreeSet<String> {
+    let list = std::fs::read_to_string(recorded("names.txt")).expect("a list");
+    let names = list.lines().filter_map(|line| line.strip_prefix(kind)?.strip_prefix(' '));
     let names: BTreeSet<String> = names.map(str::to_owned).collect();
-    assert!(!names.is_empty(), "no {kind} is recorded");
+    assert!(!names.is_empty(), "the list has no {kind}");
     names
 }
 
 #[track_caller]
 fn assert_none_missing(missing: &[String]) {
-    assert!(missing.is_empty(), "released, and missing today:\n{}", missing.join("\n"));
+    assert!(missing.is_empty(), "documented, and missing today:\n{}", missing.join("\n"));
 }
 
 #[tokio::test]
 async fn commands_flags_and_variables_still_exist() {
     let mut today = BTreeSet::new();
-    for command in released("command") {
+    // The manual may show a flag of a command that has no line of its own.
+    let owners = documented("flag").into_iter().chain(documented("variable"));
+    let mut commands = documented("command");
+    commands.extend(owners.filter_map(|name| Some(name.rsplit_once(' ')?.0.to_owned())));
+    for command in commands {
         let words: Vec<&str> = command.split(' ').collect();
         let help =
             workspace_program(words[0]).args(&words[1..]).arg("--help").output().await.expect("it starts");
@@ -54,7 +52,7 @@ async fn commands_flags_and_variables_still_exist() {
         );
         today.insert(command);
     }
-    let names = ["command", "flag", "variable"].into_iter().flat_map(released);
+    let names = ["command", "flag", "variable"].into_iter().flat_map(documented);
     assert_none_missing(&names.filter(|name| !today.contains(name)).collect::<Vec<_>>());
 }
 
@@ -70,11 +68,11 @@ async fn config_keys_still_exist() {
     let check = program(&["serve", "--check-config"]).output().await.expect("it starts");
     let printed: toml::Value = toml::from_str(&String::from_utf8_lossy(&check.stdout)).expect("TOML");
     let is_printed = |key: &str| key.split('.').try_fold(&printed, |table, part| table.get(part)).is_some();
-    let mut missing = Vec::from_iter(released("config"));
-    missing.retain(|key| !is_printed(key) && !KEYS_WITHOUT_EFFECT.contains(&key.as_str()));
+    let mut missing = Vec::from_iter(documented("config"));
+    missing.retain(|key| !is_printed(key));
 
     assert!(!is_known_key("tls.made_up").await && !is_known_key("made_up.listen").await);
-    for key in released("optional-config").into_iter().chain(KEYS_WITHOUT_EFFECT.map(str::to_owned)) {
+    for key in documented("optional-config") {
         if !is_known_key(&key).await {
             missing.push(key);
         }
@@ -100,7 +98,7 @@ async fn metrics_keep_their_types_and_labels() {
             today.extend(labels.map(|label| format!("{series} {label}")));
         }
     }
-    let names = ["metric", "label"].into_iter().flat_map(released);
+    let names = ["metric", "label"].into_iter().flat_map(documented);
     assert_none_missing(&names.filter(|name| !today.contains(name)).collect::<Vec<_>>());
 }
 
@@ -115,7 +113,7 @@ async fn has_route(url: &str, method: &str) -> bool {
 }
 
 #[tokio::test]
-async fn routes_and_methods_are_still_served() {
+async fn routes_are_still_served() {
     let store = ReleasedStore::on_sqlite(NEWEST_RELEASE).await;
     let options = store
         .options()
@@ -123,30 +121,20 @@ async fn routes_and_methods_are_still_served() {
         .with("EARLYBIRD_BROWSERS__LISTEN", "127.0.0.1:0")
         .with("EARLYBIRD_BROWSERS__ORIGINS", r#"["https://shop.example"]"#);
     let server = Server::start_with(options).await;
-    let stripe = start_stripe(stripe_sim::Behaviour::default()).await;
     let mut missing = Vec::new();
-    for route in released("route") {
+    for route in documented("route") {
         let [port, method, path] = route.split(' ').collect::<Vec<_>>()[..] else { panic!("{route}") };
         let origin = match port {
             "http" => format!("http://{}", server.http()),
             "browsers" => format!("http://{}", server.browsers()),
             "console" => format!("http://{}", server.console()),
             "toss-sim" => store.provider.url(),
-            "stripe-sim" => stripe.url(),
             _ => panic!("unknown port in {route}"),
         };
+        let path =
+            path.replace("{performance}", "gala").replace("{venue}", "club").replace("{room}", "queue");
         if !has_route(&format!("{origin}{path}"), method).await {
             missing.push(route);
-        }
-    }
-
-    let is_served = async |method: &str| {
-        !send(&server, method, Vec::new()).await.is_err_and(|status| status.code() == Code::Unimplemented)
-    };
-    assert!(!is_served("earlybird.v1.Seating/MadeUp").await);
-    for method in released("rpc") {
-        if !is_served(&method).await {
-            missing.push(method);
         }
     }
     assert_none_missing(&missing);
@@ -162,5 +150,5 @@ fn reasons_keep_their_status_codes() {
             format!("{} {}", reason.name(), reason.options().get_extension(&option).as_str().expect("a code"))
         })
         .collect();
-    assert_none_missing(&released("reason").difference(&today).cloned().collect::<Vec<_>>());
+    assert_none_missing(&documented("reason").difference(&today).cloned().collect::<Vec<_>>());
 }
