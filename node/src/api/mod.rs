@@ -51,7 +51,6 @@ use earlybird_core::node::Node;
 use tokio_util::sync::CancellationToken;
 
 use audits::Audits;
-use earlybird_engine::Form;
 use metrics::Meters;
 #[cfg(any(test, feature = "fuzzing"))]
 pub use session::fuzz::check_session_message;
@@ -64,21 +63,6 @@ pub struct Api {
     draining: CancellationToken,
     meters: Meters,
     audits: Audits,
-}
-
-impl Api {
-    /// Refuses data that an older node would neither check nor erase.
-    fn require_format_10(&self, what: &str) -> Result<(), errors::Problem> {
-        errors::require_form_for(what, self.node.cluster.journal_form().form_to_write(), Form::V10)
-    }
-
-    fn has_format_11(&self) -> bool {
-        self.node.cluster.journal_form().form_to_write() >= Form::V11
-    }
-
-    fn require_format_11(&self, what: &str) -> Result<(), errors::Problem> {
-        errors::require_form_for(what, self.node.cluster.journal_form().form_to_write(), Form::V11)
-    }
 }
 
 /// One handle that implements every service but `Catalog`.

@@ -4,7 +4,6 @@ use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Output, Stdio};
 use std::time::Duration;
 
-use earlybird_persistence::Form;
 use earlybird_persistence::testing::{TempPostgres, skips_postgres};
 use earlybird_proto::Reason;
 use earlybird_proto::v1::session_response::Result as Reply;
@@ -100,20 +99,11 @@ pub(crate) fn program(arguments: &[&str]) -> Command {
     configured(Command::new(path_of_program("earlybird")), arguments)
 }
 
-/// The program of an older release. `EARLYBIRD_OLD_PROGRAM` is the path of a real one, which `make test-upgrade` builds; without it,
-/// this one stands in for it: held at the form before the newest, it refuses all newer entries as well.
+/// The program of an older release. `make test-upgrade` builds it, and puts its path into `EARLYBIRD_OLD_PROGRAM`.
 pub(crate) fn old_program(arguments: &[&str]) -> Command {
-    match std::env::var_os("EARLYBIRD_OLD_PROGRAM") {
-        Some(path) => configured(Command::new(path), arguments),
-        None => held_program(arguments, Form(Form::NEWEST.0 - 1)),
-    }
-}
-
-/// The program, held at a form.
-pub(crate) fn held_program(arguments: &[&str], form: Form) -> Command {
-    let mut command = program(arguments);
-    command.env("EARLYBIRD_STORE__FORM_MAX", form.0.to_string());
-    command
+    let path =
+        std::env::var_os("EARLYBIRD_OLD_PROGRAM").expect("EARLYBIRD_OLD_PROGRAM names the older program");
+    configured(Command::new(path), arguments)
 }
 
 /// The program, in a network namespace of this name.
@@ -219,12 +209,9 @@ impl MapCopy {
                 }
             }
         }
-        // An owner of an older release counts none.
-        if !self.free_seats.is_empty() {
-            let free = self.states.iter().filter(|state| **state == 0).count();
-            let counted: u32 = self.free_seats.iter().map(|counts| counts.free).sum();
-            assert_eq!(counted as usize, free, "what is free by zone and category is all that is free");
-        }
+        let free = self.states.iter().filter(|state| **state == 0).count();
+        let counted: u32 = self.free_seats.iter().map(|counts| counts.free).sum();
+        assert_eq!(counted as usize, free, "what is free by zone and category is all that is free");
     }
 }
 

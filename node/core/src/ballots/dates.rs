@@ -55,7 +55,7 @@ async fn submit_step(
         .await
     {
         Ok(_) => Ok(None),
-        Err(Failure::Rejected(rejection)) if rejection != Rejection::OlderNodes => Ok(Some(rejection)),
+        Err(Failure::Rejected(rejection)) => Ok(Some(rejection)),
         Err(failure) => Err(delay(ballot, failure)),
     }
 }

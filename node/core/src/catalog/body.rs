@@ -1,7 +1,6 @@
-//! The stored bytes of catalog records: a version, a postcard body, and for some an extension of format 9.
+//! The stored bytes of catalog records: a version, a postcard body, and for some a protobuf extension.
 //!
-//! An extension does not change the version. A release without format 9 refuses such a record, because bytes follow its
-//! end, so an extension may be written only once format 9 has begun.
+//! The body is positional, so a new field goes into the extension. That does not change the version.
 
 use std::convert::Infallible;
 

@@ -4,7 +4,7 @@
 use earlybird_engine::{SalePause, State, Terms, TermsV4};
 use serde::{Deserialize, Serialize};
 
-use super::body::{BodyError, decode_body, decode_extended, encode_body, encode_extended};
+use super::body::{BodyError, decode_body, decode_extended, encode_extended};
 
 /// First byte of the stored form.
 const VERSION: u8 = 2;
@@ -19,9 +19,8 @@ pub struct PerformanceChanges {
     pub is_deleted: bool,
 }
 
-/// The same in version 1, before prices of single seats. Releases that know no later version read it, so changes without them are still
-/// stored so.
-#[derive(Serialize, Deserialize)]
+/// The same in version 1, before prices of single seats.
+#[derive(Deserialize)]
 struct ChangesV1 {
     pause: Option<SalePause>,
     terms: Option<TermsV4>,
@@ -39,13 +38,11 @@ impl PerformanceChanges {
     /// # Errors
     /// None that the engine's state can cause.
     pub fn encode(&self) -> Result<Vec<u8>, BodyError> {
-        if let Some(Terms { settings, .. }) = &self.terms
-            && (!settings.seat_prices.is_empty() || settings.extension.is_some())
-        {
-            return encode_extended(VERSION, self, settings.extension.as_deref());
-        }
-        let Self { pause, terms, is_deleted } = self.clone();
-        encode_body(1, &ChangesV1 { pause, terms: terms.map(Into::into), is_deleted })
+        encode_extended(
+            VERSION,
+            self,
+            self.terms.as_ref().and_then(|terms| terms.settings.extension.as_deref()),
+        )
     }
 
     /// The changes that were stored as `bytes`.
@@ -75,15 +72,15 @@ mod tests {
 
     use super::*;
 
-    /// Bytes as releases write them that know no later version: `A` costs 500 now, with a booking fee of 7.
+    /// Stored bytes: `A` costs 500 now, with a booking fee of 7.
     #[test]
-    fn changes_of_version_1_are_read_and_written() {
+    fn changes_of_version_1_are_read() {
         let phase = [1, 1, 0, 9, 1];
         let limits = [8, 8, 8, 10, 1, 20, 20, 40, 10, 60, 100, 1, 2, 3, 4, 5];
         let money = [1, 0xe8, 0x07, 0, 14, 3, b'K', b'R', b'W', 1, 0, 0, 0xe8, 0x07, 0, 0, 0, 0, 0];
         let bytes = [&[1, 0, 1, 1, 1, b'A', 0][..], &phase, &limits, &money, &[0]].concat();
         let mut changes = PerformanceChanges::decode(&bytes).expect("it was written once");
-        assert_eq!(changes.encode().expect("it can be written"), bytes);
+        assert_eq!(PerformanceChanges::decode(&changes.encode().unwrap()).unwrap(), changes);
 
         let terms = changes.terms.as_mut().expect("they have changed");
         assert_eq!((terms.revision, terms.settings.booking_fee_minor), (1, 7));

@@ -1,11 +1,11 @@
 //! The settings that a performance was created with, in their stored form.
 
-use earlybird_engine::{Form, LimitsOverTime, ReturnPolicy, Settings, SettingsV4, TermsExtension, Timestamp};
+use earlybird_engine::{Settings, SettingsV4, TermsExtension, Timestamp};
 use earlybird_plans::SeatingHints;
 use prost::Message;
 use serde::{Deserialize, Serialize};
 
-use super::body::{BodyError, decode_body, decode_extended, encode_body, encode_extended};
+use super::body::{BodyError, decode_body, decode_extended, encode_extended};
 use super::spec_v1::SettingsV1;
 use super::spec_v2::SettingsV2;
 
@@ -41,7 +41,7 @@ struct SpecExtension {
 }
 
 /// The same in an older version, which had other settings.
-#[derive(Serialize, Deserialize)]
+#[derive(Deserialize)]
 struct OldSpec<S> {
     display_name: Box<str>,
     start_time: Option<Timestamp>,
@@ -53,39 +53,13 @@ struct OldSpec<S> {
 }
 
 impl PerformanceSpec {
-    /// The bytes to store: in the oldest version that can say it, since older releases may read them.
+    /// The bytes to store.
     ///
     /// # Errors
     /// None that a checked performance can cause.
     pub fn encode(&self) -> Result<Vec<u8>, BodyError> {
-        match self.oldest_form() {
-            form if form >= Form::V5 => {
-                let extension =
-                    SpecExtension { terms: self.settings.extension.clone(), hints: self.hints.clone() };
-                encode_extended(VERSION, self, (form >= Form::V9).then_some(&extension))
-            }
-            Form::V4 => encode_body(3, &OldSpec::<SettingsV4>::from(self.clone())),
-            _ => encode_body(2, &OldSpec::<SettingsV2>::from(self.clone())),
-        }
-    }
-
-    /// The oldest form of journals whose releases know all that the performance has. Those that write no form as new could not read it.
-    #[must_use]
-    pub fn oldest_form(&self) -> Form {
-        let Settings { limits, ticket_types, seat_prices, booking_fee_minor, refunds, returns, .. } =
-            &self.settings;
-        if let Some(form) = self.settings.form_of_extension().or(self.hints.as_ref().map(|_| Form::V9)) {
-            return form;
-        }
-        if !seat_prices.is_empty() {
-            return Form::V5;
-        }
-        let is_of_form_4 = limits.over_time != LimitsOverTime::usual_for(limits)
-            || !ticket_types.is_empty()
-            || *booking_fee_minor != 0
-            || refunds.schedule.is_some()
-            || *returns != ReturnPolicy::default();
-        if is_of_form_4 { Form::V4 } else { Form::OLDEST }
+        let extension = SpecExtension { terms: self.settings.extension.clone(), hints: self.hints.clone() };
+        encode_extended(VERSION, self, Some(&extension))
     }
 
     /// The performance that was stored as `bytes`.
@@ -126,44 +100,35 @@ impl<S: Into<Settings>> From<OldSpec<S>> for PerformanceSpec {
     }
 }
 
-impl<S: From<Settings>> From<PerformanceSpec> for OldSpec<S> {
-    fn from(spec: PerformanceSpec) -> Self {
-        Self {
-            display_name: spec.display_name,
-            start_time: spec.start_time,
-            categories: spec.categories,
-            settings: spec.settings.into(),
-            hold_ack_memory: spec.hold_ack_memory,
-            capacity: spec.capacity,
-            created_at: spec.created_at,
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use earlybird_engine::{SeatIndex, SeatPrice};
 
     use super::*;
+    use crate::catalog::body::encode_body;
 
-    /// Bytes as releases write them that know no later version: the performance `A` of category `S` at 500, with a booking fee of 7.
+    /// Stored bytes: the performance `A` of category `S` at 500, with a booking fee of 7.
     #[test]
-    fn performances_of_version_3_are_read_and_written() {
+    fn performances_of_version_3_are_read() {
         let phase = [1, 1, 0, 9, 1];
         let limits = [8, 8, 8, 10, 1, 20, 20, 40, 10, 60, 100, 1, 2, 3, 4, 5];
         let money = [1, 0xe8, 0x07, 0, 14, 3, b'K', b'R', b'W', 1, 1, 50, 0, 0xe8, 0x07, 0, 0, 0, 0, 0];
         let bytes = [&[3, 1, b'A', 0, 1, 1, b'S'][..], &phase, &limits, &money, &[0, 42, 7]].concat();
         let mut spec = PerformanceSpec::decode(&bytes).expect("it was written once");
         assert_eq!((spec.settings.booking_fee_minor, spec.capacity), (7, 42));
-        assert_eq!((spec.oldest_form(), spec.encode().expect("it can be written")), (Form::V4, bytes));
+        assert_eq!(PerformanceSpec::decode(&spec.encode().unwrap()).unwrap(), spec);
 
         spec.settings.seat_prices = vec![(SeatIndex(3), SeatPrice::Amount(400))];
         let newer = spec.encode().expect("it can be written");
-        assert_eq!((spec.oldest_form(), newer[0]), (Form::V5, VERSION));
+        assert_eq!(newer[0], VERSION);
         assert_eq!(PerformanceSpec::decode(&newer).expect("it was just written"), spec);
+        let without_extension = encode_body(VERSION, &spec).expect("it can be written");
+        assert_eq!(
+            PerformanceSpec::decode(&without_extension).expect("formats 5 to 11 have such rows"),
+            spec
+        );
 
         spec.settings.extension = Some(Box::default());
-        assert_eq!(spec.oldest_form(), Form::V9);
         assert_eq!(PerformanceSpec::decode(&spec.encode().unwrap()).unwrap(), spec);
     }
 }

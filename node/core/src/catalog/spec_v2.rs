@@ -1,13 +1,12 @@
-//! The stored form of performances in version 2, before ticket types, prices of single seats, booking fees, refund fees by day, return
-//! policies, and limits of a buyer over time. Releases that know no later version read it, so performances without any of these are still
-//! stored so.
+//! The stored form of performances in version 2, before ticket types, prices of single seats, booking fees, refund fees
+//! by day, return policies, and limits of a buyer over time.
 
 use earlybird_engine::{
     Limits, LimitsOverTime, Millis, RefundFee, RefundPolicy, ReturnPolicy, SalePhase, Settings, Timestamp,
 };
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 
-#[derive(Serialize, Deserialize)]
+#[derive(Deserialize)]
 pub(super) struct SettingsV2 {
     phases: Vec<SalePhase>,
     limits: LimitsV2,
@@ -17,7 +16,7 @@ pub(super) struct SettingsV2 {
     deposit_ttl_ms: Option<Millis>,
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Deserialize)]
 struct LimitsV2 {
     seats_per_hold_max: u32,
     seats_per_buyer_max: u32,
@@ -32,7 +31,7 @@ struct LimitsV2 {
     requests_remembered_max: u32,
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Deserialize)]
 struct RefundPolicyV2 {
     buyers_may_refund: bool,
     closes_at: Option<Timestamp>,
@@ -58,61 +57,35 @@ impl From<SettingsV2> for Settings {
     }
 }
 
-impl From<Settings> for SettingsV2 {
-    fn from(settings: Settings) -> Self {
-        let RefundPolicy { buyers_may_refund, closes_at, fee, schedule: _ } = settings.refunds;
-        Self {
-            phases: settings.phases,
-            limits: settings.limits.into(),
-            price_minor_by_category: settings.price_minor_by_category,
-            currency: settings.currency,
-            refunds: RefundPolicyV2 { buyers_may_refund, closes_at, fee },
-            deposit_ttl_ms: settings.deposit_ttl_ms,
-        }
+impl From<LimitsV2> for Limits {
+    fn from(old: LimitsV2) -> Self {
+        let limits = Self {
+            seats_per_hold_max: old.seats_per_hold_max,
+            seats_per_buyer_max: old.seats_per_buyer_max,
+            waitlist_entries_per_buyer_max: old.waitlist_entries_per_buyer_max,
+            waiters_per_seat_max: old.waiters_per_seat_max,
+            hold_extensions_max: old.hold_extensions_max,
+            hold_ttl_ms: old.hold_ttl_ms,
+            offer_ttl_ms: old.offer_ttl_ms,
+            hold_total_ms_max: old.hold_total_ms_max,
+            payment_attempts_max: old.payment_attempts_max,
+            request_memory_ms: old.request_memory_ms,
+            requests_remembered_max: old.requests_remembered_max,
+            over_time: LimitsOverTime::NONE,
+        };
+        Self { over_time: LimitsOverTime::usual_for(&limits), ..limits }
     }
 }
-
-/// Writes the conversions between the limits, whose fields are the same but for one.
-macro_rules! convert_limits {
-    ($($field:ident),*) => {
-        impl From<LimitsV2> for Limits {
-            fn from(old: LimitsV2) -> Self {
-                let limits = Self { $($field: old.$field,)* over_time: LimitsOverTime::NONE };
-                Self { over_time: LimitsOverTime::usual_for(&limits), ..limits }
-            }
-        }
-
-        impl From<Limits> for LimitsV2 {
-            fn from(limits: Limits) -> Self {
-                Self { $($field: limits.$field),* }
-            }
-        }
-    };
-}
-
-convert_limits!(
-    seats_per_hold_max,
-    seats_per_buyer_max,
-    waitlist_entries_per_buyer_max,
-    waiters_per_seat_max,
-    hold_extensions_max,
-    hold_ttl_ms,
-    offer_ttl_ms,
-    hold_total_ms_max,
-    payment_attempts_max,
-    request_memory_ms,
-    requests_remembered_max
-);
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::catalog::PerformanceSpec;
 
-    /// Bytes as releases write them that know no later version: the performance `A` of category `S` at 500, in one phase that is open for
-    /// ever, of which a tenth is kept.
+    /// Stored bytes: the performance `A` of category `S` at 500, in one phase that is open for ever. A refund keeps a
+    /// tenth.
     #[test]
-    fn performances_of_version_2_are_read_and_written() {
+    fn performances_of_version_2_are_read() {
         let phase = [1, 1, 0, 9, 1];
         let limits = [8, 8, 8, 10, 1, 20, 20, 40, 10, 60, 100];
         let money = [1, 0xe8, 0x07, 3, b'K', b'R', b'W', 1, 0, 0, 0xe8, 0x07, 0];
@@ -124,6 +97,6 @@ mod tests {
         assert_eq!(spec.settings.price_minor_by_category, [500]);
         assert_eq!(spec.settings.refunds.fee, RefundFee::BasisPoints(1_000));
         assert_eq!(spec.settings.limits.hold_total_ms_max, Millis(40));
-        assert_eq!(spec.encode().expect("it can be written"), bytes);
+        assert_eq!(PerformanceSpec::decode(&spec.encode().unwrap()).unwrap(), spec);
     }
 }

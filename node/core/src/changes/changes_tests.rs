@@ -7,7 +7,7 @@ use earlybird_engine::{
     RequestStamp, SeatIndex, Seats, Timestamp, encode_entry,
 };
 use earlybird_persistence as store;
-use earlybird_persistence::testing::execute_on_file;
+use earlybird_persistence::testing::{execute_on_file, insert_old_entry};
 use earlybird_persistence::{
     AppendBatch, Bucket, Epoch, Incarnation, JournalRow, MemberRow, NewNode, PEOPLE, PerformanceId, Store,
     UnixMillis,
@@ -37,12 +37,7 @@ impl Journals {
         let folder = tempfile::tempdir().unwrap();
         let url = format!("sqlite://{}", folder.path().join("store.db").display());
         let store = earlybird_persistence::open(&url).await.unwrap();
-        let node = NewNode {
-            id: "node-a".into(),
-            address: "http://node-a:7000".into(),
-            weight: 100,
-            form_max: store::Form::NEWEST,
-        };
+        let node = NewNode { id: "node-a".into(), address: "http://node-a:7000".into(), weight: 100 };
         let run = store.join(&node, Duration::from_secs(600)).await.unwrap();
         let claimed = store.claim_free(&node.id, run, &[Bucket::new(5).unwrap()]).await.unwrap();
         Self { store, run, owned: claimed[0], lengths: HashMap::new(), folder }
@@ -75,8 +70,6 @@ impl Journals {
                 epoch,
                 sequence: store::Sequence(*length),
                 at: UnixMillis(entry.at.0),
-                kind: "".into(),
-                form: store::Form::NEWEST,
                 body: encode_entry(&entry).into(),
             }
         });
@@ -331,16 +324,18 @@ async fn a_cursor_that_is_not_of_these_journals_is_refused() {
     );
 }
 
-/// Nodes of form 4 make the mark of such a row of its body, which changes when a name is erased in it.
+/// A row of format 2 or 3 has no checksum. Its mark is made of its body, which changes when a name is erased in it.
 #[tokio::test]
-async fn a_cursor_at_a_row_of_an_old_form_is_good_for_all_releases() {
-    let journals = Journals::new().await;
+async fn a_cursor_at_a_row_of_an_old_form_outlives_an_erasure() {
+    let mut journals = Journals::new().await;
     let (bucket, epoch) = journals.owned;
-    let (performance, sequence, form) = (PerformanceId::from("a"), store::Sequence(1), store::Form::FIRST);
-    let (at, kind, body) = (UnixMillis(1), "".into(), "written long ago".into());
-    let row = JournalRow { performance: performance.clone(), bucket, epoch, sequence, at, kind, form, body };
-    let batch = AppendBatch { writer: journals.run, entries: vec![row], ..AppendBatch::default() };
-    journals.store.append(&batch).await.unwrap();
+    let (performance, sequence) = (PerformanceId::from("a"), store::Sequence(1));
+    let (at, body) = (UnixMillis(1), "written long ago".into());
+    let row = JournalRow { performance: performance.clone(), bucket, epoch, sequence, at, body };
+    let url = format!("sqlite://{}", journals.folder.path().join("store.db").display());
+    journals.store.close().await;
+    insert_old_entry(&url, &row, "").await;
+    journals.store = earlybird_persistence::open(&url).await.unwrap();
     let before = journals.store.next_commit().await.unwrap();
     let row = journals.store.committed_rows(&CommitPlace::before(0), before).await.unwrap().remove(0);
     let mark = 0x0007_d6f4_141a_1e2a;

@@ -8,11 +8,8 @@ use tokio::time::{Instant, sleep};
 
 const IDLE_PAUSE: Duration = Duration::from_secs(2);
 
-/// Runs for as long as the node does. The index begins with format 11.
-pub(crate) async fn keep_indexing(store: Arc<dyn SearchStore>, has_format_11: impl Fn() -> bool) {
-    while !has_format_11() {
-        sleep(IDLE_PAUSE).await;
-    }
+/// Runs for as long as the node does.
+pub(crate) async fn keep_indexing(store: Arc<dyn SearchStore>) {
     let (mut enters_history, mut has_failed) = (false, false);
     loop {
         let began = Instant::now();

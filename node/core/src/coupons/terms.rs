@@ -42,7 +42,7 @@ pub struct Terms {
     /// Whether the discounted seats have no booking fee.
     #[serde(default)]
     pub waives_booking_fee: bool,
-    /// The most coupons that are reserved or used at one time. From format 10 on.
+    /// The most coupons that are reserved or used at one time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub orders_max: Option<u32>,
 }
@@ -140,13 +140,6 @@ impl Terms {
     pub fn is_confined_to(&self, organiser: &str) -> bool {
         !self.performances.is_empty()
             && self.performances.iter().all(|id| organiser_of(id) == Some(organiser))
-    }
-
-    /// Whether the terms have a field that releases before format 9 ignore. Such a release would misprice the coupons, or issue
-    /// them without the code.
-    #[must_use]
-    pub fn needs_format_9(&self) -> bool {
-        self.promo_code.is_some() || self.discounted_seats_max > 0 || self.waives_booking_fee
     }
 
     /// Whether coupons are valid for the performance with this id.
@@ -369,8 +362,7 @@ mod tests {
         check(&percent(1), &[("A", -5)], Err(CouponError::NotApplicable("")));
     }
 
-    /// Terms as they were stored before campaigns said who may claim. An older node reads new ones, too, since it ignores
-    /// fields that it does not know.
+    /// Terms as they were stored before campaigns said who may claim.
     #[test]
     fn old_campaigns_are_claimable_by_nobody() {
         let stored = r#"{"discount":{"percent":{"basis_points":1000}},"currency":"KRW","discount_max_minor":null,

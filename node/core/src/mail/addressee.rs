@@ -1,6 +1,6 @@
 //! Finds the person whom a message is for, and copies mail about money for the account that paid.
 
-use earlybird_engine::{Form, HoldId, OrderId, SalesChannel};
+use earlybird_engine::{HoldId, OrderId, SalesChannel};
 use earlybird_persistence::{ContactRow, MailRow, PerformanceId};
 use earlybird_proto::names;
 use earlybird_proto::v1::mail_message::Kind;
@@ -110,8 +110,7 @@ impl Mail {
     /// but that of any other account may have been overwritten by a gift.
     pub(super) fn find_other_account<'f>(&self, found: &'f HolderContact) -> Option<&'f ContactRow> {
         found.account.as_ref().filter(|account| {
-            let may_be_gift =
-                is_random_id(account.buyer.as_str()) && self.parts.journal_form.form_to_write() >= Form::V11;
+            let may_be_gift = is_random_id(account.buyer.as_str());
             (found.has_own_address() || may_be_gift)
                 && found.holder.received_order.is_none()
                 && has_other_address(account, &found.contact)

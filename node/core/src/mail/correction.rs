@@ -1,6 +1,6 @@
 //! Mail about a changed address or link.
 
-use earlybird_engine::{Form, OrderId};
+use earlybird_engine::OrderId;
 use earlybird_persistence::{ContactRow, MailRow, OrderContactKey, StoreError};
 use earlybird_proto::names::organiser_of;
 use earlybird_proto::v1::mail_message::Kind;
@@ -20,10 +20,6 @@ impl Mail {
     /// # Errors
     /// The store does not answer.
     pub async fn tell_former_addresses(&self, former: Vec<ContactRow>) -> Result<(), StoreError> {
-        // A node of format 10 cannot write this message.
-        if self.parts.journal_form.form_to_write() < Form::V11 {
-            return Ok(());
-        }
         let write_row = |ContactRow { buyer, organiser, email, language, updated_at, .. }: ContactRow| {
             let (cause, details) = (
                 format!("contacts/{organiser}/{updated_at}/{email}/{buyer}"),
@@ -96,13 +92,7 @@ impl Mail {
             return Err(MailError::Outdated("the order has no address"));
         }
         let cause = format!("{}/{}", self.parts.clock.now().0 / LINK_EVERY_MS, found.contact.email);
-        // A node of format 10 cannot write the shorter message.
-        let kind = if self.parts.journal_form.form_to_write() < Form::V11 {
-            Kind::Confirmation
-        } else {
-            Kind::OrderLink
-        };
-        Ok(self.send_again(&cause, key, order, kind).await?)
+        Ok(self.send_again(&cause, key, order, Kind::OrderLink).await?)
     }
 
     async fn queue_for(

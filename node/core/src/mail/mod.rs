@@ -60,7 +60,6 @@ use crate::contacts::Contacts;
 use crate::payments::RateQueue;
 use crate::runtime::clock::Clock;
 use crate::sale::directory::Directory;
-use crate::sale::ownership::JournalForm;
 use crate::shows::Shows;
 use crate::tickets::TicketKeys;
 
@@ -75,7 +74,6 @@ pub(crate) struct MailParts {
     pub contacts: Arc<Contacts>,
     pub directory: Arc<Directory>,
     pub ticket_keys: Arc<TicketKeys>,
-    pub journal_form: Arc<JournalForm>,
 }
 
 pub struct Mail {

@@ -1,8 +1,8 @@
 //! Mail about refunds. A ticket ends when its refund begins or its seat is resold, and the money may follow days later.
 
 use earlybird_engine::{
-    Form, Millis, OrderId, PaymentRoute, RefundId, RefundReason, RefundState, ResaleStage, SalesChannel,
-    SeatIndex, State, Timestamp,
+    Millis, OrderId, PaymentRoute, RefundId, RefundReason, RefundState, ResaleStage, SalesChannel, SeatIndex,
+    State, Timestamp,
 };
 use earlybird_persistence::{self as store, MailRow, PerformanceId, RefundDetails, StoreError};
 use earlybird_proto::v1::Change;
@@ -28,9 +28,6 @@ impl Mail {
         change: &Change,
         changed_at: Timestamp,
     ) -> Result<Option<MailRow>, StoreError> {
-        if self.parts.journal_form.form_to_write() < Form::V11 {
-            return Ok(None);
-        }
         let Some(stored) = self.parts.store.order(performance, store::OrderId(order)).await? else {
             return Ok(None);
         };

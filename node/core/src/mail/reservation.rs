@@ -1,6 +1,6 @@
 //! Tells a customer until when the box office keeps seats.
 
-use earlybird_engine::{Form, HoldId};
+use earlybird_engine::HoldId;
 use earlybird_persistence::{MailRow, StoreError};
 use earlybird_proto::v1::mail_message::Kind;
 
@@ -17,9 +17,6 @@ impl Mail {
         (performance, HoldId(hold)): (&str, HoldId),
         buyer: &str,
     ) -> Result<(), StoreError> {
-        if self.parts.journal_form.form_to_write() < Form::V11 {
-            return Ok(());
-        }
         let details =
             MailDetails::For(Addressee { hold, is_account: false }, Box::new(MailDetails::Hold(hold)));
         let row = new_row(

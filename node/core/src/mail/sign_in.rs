@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use data_encoding::HEXLOWER;
-use earlybird_engine::{Form, Millis, Timestamp};
+use earlybird_engine::{Millis, Timestamp};
 use earlybird_persistence::{BuyerId, ContactRow, MailRow, SignInRow};
 use earlybird_proto::v1::SignInPurpose;
 use earlybird_proto::v1::mail_message::Kind;
@@ -207,7 +207,7 @@ impl Mail {
     /// The buyer of a verified address, which is `new` at its first sign-in.
     async fn open_account(&self, email: &str, new: BuyerId) -> Result<BuyerId, MailError> {
         let buyer = self.parts.store.claim_address(&email_key(email), &new).await?;
-        if buyer == new && self.writes_format_11() {
+        if buyer == new {
             self.parts.contacts.settle_mailbox(email, Some(&buyer)).await?;
         }
         Ok(buyer)
@@ -276,26 +276,18 @@ impl Mail {
         self.parts.clock.now() >= from_store(row.issued_at).plus(CODE_LIFE)
     }
 
-    /// A value for a browser that has signed in. Empty before format 11, because an older node would check the code in the wrong row.
+    /// A value for a browser that has signed in.
     #[must_use]
     pub fn derive_browser_proof(&self, scope: &SignInScope) -> String {
-        if self.writes_format_11() {
-            self.sign_text(&format!("browser {}", self.identify_scope(scope)))
-        } else {
-            String::new()
-        }
+        self.sign_text(&format!("browser {}", self.identify_scope(scope)))
     }
 
     /// The id of the row that only browsers with the address's proof reach.
     fn identify_known_row(&self, scope: &SignInScope) -> Option<String> {
-        let proof = Some(self.derive_browser_proof(scope)).filter(|proof| !proof.is_empty())?;
+        let proof = self.derive_browser_proof(scope);
         let is_known =
             scope.browser_proofs.iter().any(|shown| shown.as_bytes().ct_eq(proof.as_bytes()).into());
         is_known.then(|| self.sign_text(&format!("known {proof}")))
-    }
-
-    fn writes_format_11(&self) -> bool {
-        self.parts.journal_form.form_to_write() >= Form::V11
     }
 
     /// A keyed hash, because the row of a message outlives the erasure of its address.

@@ -1,6 +1,6 @@
 //! Buyer ids that are longer than the engine's limit, as the `sub` of an OpenID Connect token may be.
 //!
-//! The limit cannot be raised, because stored data and older nodes treat a longer id as the alias of an erased buyer.
+//! The limit cannot be raised, because in stored data a longer id is the alias of an erased buyer.
 
 use std::borrow::Cow;
 

@@ -155,15 +155,4 @@ mod tests {
         assert_eq!(read_difference(&node, key).await, None);
         node.drain().await;
     }
-
-    #[tokio::test(flavor = "multi_thread")]
-    async fn nothing_is_forgotten_while_an_older_form_is_held() {
-        let (_simulator, mut config) = provider().await;
-        config.store.form_max = store::Form(5);
-        let house = House::new();
-        let (node, shard) = house.start(&config).await;
-        decline_long_ago(&node, &shard, LATE_KEY).await;
-        assert!(shard.read_state(|state| state.order(OrderId(1)).is_some()));
-        node.drain().await;
-    }
 }

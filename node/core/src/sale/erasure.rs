@@ -20,7 +20,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use earlybird_engine::{Action, CodecError, Form, OrderView, RefundState, rename_buyer};
+use earlybird_engine::{Action, CodecError, OrderView, RefundState, rename_buyer};
 use earlybird_persistence::{
     BuyerErasureStore, BuyerId, Erasure, JobProgress, JobRow, PAGE_ROWS_MAX, PerformanceId, RoomLogCursor,
     RoomLogId, Sequence, StoreError, new_alias,
@@ -31,7 +31,6 @@ use earlybird_proto::v1::payment_difference::Kind;
 use super::contact_retention::ContactRetention;
 use super::directory::{ActivateError, Directory};
 use super::entrant_erasure::{EntrantMemory, erase_in_rooms};
-use super::ownership::JournalForm;
 use super::reply::{Failure, Unavailable};
 use super::shard::Shard;
 use crate::jobs::{Arguments, JobKind, Step, StepError, expect_arguments};
@@ -52,7 +51,6 @@ pub(crate) struct BuyerErasureJob {
     /// Weak, since the node's jobs must not keep its directory alive.
     pub directory: Weak<Directory>,
     pub store: Arc<dyn BuyerErasureStore>,
-    pub journal_form: Arc<JournalForm>,
     /// The waiting rooms of all nodes.
     pub rooms: Arc<dyn EntrantMemory>,
     pub retention: Arc<ContactRetention>,
@@ -129,10 +127,6 @@ impl JobKind for BuyerErasureJob {
         let Some(buyer) = arguments.get(BUYER).map(|buyer| BuyerId::from(&*stored_buyer_id(buyer))) else {
             return Ok(Step::Done(job.progress.clone()));
         };
-        if self.journal_form.form_to_write() < Form::V5 {
-            let what = "nodes of an older release could not read the journals then: upgrade all of them, and start the job again";
-            return Err(StepError::Fatal(what.to_owned()));
-        }
         // An erasure cannot be undone, so the obstacles that the store shows stop it before it begins.
         if job.progress.cursor.is_empty() {
             let what = "a ticket or an open payment or refund there, so nothing was erased";

@@ -5,10 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_engine::{
-    Action, BuyerId, Form, HoldId, Millis, OrderId, Receipt, RefundId, SeatIndex, State, Timestamp,
+    Action, BuyerId, Decision, Entry, Form, HoldId, Millis, OrderId, Receipt, RefundId, SeatIndex, State,
+    Timestamp, decide, encode_entry, evolve,
 };
-use earlybird_persistence::testing::execute_on_file;
-use earlybird_persistence::{Fingerprint, JobRow, JobState, RequestId};
+use earlybird_persistence::testing::{execute_on_file, insert_row_of_format_4};
+use earlybird_persistence::{Fingerprint, JobRow, JobState, JournalRow, RequestId, Sequence};
 use tokio::time::timeout;
 
 use super::{ErasureOutcome, erase_suspended, plan_erasure};
@@ -18,6 +19,7 @@ use crate::jobs::{Arguments, StepError};
 use crate::node::Node;
 use crate::node::node_tests::{House, command, held, hold, provider, until_snapshot};
 use crate::payments::PaymentOutcome;
+use crate::runtime::time::to_store;
 use crate::sale::directory::recovery::{complete_state, recover_state};
 use crate::sale::reply::{Failure, Unavailable};
 use crate::sale::shard::Shard;
@@ -272,25 +274,46 @@ async fn a_buyer_keeps_the_name_where_a_performance_has_no_start_time() {
     node.drain().await;
 }
 
-/// There the name is in the entries themselves, which share a row with a checksum.
-#[tokio::test(flavor = "multi_thread")]
-async fn a_buyer_is_erased_in_what_an_older_release_has_written() {
+/// A house whose journal has format 4, where names are in the entries, which share a row with a checksum.
+/// Ben holds a seat, and the guest has released one.
+async fn house_with_old_journal() -> House {
     let house = House::new();
-    let mut config = Config::default();
-    config.store.form_max = earlybird_persistence::Form(4);
-    let (node, shard) = house.start(&config).await;
-    let id = shard.performance().id.clone();
-    held(shard.submit_and_wait(hold(1, "ben", 1), None).await);
-    let hold = held(shard.submit_and_wait(hold(2, GUEST, 2), None).await);
-    release(&shard, 3, hold).await;
-    assert_eq!(shard.read_state(State::form), Form::V4);
-    let refused = erase(&node, 1).await.error.expect("it says why");
-    assert!(refused.starts_with("nodes of an older release"), "{refused}");
+    let (node, shard) = house.start(&Config::default()).await;
+    let (info, now) = (Arc::clone(shard.performance()), shard.now());
+    let epoch = node.directory.epoch(info.bucket).expect("the node owns everything");
     node.drain().await;
     drop((node, shard));
 
-    let (node, _) = house.start(&Config::default()).await;
-    let job = erase(&node, 2).await;
+    let mut rows = Vec::new();
+    let mut state = State::new(Arc::clone(&info.layout), Arc::clone(&info.settings));
+    let release = Action::ReleaseHold { buyer: BuyerId::from(GUEST), hold: HoldId(2) };
+    for command in [hold(1, "ben", 1), hold(2, GUEST, 2), command(3, release)] {
+        let Ok(Decision::Commit(decided)) = decide(&state, now, &command) else {
+            panic!("{command:?} is accepted")
+        };
+        let entry = Entry { form: Form::V4, ..decided };
+        evolve(&mut state, &entry, &mut Vec::new());
+        rows.push(JournalRow {
+            performance: info.id.clone(),
+            bucket: info.bucket,
+            epoch,
+            sequence: Sequence(entry.sequence.0),
+            at: to_store(entry.at),
+            body: encode_entry(&entry).into(),
+        });
+    }
+    insert_row_of_format_4(&format!("sqlite://{}", house.file().display()), &rows).await;
+    house
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_buyer_is_erased_in_what_an_older_release_has_written() {
+    let house = house_with_old_journal().await;
+    let (node, shard) = house.start(&Config::default()).await;
+    let id = shard.performance().id.clone();
+    assert_eq!(shard.read_state(State::form), Form::V4);
+    drop(shard);
+    let job = erase(&node, 1).await;
     assert_eq!((job.state, job.progress.done), (JobState::Succeeded, 1), "{:?}", job.error);
     let report = node.audit_performance(&id).await.expect("the journal is read");
     assert!(report.clean, "{report:?}");
@@ -302,14 +325,7 @@ async fn a_buyer_is_erased_in_what_an_older_release_has_written() {
 /// Two jobs have read the same old row. The second would write back what the first has erased, or give the buyer a second alias.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_erasure_does_not_write_over_another() {
-    let house = House::new();
-    let mut config = Config::default();
-    config.store.form_max = earlybird_persistence::Form(4);
-    let (node, shard) = house.start(&config).await;
-    release(&shard, 2, held(shard.submit_and_wait(hold(1, GUEST, 2), None).await)).await;
-    node.drain().await;
-    drop((node, shard));
-
+    let house = house_with_old_journal().await;
     let (node, shard) = house.start(&Config::default()).await;
     let plan = async || plan_erasure(&*node.store, &shard, &GUEST.into()).await.expect("the journal is read");
     let (first, second) = (plan().await, plan().await);

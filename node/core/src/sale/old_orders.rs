@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_engine::{Action, Form, OrderId};
+use earlybird_engine::{Action, OrderId};
 
 use super::directory::Directory;
 use super::shard::Shard;
@@ -21,11 +21,8 @@ pub(crate) async fn keep_forgetting_orders(directory: Arc<Directory>) {
 }
 
 pub(crate) async fn forget_old_orders(directory: &Directory) {
-    // A command that is refused again and again would keep its performance from resting.
-    if directory.written_form() >= Form::V6 {
-        for shard in directory.active_shards() {
-            forget_in_steps(&shard).await;
-        }
+    for shard in directory.active_shards() {
+        forget_in_steps(&shard).await;
     }
 }
 

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_engine::{Form, Timestamp};
+use earlybird_engine::Timestamp;
 use earlybird_persistence::{BuyerId, PerformanceId, VenueId};
 use earlybird_proto::cluster::peer_client::PeerClient;
 use earlybird_proto::cluster::{
@@ -95,7 +95,7 @@ impl Dates {
             choosing_span_ms: millis(choosing_span),
             grades: grades.to_vec(),
         };
-        let mut response = match self.connect_owner(performance)? {
+        let response = match self.connect_owner(performance)? {
             None => self.directory.read_date(request).await,
             Some(mut owner) => {
                 Self::await_peer(owner.read_date(request)).await.map_err(|_| DateError::Unavailable)?
@@ -106,8 +106,6 @@ impl Dates {
             Ok(()) | Err(DateError::NotOnSale) => return Ok(None),
             Err(_) => return Err(DateError::Unavailable),
         }
-        // The log of format 9 has no record for a turn that is for a waitlist.
-        response.waitlist_open &= self.directory.written_form() >= Form::V10;
         let time_zone = self.find_time_zone(response.venue.as_str().into()).await;
         Ok(Some(build_figures(performance, response, time_zone)))
     }

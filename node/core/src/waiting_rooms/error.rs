@@ -25,8 +25,6 @@ pub enum WaitingRoomError {
     /// `performance` is a resource name.
     #[error("a phase of {performance} that has not closed names the waiting room")]
     InUse { performance: String },
-    #[error("nodes of an older release are still running")]
-    OlderNodes,
     #[error("the waiting room is not open yet")]
     NotOpen,
     #[error("the waiting room has given all of its {limit} numbers")]

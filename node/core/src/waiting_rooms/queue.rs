@@ -162,10 +162,6 @@ impl RoomQueue {
     /// Applies a change other than an arrival, and keeps it for the log.
     pub(super) fn record(&mut self, record: LogRecord) {
         self.apply(&record, &mut std::iter::empty()).expect("the room records only possible changes");
-        if matches!(record, LogRecord::TurnsForWaitlist { .. }) {
-            // An extension marks the batch as format 10.
-            self.unsaved.extension.get_or_insert_default();
-        }
         self.unsaved.records.push(record);
     }
 

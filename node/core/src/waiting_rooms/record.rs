@@ -62,7 +62,7 @@ pub(super) enum LogRecord {
         performance: String,
         arrivals: Vec<u32>,
     },
-    /// The turns that were just given are for waitlists only, so they can be returned after their use. Needs format 10.
+    /// The turns that were just given are for waitlists only, so they can be returned after their use.
     TurnsForWaitlist {
         /// The earliest end of their admissions.
         until: Timestamp,
@@ -126,14 +126,16 @@ mod tests {
         ];
         for (record, bytes) in records {
             let batch = RecordBatch { records: vec![record], ..RecordBatch::default() };
-            let body = [&[9, 1][..], &bytes].concat();
-            assert_eq!(batch.encode_body(), body);
-            assert_eq!(RecordBatch::decode(Vec::new(), &body).unwrap(), batch);
+            let bodies = [9, 10].map(|version| [&[version, 1][..], &bytes].concat());
+            assert_eq!(batch.encode_body(), bodies[1]);
+            for body in bodies {
+                assert_eq!(RecordBatch::decode(Vec::new(), &body).unwrap(), batch);
+            }
         }
     }
 
     #[test]
-    fn batch_with_an_extension_is_in_format_10() {
+    fn extension_follows_the_records() {
         let batch = RecordBatch { extension: Some(Box::default()), ..RecordBatch::default() };
         assert_eq!(batch.encode_body(), [10, 0, 10, 0]);
         assert_eq!(RecordBatch::decode(Vec::new(), &batch.encode_body()).unwrap(), batch);

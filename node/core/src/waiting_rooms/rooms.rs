@@ -6,7 +6,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_engine::Form;
 use earlybird_persistence::{
     AccessCodeUse, BuyerId, NewWaitingRoom, PerformanceId, WaitingRoomId, WaitingRoomStore,
 };
@@ -133,9 +132,6 @@ impl WaitingRooms {
     /// Creates a room. The output-only fields of `settings` are ignored.
     pub async fn create_room(&self, room: &str, settings: v1::WaitingRoom) -> RoomResult<v1::WaitingRoom> {
         let settings = RoomSettings::from_wire(settings)?;
-        if self.parts.directory.written_form() < Form::V9 {
-            return Err(WaitingRoomError::OlderNodes);
-        }
         // A retry is answered from the store, whatever the relay does by then.
         if settings.draw_time.is_some() && self.parts.store.waiting_room(&room.into()).await?.is_none() {
             self.check_relay(room).await?;

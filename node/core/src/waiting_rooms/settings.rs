@@ -242,11 +242,14 @@ mod tests {
         };
         let settings = RoomSettings::from_wire(wire).unwrap();
         assert_eq!((settings.admission_ttl, settings.tick_ms), (Millis(600_000), 1_000));
-        assert_eq!(settings.encode(), [9, 1, b'T', 1, 1, b'v', 0, 1, 5, 7, 0, 192, 207, 36, 232, 7]);
-        assert_eq!(RoomSettings::decode(&settings.encode()).unwrap(), settings);
+        let stored = |version| [version, 1, b'T', 1, 1, b'v', 0, 1, 5, 7, 0, 192, 207, 36, 232, 7];
+        assert_eq!(settings.encode(), stored(10));
+        for version in [9, 10] {
+            assert_eq!(RoomSettings::decode(&stored(version)).unwrap(), settings);
+        }
 
-        let extended = RoomSettings { extension: Some(Box::default()), ..settings.clone() };
-        assert_eq!(extended.encode(), [&[10], &settings.encode()[1..], &[10, 0]].concat());
+        let extended = RoomSettings { extension: Some(Box::default()), ..settings };
+        assert_eq!(extended.encode(), [&stored(10)[..], &[10, 0]].concat());
         assert_eq!(RoomSettings::decode(&extended.encode()).unwrap(), extended);
     }
 

@@ -274,7 +274,6 @@ fn a_sold_out_date_admits_for_its_waitlists_by_number() {
     room.has_open_waitlist = true;
     assert_eq!([room.tick()[0].arrivals[0], room.tick()[0].arrivals[0]], [1, 3]);
     assert_eq!(room.status().state(), RoomStage::SoldOut);
-    assert_eq!(room.state.take_unsaved().encode_body()[0], 10, "nodes of format 9 must refuse the batch");
 }
 
 fn admit_ann_for_the_waitlist() -> TestRoom {

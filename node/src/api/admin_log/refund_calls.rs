@@ -61,14 +61,13 @@ where
     }
 
     fn call(&mut self, mut request: Request<Body>) -> Self::Future {
-        if [SESSION.path(), BATCH_SESSION.path()].contains(&request.uri().path()) {
+        let is_session = [SESSION.path(), BATCH_SESSION.path()].contains(&request.uri().path());
+        // A forwarded session has no such refunds, because the node that forwards it makes these calls itself.
+        if is_session && !request.headers().contains_key(FORWARDED) {
             let caller = request.extensions().get::<Caller>().cloned();
             if caller.as_ref().is_none_or(|caller| caller.require_admin().is_ok()) {
-                let mut headers = request.headers().clone();
-                // A node that forwards such a command is of an older release, and has not recorded it.
-                headers.remove(FORWARDED);
-                let (service, metadata) =
-                    (BoxCloneSyncService::new(self.0.clone()), MetadataMap::from_headers(headers));
+                let service = BoxCloneSyncService::new(self.0.clone());
+                let metadata = MetadataMap::from_headers(request.headers().clone());
                 request.extensions_mut().insert(RefundCalls { service, metadata, caller });
             }
         }

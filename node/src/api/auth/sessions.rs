@@ -121,7 +121,7 @@ mod tests {
 
     fn sessions(key: Option<&str>) -> BrowserSessions {
         let clock = Arc::new(Clock::unsynchronised());
-        let key = key.map(|key| ClusterKey::new(key.into(), "127.0.0.1:1", Arc::clone(&clock)).unwrap());
+        let key = key.map(|key| ClusterKey::new(&key.into(), "127.0.0.1:1", Arc::clone(&clock)).unwrap());
         BrowserSessions::new(key.as_ref(), clock)
     }
 

@@ -24,7 +24,7 @@ use std::borrow::Cow;
 use std::fmt::Display;
 use std::time::Duration;
 
-use earlybird_engine::{Form, Rejection, SeatList};
+use earlybird_engine::SeatList;
 use tonic::{Code, Status};
 
 pub(crate) use details::StatusDetails;
@@ -69,21 +69,6 @@ pub(crate) fn is_owner_change(reason: &str) -> bool {
 pub(crate) fn denies_execution(reason: &str) -> bool {
     is_owner_change(reason)
         || [Reason::DeadlineExceeded, Reason::Overloaded].iter().any(|undone| reason == undone)
-}
-
-/// Refuses a change that older nodes cannot read. `written` is the format that the cluster writes.
-pub(crate) fn require_form(written: Form, needed: Form) -> Result<(), Problem> {
-    if written < needed { Err(Problem::from_rejection(Rejection::OlderNodes, "")) } else { Ok(()) }
-}
-
-/// The same for an option that the caller can leave out.
-pub(crate) fn require_form_for(option: &str, written: Form, needed: Form) -> Result<(), Problem> {
-    if written >= needed {
-        return Ok(());
-    }
-    let version = needed.number();
-    let remedy = "upgrade all nodes and remove store.form_max from their settings, or leave it out";
-    Err(Problem::new(Reason::OlderNodes, format!("{option} needs format version {version}: {remedy}")))
 }
 
 impl Problem {

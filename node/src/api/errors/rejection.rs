@@ -183,10 +183,6 @@ impl Problem {
             Rejection::TermsChanged => {
                 Self::new(Reason::EtagMismatch, "the performance was changed since it was read")
             }
-            Rejection::OlderNodes => Self::new(
-                Reason::OlderNodes,
-                "this change needs a newer data format: upgrade all nodes, and remove store.form_max from their settings",
-            ),
             Rejection::OrderNotFound => Self::new(Reason::OrderNotFound, "no such order"),
             Rejection::AlreadyWaiting => {
                 Self::new(Reason::AlreadyWaiting, "the buyer is already on the waitlist for the seat")

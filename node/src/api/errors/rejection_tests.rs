@@ -70,7 +70,6 @@ fn table() -> Vec<(Rejection, Reason, Code, Metadata)> {
         ),
         (Rejection::SaleNotPaused, Reason::SaleNotPaused, FailedPrecondition, &[]),
         (Rejection::TermsChanged, Reason::EtagMismatch, Aborted, &[]),
-        (Rejection::OlderNodes, Reason::OlderNodes, FailedPrecondition, &[]),
         (Rejection::WaitlistNotOpen, Reason::WaitlistNotOpen, FailedPrecondition, &[]),
         (
             limit(LimitKind::SeatsPerHold),

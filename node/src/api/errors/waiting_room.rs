@@ -1,7 +1,6 @@
 //! Errors of waiting rooms.
 
 use earlybird_core::waiting_rooms::WaitingRoomError;
-use earlybird_engine::Rejection;
 
 use super::{Problem, Reason};
 
@@ -16,7 +15,6 @@ impl From<WaitingRoomError> for Problem {
             WaitingRoomError::InUse { performance } => {
                 Self::new(Reason::WaitingRoomInUse, message).with_fact("performance", performance)
             }
-            WaitingRoomError::OlderNodes => Self::from_rejection(Rejection::OlderNodes, ""),
             WaitingRoomError::NotOpen => Self::new(Reason::WaitingRoomNotOpen, message),
             WaitingRoomError::Full { limit } => {
                 Self::limit_reached("queue_numbers", message).with_fact("max", limit.to_string())

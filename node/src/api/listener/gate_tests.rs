@@ -111,7 +111,7 @@ async fn calls_have_the_content_type_of_calls() {
 #[test]
 fn a_forwarded_session_says_where_its_client_is() {
     let clock = Arc::new(Clock::unsynchronised());
-    let key = ClusterKey::new("a key that all nodes share".into(), "http://here", clock).unwrap();
+    let key = ClusterKey::new(&"a key that all nodes share".into(), "http://here", clock).unwrap();
     let gate = gate(None, Some(key.clone()), 10);
     let place = Arc::new(Connections::new(1, 0)).take(Ipv4Addr::LOCALHOST.into(), 1).unwrap();
     let client_of = |forwarded: &str, is_by_node: bool| {
@@ -124,7 +124,7 @@ fn a_forwarded_session_says_where_its_client_is() {
         request.extensions().get::<Arc<OpenCall>>().unwrap().client_address().unwrap().to_string()
     };
     assert_eq!(client_of("192.0.2.7", true), "192.0.2.7");
-    assert_eq!(client_of("1", true), "127.0.0.1", "an older node does not say it");
+    assert_eq!(client_of("1", true), "127.0.0.1", "the node names no client");
     assert_eq!(client_of("192.0.2.7", false), "127.0.0.1", "anybody can say it");
 }
 
@@ -143,7 +143,7 @@ async fn who_says_that_a_call_was_sent_on_must_prove_the_key() {
     let expired = json!({"sub": "ann", "iss": "login", "aud": "seats", "exp": 0, "roles": "bff"});
     let token = sign_hs256(&json!({"alg": "HS256"}), &expired, &[7; 64]);
     let clock = Arc::new(Clock::unsynchronised());
-    let key = |text: &str| ClusterKey::new(text.into(), "http://here", Arc::clone(&clock)).unwrap();
+    let key = |text: &str| ClusterKey::new(&text.into(), "http://here", Arc::clone(&clock)).unwrap();
     let ours = key("a key that all nodes share");
     let keys = TokenKeys::read(&config).unwrap();
     let verifier = Arc::new(Verifier::new(&config, keys, Arc::clone(&clock)));

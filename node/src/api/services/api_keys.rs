@@ -21,9 +21,7 @@ impl Api {
         caller: &Caller,
         request: v1::CreateApiKeyRequest,
     ) -> Result<v1::ApiKey, Problem> {
-        let node = &self.node;
-        self.require_format_10("an API key")?;
-        create_key(&*node.store, caller, request, node.clock.now()).await
+        create_key(&*self.node.store, caller, request, self.node.clock.now()).await
     }
 
     pub(super) async fn list_api_keys(

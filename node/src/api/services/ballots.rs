@@ -54,7 +54,6 @@ impl Api {
         let v1::CreateBallotRequest { name, ballot, validate_only } = request;
         let id = see_ballot(caller, "name", &name)?;
         let settings = check_ballot(id, ballot.unwrap_or_default())?;
-        self.require_format_10("a ballot")?;
         Ok(self.node.ballots.create(id, settings, validate_only).await?)
     }
 

@@ -50,7 +50,6 @@ impl Api {
         {
             return Err(Problem::invalid_field(field, what).inside_message("contact"));
         }
-        self.require_format_10("a contact")?;
         // An organiser's contact without an address uses the house's.
         let house = house.filter(|_| !organiser.is_empty());
         let [old, new] =
@@ -152,7 +151,6 @@ impl Api {
     ) -> Result<v1::ErasureRequest, Problem> {
         let (buyer, node) = (check_buyer(request.buyer_id)?, &self.node);
         self.require_customer(caller, &buyer).await?;
-        self.require_format_10("a request for erasure")?;
         let at = node.store.request_erasure(&buyer, to_store(node.clock.now())).await?;
         Ok(wire_erasure_request((buyer, at)))
     }

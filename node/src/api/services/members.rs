@@ -57,25 +57,13 @@ impl Import {
             let what = format!("has {} entries, at most {MEMBERS_MAX} in a message", message.members.len());
             return Err(Problem::invalid_field("members", what).into());
         }
-        let CheckedMembers { rows, contacts, faults, mut contact_faults } =
-            self.check_members(message.members);
-        match self.api.require_format_10("a contact") {
-            _ if contacts.is_empty() => {}
-            Ok(()) => {
-                let node = &self.api.node;
-                let (written, former) = node
-                    .contacts
-                    .import(contacts, to_store(node.clock.now()))
-                    .await
-                    .map_err(Problem::from)?;
-                self.progress.contacts_written += written;
-                node.mail.tell_former_addresses(former).await.map_err(Problem::from)?;
-            }
-            // A list with names could be imported before this format, so its members are still stored.
-            Err(problem) => {
-                let (field, description) = ("contact".to_owned(), problem.message.into_owned());
-                contact_faults = vec![v1::MemberFault { row: self.progress.received, field, description }];
-            }
+        let CheckedMembers { rows, contacts, faults, contact_faults } = self.check_members(message.members);
+        if !contacts.is_empty() {
+            let node = &self.api.node;
+            let imported = node.contacts.import(contacts, to_store(node.clock.now())).await;
+            let (written, former) = imported.map_err(Problem::from)?;
+            self.progress.contacts_written += written;
+            node.mail.tell_former_addresses(former).await.map_err(Problem::from)?;
         }
         let written = self.api.node.members.put_members(&rows, self.caller.name_as_cause(None)).await;
         self.progress.written += written.map_err(Problem::from)?;

@@ -49,7 +49,8 @@ impl Api {
                 ..filter
             };
         }
-        let list = identify_list(&request);
+        // Ties a page token to its list.
+        let list = format!("{request:?}");
         let (size, after) = ORDERS.check_page(&list, page_size, &page_token)?;
         let after = after.as_deref().and_then(read_cursor);
         let page = match request.show.as_str() {
@@ -127,15 +128,6 @@ impl Api {
         }
         Ok(merge_pages(pages, filter.oldest_first, size))
     }
-}
-
-/// The text that ties a page token to its list. An empty reference and no channels are left out, so that tokens stay valid between nodes of
-/// this release and of 7bf3f11.
-fn identify_list(request: &v1::ListOrdersRequest) -> String {
-    format!("{request:?}")
-        .replace(", with_names: false }", " }")
-        .replace(", channels: [] }", " }")
-        .replace(r#", reference: "" }"#, " }")
 }
 
 /// Where a page ends for whoever sees only performances whose ids begin so: an order of another one would tell what others sell. As many of
@@ -266,13 +258,6 @@ mod tests {
         let created_at = UnixMillis(u64::MAX);
         let cursor = OrderCursor { created_at, performance: "p-1".into(), order: store::OrderId(u64::MAX) };
         assert_eq!(read_cursor(&write_cursor(&cursor)), Some(cursor));
-    }
-
-    #[test]
-    fn page_tokens_change_only_with_a_reference() {
-        assert!(identify_list(&request()).ends_with(r#"oldest_first: false, show: "" }"#));
-        let with_reference = v1::ListOrdersRequest { reference: "A-1".into(), ..request() };
-        assert_ne!(identify_list(&with_reference), identify_list(&request()));
     }
 
     #[test]

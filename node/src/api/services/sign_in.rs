@@ -26,10 +26,6 @@ impl Api {
         let v1::BeginSignInRequest { email, purpose, language, browser_proofs } = &request;
         let (scope, language) =
             (read_scope(caller, email, *purpose, browser_proofs)?, check_language(language)?);
-        self.require_format_10("sign-in")?;
-        if scope.purpose == SignInPurpose::SignInNewAddress {
-            self.require_format_11("a change of address")?;
-        }
         let expires_at = self.node.mail.begin_sign_in(scope, language, true).await?.expires_at;
         let expected_wait = self.node.mail.estimate_code_wait().and_then(|wait| wait.try_into().ok());
         Ok(v1::BeginSignInResponse { expire_time: Some(wire_time(expires_at)), expected_wait })
@@ -59,7 +55,6 @@ impl Api {
             }
         }
         let email = if verified_email.is_empty() { String::new() } else { require_email(verified_email)? };
-        self.require_format_10("sign-in")?;
         let buyer = self.node.mail.sign_in_with_identity(issuer, subject, &email).await?;
         self.open_account_session(Some(&buyer), &scope_of_buyer(email)).await
     }
@@ -73,11 +68,11 @@ impl Api {
         let account = self.find_session(Some(session.clone())).await?.ok_or_else(session_ended)?;
         let [buyer_id, former_buyer_id] =
             [0, 1].map(|index| account.ids.get(index).map(ToString::to_string).unwrap_or_default());
-        let first = match self.has_format_11() {
+        let first = if account.address().is_some() {
+            self.node.contacts.find_first_address(&account).await?
+        } else {
             // The provider has verified an address that another account had by then.
-            true if account.address().is_none() => Some(session.email).filter(|email| !email.is_empty()),
-            true => self.node.contacts.find_first_address(&account).await?,
-            false => None,
+            Some(session.email).filter(|email| !email.is_empty())
         };
         let (duplicate, first_email) = (first.is_some(), first.unwrap_or_default());
         Ok(v1::CheckSessionResponse { buyer_id, former_buyer_id, duplicate, first_email })
@@ -88,7 +83,6 @@ impl Api {
         _: &Caller,
         request: v1::EndSessionsRequest,
     ) -> Result<v1::EndSessionsResponse, Problem> {
-        self.require_format_11("the end of sessions")?;
         if let Some(account) = self.find_session(request.session).await? {
             self.node.contacts.end_sessions(&account, to_store(self.node.clock.now())).await?;
         }
@@ -101,7 +95,6 @@ impl Api {
         request: v1::ChangeAddressRequest,
     ) -> Result<v1::CompleteSignInResponse, Problem> {
         let scope = read_scope(caller, &request.email, SignInPurpose::SignInNewAddress.into(), &[])?;
-        self.require_format_11("a change of address")?;
         let (account, node) =
             (self.find_session(request.session).await?.ok_or_else(session_ended)?, &self.node);
         node.mail.complete_sign_in(&scope, require_code(&request.code)?, None).await?;

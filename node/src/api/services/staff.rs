@@ -70,7 +70,6 @@ impl Api {
             read_scope(&request.get_ref().email, &request.get_ref().browser_proofs)?,
             check_language(&request.get_ref().language)?,
         );
-        self.require_format_10("sign-in")?;
         let accounts = self.find_staff(&scope.email).await?;
         let RequestedCode { expires_at, is_queued } =
             self.node.mail.begin_sign_in(scope, language, !accounts.is_empty()).await?;
@@ -157,7 +156,6 @@ impl Api {
             removed_at: None,
         };
         let console_url = check_console_url(&console_url)?;
-        self.require_format_10("a staff account")?;
         self.node.mail.require_on()?;
         let account = self.add_staff(wanted, &organiser).await?;
         self.node.mail.invite(&account.id, console_url, language).await?;
@@ -170,20 +168,16 @@ impl Api {
     async fn add_staff(&self, wanted: StaffRow, organiser: &str) -> Result<StaffRow, Problem> {
         loop {
             let accounts = self.node.store.staff(true).await?;
-            // A node of format 10 cannot read the second account of an address.
-            let is_rival = |account: &&StaffRow| {
-                account.email == wanted.email && (account.organiser() == organiser || !self.has_format_11())
-            };
+            let is_rival =
+                |account: &&StaffRow| account.email == wanted.email && account.organiser() == organiser;
             if let Some(known) = accounts.iter().find(is_rival) {
-                let is_same =
-                    known.role == wanted.role && organiser_of(&known.id).unwrap_or_default() == organiser;
                 let taken = || {
                     Problem::new(
                         Reason::StaffExists,
-                        "the address has an account with another role or organiser; remove that first",
+                        "the address has an account with another role; remove that first",
                     )
                 };
-                return is_same.then(|| known.clone()).ok_or_else(taken);
+                return (known.role == wanted.role).then(|| known.clone()).ok_or_else(taken);
             }
             let live = accounts.iter().filter(|account| account.removed_at.is_none()).count();
             if accounts.len() >= PAGE_ROWS_MAX || live >= LIVE_ACCOUNTS_MAX {

@@ -159,7 +159,7 @@ impl Session {
                 route.state = RouteState::Peer(peer);
                 if route.is_all_decided() {
                     self.last_round = self.last_round.wrapping_add(1);
-                    route.enter_round(Some(self.last_round));
+                    route.enter_round(self.last_round);
                 }
                 Some(address)
             }

@@ -101,7 +101,7 @@ fn check_forwarding(message: &[u8], request: Option<v1::SessionRequest>) {
         let (command, mut sent) = (Bytes::copy_from_slice(message), Vec::new());
         wire::write_command(&ForwardedCommand { command, tag, timeout_ms, round, span }, &mut sent);
         assert_eq!(v1::SessionRequest::decode(&*sent).ok(), expected);
-        assert_eq!((wire::round_of(&sent), wire::span_above(&sent)), (Some(round), span));
+        assert_eq!((wire::round_of(&sent), wire::span_above(&sent)), (round, span));
     }
 }
 

@@ -109,7 +109,7 @@ pub(super) struct Route {
     /// Commands that are at a shard or a peer and must be decided before later ones go to another owner.
     undecided: usize,
     /// The round in which commands are forwarded, or in which another node forwards them to this one.
-    round: Option<u32>,
+    round: u32,
     /// Whether this node has refused a command of that round.
     is_round_refused: bool,
 }
@@ -185,7 +185,7 @@ impl Routes {
             in_flight: 0,
             returns_in_flight: 0,
             undecided: 0,
-            round: None,
+            round: 0,
             is_round_refused: false,
         };
         let index = self.vacant.pop().unwrap_or_else(|| {
@@ -279,23 +279,23 @@ impl Route {
     }
 
     pub(super) fn round(&self) -> u32 {
-        self.round.unwrap_or_default()
+        self.round
     }
 
     /// Sets the round of forwarding. A new one is not refused.
-    pub(super) fn enter_round(&mut self, round: Option<u32>) {
+    pub(super) fn enter_round(&mut self, round: u32) {
         if self.round != round {
             (self.round, self.is_round_refused) = (round, false);
         }
     }
 
-    /// Refuses the rest of the round. A sender that knows no rounds would never begin another.
+    /// Refuses the rest of the round.
     pub(super) fn refuse_round(&mut self) {
-        self.is_round_refused = self.round.is_some();
+        self.is_round_refused = true;
     }
 
     /// Whether a forwarded command continues the current round, and that round is not refused.
-    pub(super) fn is_in_open_round(&self, round: Option<u32>) -> bool {
+    pub(super) fn is_in_open_round(&self, round: u32) -> bool {
         self.round == round && !self.is_round_refused
     }
 
@@ -402,7 +402,7 @@ mod tests {
         let mut routes = Routes::default();
         let refused = routes.find_or_insert("refused");
         let route = routes.get_mut(refused).expect("a route");
-        route.enter_round(Some(1));
+        route.enter_round(1);
         route.refuse_round();
         for number in 0..2 * ROUTES_IDLE_MAX {
             routes.find_or_insert(&format!("p{number}"));
@@ -429,12 +429,12 @@ mod tests {
         let mut routes = Routes::default();
         let [sender, owner] = ["sender", "owner"].map(|id| routes.find_or_insert(id));
         let route = routes.get_mut(owner).expect("a route");
-        for (round, is_refused) in [(None, false), (Some(1), true), (Some(2), true)] {
+        for round in [1, 2] {
             route.enter_round(round);
             assert!(!route.is_round_refused());
             route.refuse_round();
             route.enter_round(round);
-            assert_eq!(route.is_round_refused(), is_refused, "{round:?}");
+            assert!(route.is_round_refused(), "{round}");
         }
 
         let route = routes.get_mut(sender).expect("a route");

@@ -42,7 +42,7 @@ const _: () = assert!(DEFERRED_BYTES_MAX <= validate::SEATS_NAMED_MAX);
 #[derive(Default)]
 pub(super) struct HoldFields<'m> {
     pub(super) tag: u64,
-    pub(super) round: Option<u32>,
+    pub(super) round: u32,
     pub(super) performance: &'m [u8],
     pub(super) buyer_id: &'m str,
     pub(super) grade: &'m str,
@@ -59,7 +59,7 @@ impl<'m> HoldFields<'m> {
             match field.ok()? {
                 (TAG, Value::Varint(tag)) => hold.tag = tag,
                 (TIMEOUT_MS, Value::Varint(_)) => {}
-                (ROUND, Value::Varint(round)) => hold.round = Some(u32::try_from(round).ok()?),
+                (ROUND, Value::Varint(round)) => hold.round = u32::try_from(round).ok()?,
                 (HOLD_SEATS, Value::Bytes(bytes)) if body.is_none() => body = Some(bytes),
                 _ => return None,
             }

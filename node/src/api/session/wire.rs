@@ -116,13 +116,13 @@ pub(super) fn span_above(command: &[u8]) -> Option<u64> {
     }
 }
 
-/// The round of a forwarded command; none if a release has sent it that knows no rounds.
-pub(super) fn round_of(command: &[u8]) -> Option<u32> {
+/// The round of a forwarded command.
+pub(super) fn round_of(command: &[u8]) -> u32 {
     let rounds = Fields(command).map_while(Result::ok).filter_map(|field| match field {
         (ROUND, Value::Varint(round)) => u32::try_from(round).ok(),
         _ => None,
     });
-    rounds.last()
+    rounds.last().unwrap_or_default()
 }
 
 /// A command that is forwarded to its owner.
@@ -514,7 +514,7 @@ mod tests {
                     &mut sent,
                 );
                 assert!(sent.len() <= came.len() + FORWARDED_BYTES_MAX);
-                assert_eq!((round_of(&came), round_of(&sent)), (None, Some(u32::MAX)));
+                assert_eq!((round_of(&came), round_of(&sent)), (0, u32::MAX));
                 assert_eq!(span_above(&sent), span);
                 let read = v1::SessionRequest::decode(&*sent).expect("it can be read");
                 let expected = v1::SessionRequest { tag: u32::MAX.into(), timeout_ms: u32::MAX, ..request };

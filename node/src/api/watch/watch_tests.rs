@@ -282,8 +282,6 @@ async fn the_time_that_is_left_of_an_offer_is_that_of_the_performance() {
         epoch: shard.epoch(),
         sequence: earlybird_persistence::Sequence(1),
         at: to_store(entry.at),
-        kind: "held".into(),
-        form: earlybird_persistence::Form(entry.form.number()),
         body: encode_entry(&entry).into(),
     };
     let writer = node.cluster.incarnation();

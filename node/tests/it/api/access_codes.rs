@@ -262,12 +262,6 @@ async fn bad_input_is_refused_with_its_field() {
 }
 
 #[tokio::test]
-async fn codes_are_refused_while_an_older_format_is_written() {
-    let house = House::build(Plan::default().with("EARLYBIRD_STORE__FORM_MAX", "8")).await;
-    assert_eq!(failure(create(&house, import(&["GOOD"], 1)).await).1, Reason::OlderNodes);
-}
-
-#[tokio::test]
 async fn kill_during_a_burst_keeps_to_buyers_max_on_sqlite() {
     kill_during_a_burst(Plan::default()).await;
 }

@@ -166,10 +166,3 @@ async fn terms_can_change_after_the_room_of_a_closed_phase_is_deleted() {
     let reopened = set_phases(&house, &[in_room(ROOM, presale(-3_600, 600))]).await;
     assert_eq!(failure(reopened).1, Reason::WaitingRoomNotFound);
 }
-
-#[tokio::test]
-async fn a_room_needs_format_9() {
-    let house = House::build(Plan::default().with("EARLYBIRD_STORE__FORM_MAX", "8")).await;
-    let refused = set_phases(&house, &[in_room(ROOM, general(-3_600, 3_600))]).await;
-    assert_eq!(failure(refused).1, Reason::OlderNodes);
-}

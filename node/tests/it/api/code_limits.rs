@@ -213,12 +213,3 @@ async fn counting_code_does_not_open_the_waitlists_of_a_presale() {
     let join = v1::JoinWaitlistRequest { access_code: CODE.into(), ..join_request("ann", 0) };
     assert_eq!(failure(house.waitlist.clone().join_waitlist(join).await).1, Reason::AccessCodeInvalid);
 }
-
-#[tokio::test]
-async fn limits_that_count_orders_need_format_10() {
-    let house = House::build(Plan::default().with("EARLYBIRD_STORE__FORM_MAX", "9")).await;
-    assert_eq!(failure(create(&house, personal_code(0)).await).1, Reason::OlderNodes);
-    let campaign = v1::Campaign { orders_max: 1, waives_booking_fee: true, ..Default::default() };
-    let (status, reason, _) = failure(super::promo_codes::create(&house, "spring", campaign).await);
-    assert_eq!((reason, status.message().split(' ').next()), (Reason::OlderNodes, Some("orders_max")));
-}

@@ -147,7 +147,7 @@ async fn quote_lists_every_type_for_a_hold_of_the_box_office() {
 
 #[tokio::test]
 async fn wrong_rules_are_refused() {
-    let house = House::build(Plan::default().with("EARLYBIRD_STORE__FORM_MAX", "8")).await;
+    let house = House::build(Plan::default()).await;
     let for_grades = |grades: Vec<String>| v1::TicketType { grades, ..stalls_ticket("member", MEMBER_MINOR) };
     for wrong in [
         for_grades(vec![" ".into()]),
@@ -161,8 +161,7 @@ async fn wrong_rules_are_refused() {
             "{status:?}"
         );
     }
-    assert_eq!(failure(sell_as(&house, vec![for_grades(vec!["vip".into()])]).await).1, Reason::OlderNodes);
-    sell_as(&house, vec![for_grades(Vec::new())]).await.expect("it has no rule");
+    sell_as(&house, vec![for_grades(vec!["vip".into()])]).await.expect("the rule is valid");
 }
 
 #[tokio::test]

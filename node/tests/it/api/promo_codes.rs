@@ -125,20 +125,6 @@ async fn code_belongs_to_one_campaign_and_can_be_changed() {
 }
 
 #[tokio::test]
-async fn new_fields_of_a_campaign_are_refused_beside_older_nodes() {
-    let house = House::build(Plan::default().with("EARLYBIRD_STORE__FORM_MAX", "8")).await;
-    for campaign in [
-        promotion("SPRING10"),
-        v1::Campaign { discounted_seats_max: 1, ..promotion("") },
-        v1::Campaign { waives_booking_fee: true, ..promotion("") },
-    ] {
-        assert_eq!(failure(create(&house, "spring", campaign).await).1, Reason::OlderNodes);
-    }
-    create(&house, "spring", promotion("")).await.expect("it has no new field");
-    assert_eq!(failure(change_code(&house, "spring", "SPRING10").await).1, Reason::OlderNodes);
-}
-
-#[tokio::test]
 async fn wrong_codes_are_rate_limited_for_each_buyer() {
     let house = House::open().await;
     create(&house, "spring", promotion("SPRING10")).await.expect("a good campaign");

@@ -4,7 +4,7 @@ use earlybird_proto::v1::jobs_client::JobsClient;
 use earlybird_proto::v1::session_request::Command;
 use earlybird_proto::v1::session_response::Result as Message;
 use earlybird_proto::{Reason, v1};
-use tonic::{Code, Response, Status};
+use tonic::{Response, Status};
 
 use super::house::*;
 use super::session::HouseSession;
@@ -127,18 +127,6 @@ async fn invalid_reference_is_named() {
             assert_eq!(details.bad_request().expect("BadRequest").field_violations[0].field, "reference");
         }
     }
-}
-
-#[tokio::test]
-async fn reference_is_refused_while_an_older_format_is_written() {
-    let house = House::build(Plan::default().with("EARLYBIRD_STORE__FORM_MAX", "8")).await;
-    let request = pay_request_for(&house, "ann", 0, "A-1").await;
-    for refusal in [pay(&house, &request).await, begin(&house, &request).await] {
-        let (status, reason, _) = failure(refusal);
-        assert_eq!((status.code(), reason), (Code::FailedPrecondition, Reason::OlderNodes));
-    }
-    let plain = v1::PayHoldRequest { reference: String::new(), ..request };
-    pay(&house, &plain).await.expect("the hold can still be paid");
 }
 
 #[tokio::test]

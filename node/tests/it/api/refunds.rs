@@ -214,13 +214,3 @@ async fn free_seat_of_a_two_for_one_coupon_goes_back_with_the_paid_one() {
     let refunded = house.orders.clone().refund_order(refund(&order, &[0, 1])).await.unwrap().into_inner();
     assert_eq!(refunded.refunded_minor, STALLS_MINOR);
 }
-
-#[tokio::test]
-async fn option_that_needs_format_10_is_named() {
-    let house = House::build(Plan::default().with("EARLYBIRD_STORE__FORM_MAX", "9")).await;
-    let refund_policy = Some(v1::RefundPolicy { remaining_seats_must_qualify: true, ..Default::default() });
-    let wanted = v1::Performance { refund_policy, ..Default::default() };
-    let (status, reason, _) = failure(update(&house, wanted, &["refund_policy"]).await);
-    assert_eq!(reason, Reason::OlderNodes);
-    assert!(status.message().starts_with("refund_policy.remaining_seats_must_qualify"), "{status:?}");
-}

@@ -110,9 +110,8 @@ async fn sell(server: &Server, seat: u32) -> v1::Order {
 
 #[tokio::test]
 async fn a_sale_goes_well_with_all_settings_at_their_ends() {
-    // On a store that begins in the oldest form, which is the least of `store.form_max`.
     let options = Options::on_postgres().await.unwrap_or_default();
-    let plan = Plan { server: options.with("EARLYBIRD_STORE__FORM_MAX", "2"), ..Plan::default() };
+    let plan = Plan { server: options, ..Plan::default() };
     let mut house = House::build(plan).await;
     let store = house.server.store();
     house.server.kill9().await;

@@ -110,26 +110,20 @@ async fn revoked_code_of_an_export_does_not_work_after_an_import() {
 
 #[tokio::test]
 async fn sale_file_names_the_columns_of_its_seat_list() {
-    for (form_max, wheelchair_places) in [("10", 1), ("9", 0)] {
-        let house = House::build(Plan::default().with("EARLYBIRD_STORE__FORM_MAX", form_max)).await;
-        let (server, folder) = (&house.server, tempfile::tempdir().unwrap());
-        std::fs::write(folder.path().join("hall.csv"), "Row,Chair\nRow,Chair,Step-free\nA,1,yes\nA,2,no\n")
-            .unwrap();
-        let sale = "[venue]\nid = 'hall'\ntime_zone = 'UTC'\nseating_plan = 'hall.csv'\nheader_line = 2\n\
-                    columns = { seat = 'Chair', wheelchair = 'Step-free' }\n";
-        let file = folder.path().join("sale.toml");
-        std::fs::write(&file, sale).unwrap();
-        for _ in 0..2 {
-            assert_eq!(ctl(server, &["apply", file.to_str().unwrap(), "--yes"]).await.0, Some(0));
-        }
-        let request = v1::ListSeatsRequest { parent: "venues/hall".into(), ..Default::default() };
-        let seats =
-            CatalogClient::new(server.channel()).list_seats(request).await.unwrap().into_inner().seats;
-        assert_eq!(
-            (seats.len(), seats.iter().filter(|seat| seat.wheelchair).count()),
-            (2, wheelchair_places)
-        );
+    let house = House::build(Plan::default()).await;
+    let (server, folder) = (&house.server, tempfile::tempdir().unwrap());
+    std::fs::write(folder.path().join("hall.csv"), "Row,Chair\nRow,Chair,Step-free\nA,1,yes\nA,2,no\n")
+        .unwrap();
+    let sale = "[venue]\nid = 'hall'\ntime_zone = 'UTC'\nseating_plan = 'hall.csv'\nheader_line = 2\n\
+                columns = { seat = 'Chair', wheelchair = 'Step-free' }\n";
+    let file = folder.path().join("sale.toml");
+    std::fs::write(&file, sale).unwrap();
+    for _ in 0..2 {
+        assert_eq!(ctl(server, &["apply", file.to_str().unwrap(), "--yes"]).await.0, Some(0));
     }
+    let request = v1::ListSeatsRequest { parent: "venues/hall".into(), ..Default::default() };
+    let seats = CatalogClient::new(server.channel()).list_seats(request).await.unwrap().into_inner().seats;
+    assert_eq!((seats.len(), seats.iter().filter(|seat| seat.wheelchair).count()), (2, 1));
 }
 
 /// At any moment, the date in one of the two zones differs from the date in Seoul.

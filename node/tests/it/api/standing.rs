@@ -145,13 +145,3 @@ async fn wrong_areas_are_refused_by_their_field() {
     let other = v1::ImportVenueRequest { standing_areas: vec![area("Lawn", 6)], ..request };
     assert_eq!(failure(import(&house, other).await).1, Reason::RequestIdReused);
 }
-
-#[tokio::test]
-async fn standing_areas_need_format_9() {
-    let house = House::build(Plan::default().with("EARLYBIRD_STORE__FORM_MAX", "8")).await;
-    assert_eq!(failure(import(&house, import_request(LIST, Vec::new())).await).1, Reason::OlderNodes);
-    let seats = LIST.strip_suffix("Floor,,,GA,3\n").expect("the area is the last line");
-    let venue = import(&house, import_request(seats, Vec::new())).await.expect("earlier releases import it");
-    assert!(venue.import_report.expect("a report").warnings[0].starts_with("companion seats are sold like"));
-    assert_eq!(find_seat(&house, "Deck/A/2").await.companion_of, None);
-}

@@ -166,22 +166,3 @@ async fn what_cannot_change_is_named() {
         assert_eq!(failure(update(&house, prices(1), fields).await).1, Reason::InvalidField);
     }
 }
-
-/// While an upgrade may be taken back, nothing is written that the release before cannot read.
-#[tokio::test]
-async fn what_an_older_release_could_not_read_is_refused() {
-    let house = House::build(Plan::default().with("EARLYBIRD_STORE__FORM_MAX", "3")).await;
-    let pause =
-        v1::PauseSaleRequest { performance: NAME.into(), request_id: request_id(), ..Default::default() };
-    let delete = v1::DeletePerformanceRequest { name: NAME.into(), request_id: request_id() };
-    let refusals = [
-        update(&house, prices(1), &["prices"]).await.map(drop),
-        house.admin.clone().pause_sale(pause).await.map(drop),
-        house.admin.clone().delete_performance(delete).await.map(drop),
-    ];
-    for refusal in refusals {
-        let (status, reason, _) = failure(refusal);
-        assert_eq!((status.code(), reason), (Code::FailedPrecondition, Reason::OlderNodes));
-    }
-    house.hold("alice", &[0]).await.expect("the sale goes on");
-}

@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 
-use earlybird_persistence::Form;
 use earlybird_persistence::testing::{TempPostgres, skips_postgres};
 use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process, waitid};
 use tempfile::TempDir;
@@ -15,7 +14,7 @@ use toss_sim::Simulator;
 
 use super::eventually;
 use crate::ports::reserve_port;
-use crate::support::{exchange, held_program, old_program, paying_through, program, program_in};
+use crate::support::{exchange, old_program, paying_through, program, program_in};
 
 /// Lines of a server's log that are shown when a test fails.
 const LOG_LINES_SHOWN: usize = 60;
@@ -32,8 +31,6 @@ pub(crate) struct Place {
 pub(crate) enum Release {
     /// An older one.
     Old,
-    /// This one, held at the form of an older one, so that one can go back to that.
-    Held(Form),
     New,
 }
 
@@ -149,18 +146,27 @@ impl Site {
 
     /// As [`start`](Self::start), with these failpoints.
     pub(crate) async fn start_failing(&self, failpoints: &str) -> ChaosServer {
+        let mut server = self.begin_start(failpoints);
+        self.wait_until_ready(&mut server).await;
+        server
+    }
+
+    /// Starts the node without waiting for it.
+    pub(crate) fn begin_start(&self, failpoints: &str) -> ChaosServer {
         let ready_file = self.folder.path().join("ready");
         // Of the process before, which had no time to remove it.
         let _ = std::fs::remove_file(&ready_file);
-        let mut server = self.spawn(Some(&ready_file), failpoints);
+        self.spawn(Some(&ready_file), failpoints)
+    }
+
+    pub(crate) async fn wait_until_ready(&self, server: &mut ChaosServer) {
         eventually("the node is ready", async || {
             if let Some(status) = server.child.try_wait().expect("the process can be asked") {
                 panic!("the node ended with {status} instead of serving");
             }
-            ready_file.exists().then_some(())
+            self.folder.path().join("ready").exists().then_some(())
         })
         .await;
-        server
     }
 
     /// Starts the node and waits until it has ended, which it must do by itself. Returns what it said, too.
@@ -177,14 +183,9 @@ impl Site {
         let arguments = ["serve", "--store", &self.store];
         let mut command = match (&self.namespace, self.release) {
             (None, Release::Old) => old_program(&arguments),
-            (None, Release::Held(form)) => held_program(&arguments, form),
             (None, Release::New) => program(&arguments),
             (Some(namespace), _) => program_in(namespace, &arguments),
         };
-        if self.release == Release::Old {
-            // A port of UDP that releases needed which gossiped.
-            command.env("EARLYBIRD_CLUSTER__GOSSIP_LISTEN", self.grpc.to_string());
-        }
         command.args(["--grpc-listen", &self.grpc.to_string(), "--http-listen", &self.http.to_string()]);
         if let Some(path) = ready_file {
             command.arg("--ready-file").arg(path);

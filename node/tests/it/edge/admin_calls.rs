@@ -5,6 +5,8 @@ use earlybird_proto::v1::admin_client::AdminClient;
 use earlybird_proto::v1::jobs_client::JobsClient;
 use earlybird_proto::v1::orders_client::OrdersClient;
 use earlybird_proto::v1::seating_client::SeatingClient;
+use earlybird_proto::v1::session_request::Command;
+use earlybird_proto::v1::session_response::Result as Reply;
 use tonic::Code;
 use tonic::metadata::MetadataValue;
 
@@ -228,4 +230,67 @@ async fn who_asks_for_what_is_anothers_leaves_a_trace() {
     let log = server.log();
     let lines = log.lines().filter(|line| line.contains("refused a caller") && line.contains("127.0.0.1"));
     assert_eq!(lines.count(), 2, "{log}");
+}
+
+/// Sends one command in a session of its own.
+async fn send(server: &Server, token: &str, command: Command) -> Reply {
+    let commands = tokio_stream::once(v1::SessionRequest { tag: 7, timeout_ms: 0, command: Some(command) });
+    let mut replies = SeatingClient::new(server.channel())
+        .session(with(token, commands))
+        .await
+        .expect("a reply")
+        .into_inner();
+    let reply = replies.message().await.expect("no error").expect("a reply");
+    assert_eq!((reply.tag, replies.message().await.expect("a reply")), (7, None));
+    reply.result.expect("a reply")
+}
+
+#[tokio::test]
+async fn administrator_refund_in_a_session_is_recorded() {
+    let provider = provider(1.0).await;
+    let (options, _secret) = options_with_tokens();
+    let server = Server::start_with(options.paying_through(&provider)).await;
+    let (ops, alice) = (token("ops", "admin"), token("alice", "buyer"));
+    catalog(&server).import_venue(with(&ops, import("club", CLUB))).await.unwrap();
+    catalog(&server).create_performance(with(&ops, performance("night"))).await.unwrap();
+    let hold = v1::HoldSeatsRequest {
+        performance: "performances/night".into(),
+        buyer_id: "alice".into(),
+        seats: vec![0, 1],
+        request_id: request_id(),
+        ..Default::default()
+    };
+    let Reply::Hold(hold) = send(&server, &alice, Command::HoldSeats(hold)).await else { panic!("no hold") };
+    let pay = v1::PayHoldRequest {
+        hold: hold.name,
+        buyer_id: "alice".into(),
+        amount_minor: hold.amount_minor,
+        payment_key: "key".into(),
+        request_id: request_id(),
+        ..Default::default()
+    };
+    let Reply::Order(order) = send(&server, &alice, Command::PayHold(pay)).await else { panic!("no order") };
+    let refund = |seats| {
+        let (name, request_id) = (order.name.clone(), request_id());
+        Command::RefundOrder(v1::RefundOrderRequest { name, seats, request_id, ..Default::default() })
+    };
+
+    let Reply::Error(denied) = send(&server, &alice, refund(vec![])).await else { panic!("a buyer may not") };
+    assert_eq!(denied.reason, "PERMISSION_DENIED");
+    let Reply::Error(refused) = send(&server, &ops, refund(vec![5, 6])).await else { panic!("other seats") };
+    assert_eq!(refused.seats, [5, 6], "{refused:?}");
+    let Reply::Order(refunded) = send(&server, &ops, refund(vec![])).await else { panic!("no refund") };
+    assert_eq!(refunded.state(), v1::order::State::Refunded);
+
+    let list = with(&ops, v1::ListAdminCallsRequest { page_size: 2, page_token: String::new() });
+    let calls = AdminClient::new(server.channel()).list_admin_calls(list).await.unwrap().into_inner().calls;
+    let calls: Vec<_> =
+        calls.iter().map(|call| [&*call.caller, &*call.method, &*call.request, &*call.outcome]).collect();
+    assert_eq!(
+        calls,
+        [
+            ["ops", "Orders/RefundOrder", "name: performances/night/orders/1", "OK"],
+            ["ops", "Orders/RefundOrder", "name: performances/night/orders/1, seats: 5 6", &refused.reason],
+        ]
+    );
 }

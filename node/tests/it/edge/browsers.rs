@@ -1,5 +1,7 @@
 //! The port for browsers: whom it lets in, to what, and what caches may keep.
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use earlybird_proto::v1;
 use futures::future::select_all;
 use prost::Message;
@@ -285,4 +287,28 @@ async fn public_terms_show_no_allotment_and_no_draft() {
     let terms = v1::PublicTerms::decode(body).expect("terms");
     assert_eq!(terms.performance.expect("a performance").allotments, [v1::Allotment::default()]);
     assert_eq!(terms.venue.expect("a venue").name, "venues/club");
+}
+
+#[tokio::test]
+async fn grpc_web_works_in_text_mode() {
+    let server = Server::start().await;
+    let venue = catalog(&server).import_venue(import("club", CLUB)).await.unwrap().into_inner();
+    let message = v1::GetVenueRequest { name: "venues/club".into() }.encode_to_vec();
+    let frame = [&[0], &(message.len() as u32).to_be_bytes()[..], &message].concat();
+    let response = reqwest::Client::new()
+        .post(format!("http://{}/earlybird.v1.Catalog/GetVenue", server.grpc()))
+        .header("content-type", "application/grpc-web-text")
+        .header("accept", "application/grpc-web-text")
+        .body(STANDARD.encode(frame))
+        .send()
+        .await
+        .unwrap();
+    assert_eq!(response.headers()["content-type"], "application/grpc-web-text+proto");
+    // Each frame is padded by itself.
+    let body: Vec<u8> =
+        response.bytes().await.unwrap().chunks(4).flat_map(|group| STANDARD.decode(group).unwrap()).collect();
+    let (message, trailers) = body[5..].split_at(u32::from_be_bytes(body[1..5].try_into().unwrap()) as usize);
+    let found = v1::Venue::decode(message).unwrap();
+    assert_eq!((found.name, found.capacity), (venue.name, venue.capacity));
+    assert!(String::from_utf8_lossy(trailers).contains("grpc-status:0"));
 }

@@ -1,13 +1,12 @@
 //! The front and the wheelchair categories of a venue, from the import to best available.
 
-use earlybird_proto::Reason;
 use earlybird_proto::v1::seating_client::SeatingClient;
 use earlybird_proto::v1::venue_front::Place;
 use earlybird_proto::v1::{self, Price};
 use serde_json::json;
-use tonic::{Code, Status};
+use tonic::Status;
 
-use super::{catalog, import, performance, reason, request_id};
+use super::{catalog, import, performance, request_id};
 use crate::chaos::house::audit;
 use crate::support::{Options, Server};
 
@@ -123,16 +122,4 @@ async fn import_keeps_the_named_front_and_the_labels() {
     assert_eq!(seats, [("Table A", false), ("Table B", false), ("Table C", true)]);
     create(&server, "night").await;
     assert_eq!(hold_best(&server, "night").await, [1]);
-}
-
-#[tokio::test]
-async fn nothing_of_format_9_is_stored_before_it_begins() {
-    let server = Server::start_with(Options::default().with("EARLYBIRD_STORE__FORM_MAX", "8")).await;
-    let older_nodes = (Code::FailedPrecondition, Reason::OlderNodes);
-    let named = v1::ImportVenueRequest { wheelchair_categories: vec!["C".into()], ..import("club", plan()) };
-    assert_eq!(reason(&catalog(&server).import_venue(named).await.expect_err("format 8")), older_nodes);
-    let imported = catalog(&server).import_venue(import("club", plan())).await.expect("a plan").into_inner();
-    assert!(imported.import_report.expect("a report").warnings[1].contains("format 9 has not begun"));
-    let refused = update(&server, v1::Venue { front: area("Organ"), ..Default::default() }, "front").await;
-    assert_eq!(reason(&refused.expect_err("format 8")), older_nodes);
 }

@@ -15,7 +15,6 @@ mod import;
 mod json;
 mod memory;
 mod metrics;
-mod older_clients;
 mod organisers;
 mod ports;
 mod process;

@@ -12,7 +12,7 @@ use tonic_health::pb::health_client::HealthClient;
 use toss_sim::Simulator;
 
 use super::{CLUB, catalog, import, performance, reason, request_id};
-use crate::support::{Options, Server, provider, run};
+use crate::support::{Options, Server, path_of_program, provider, run};
 
 #[tokio::test]
 async fn the_command_line_explains_itself() {
@@ -199,4 +199,38 @@ async fn sigint_drains_as_well() {
     let mut server = Server::start().await;
     server.signal(Signal::INT);
     assert_eq!(server.ended().await.code(), Some(0), "{}", server.log());
+}
+
+#[tokio::test]
+async fn demo_runs_rush_or_says_where_to_get_it() {
+    let help = run(&["demo", "--help"]).await;
+    assert!(help.status.success() && String::from_utf8_lossy(&help.stdout).contains("--buyers"), "{help:?}");
+
+    // Beside the program, because a hard link cannot cross file systems.
+    let folder = tempfile::tempdir_in(path_of_program("earlybird").parent().unwrap()).unwrap();
+    let alone = folder.path().join("earlybird");
+    std::fs::hard_link(path_of_program("earlybird"), &alone).unwrap();
+    let output = tokio::process::Command::new(alone)
+        .args(["demo", "--buyers", "9"])
+        .env("PATH", "")
+        .output()
+        .await
+        .unwrap();
+    assert_eq!(output.status.code(), Some(2));
+    assert!(
+        String::from_utf8_lossy(&output.stderr).contains("install or build the package rush"),
+        "{output:?}"
+    );
+}
+
+#[tokio::test]
+async fn version_names_the_release_and_its_formats() {
+    let said = String::from_utf8(run(&["--version"]).await.stdout).unwrap();
+    let (release, formats) = said.split_once('\n').unwrap();
+    assert_eq!(release, concat!("earlybird ", env!("CARGO_PKG_VERSION")));
+    let newest = earlybird_engine::Form::NEWEST.number();
+    assert!(
+        formats.starts_with(&format!("reads formats 2 to {newest}; writes format {newest}")),
+        "{formats}"
+    );
 }

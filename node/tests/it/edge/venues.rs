@@ -144,17 +144,6 @@ async fn wrong_changes_of_venues_are_refused_by_their_field() {
     assert_eq!(reason(&status), (Code::NotFound, Reason::VenueNotFound));
 }
 
-/// An older node would go on selling there.
-#[tokio::test]
-async fn no_venue_is_deleted_beside_older_nodes() {
-    let server = Server::start_with(Options::default().with("EARLYBIRD_STORE__FORM_MAX", "3")).await;
-    catalog(&server).import_venue(import("club", CLUB)).await.expect("a good plan");
-    update(&server, named("Barn", ""), &["display_name"]).await.expect("they show the name as it was");
-    let status = delete(&server, "").await.expect_err("it stays");
-    assert_eq!(reason(&status), (Code::FailedPrecondition, Reason::OlderNodes));
-    assert!(status.message().contains("store.form_max"), "{status}");
-}
-
 #[tokio::test]
 async fn who_changes_a_venue_is_recorded() {
     let server = tokens::server().await;

@@ -6,7 +6,6 @@ use serde_json::{Value, json};
 use super::{ANN, CARMEN, Theatre, column_of, text_of};
 use crate::chaos::eventually;
 use crate::released::calls::hold;
-use crate::support::Options;
 
 const BOB: &str = "bob@example.com";
 
@@ -43,22 +42,6 @@ async fn mail_door_list_search_and_export_use_the_contact_of_each_order() {
         [&export["contacts"][0]["email"], &export["order_contacts"][0]["details"]["email"]],
         [ANN, BOB]
     );
-}
-
-#[tokio::test]
-async fn checkout_writes_the_buyers_contact_before_format_11() {
-    let options = Options::default().with("EARLYBIRD_STORE__FORM_MAX", "10");
-    let Some(theatre) = Theatre::open_from(options, &[]).await else { return };
-    let order = theatre.buy_gift(0).await;
-    assert_eq!(theatre.call("Contacts/GetContact", json!({"buyer_id": "ann"})).await["email"], BOB);
-    let correction = json!({"name": order["name"], "contact": {"email": ANN}});
-    assert_eq!(theatre.refusal_of("OrderContacts/CorrectOrderContact", correction).await, "OLDER_NODES");
-    let terms =
-        json!({"performance": {"name": CARMEN, "offer_ttl_max": "43200s"}, "update_mask": "offerTtlMax"});
-    assert_eq!(theatre.refusal_of("Admin/UpdatePerformance", terms).await, "OLDER_NODES");
-    let terms =
-        json!({"performance": {"name": CARMEN, "sign_in_required": true}, "update_mask": "signInRequired"});
-    assert_eq!(theatre.refusal_of("Admin/UpdatePerformance", terms).await, "OLDER_NODES");
 }
 
 #[tokio::test]

@@ -4,8 +4,6 @@ use earlybird_persistence::{MailBatch, MailRow, SignInRow, SqliteStore, Store, S
 use serde_json::{Value, json};
 
 use super::{ANN, Theatre, text_of};
-use crate::chaos::eventually;
-use crate::support::Options;
 
 const INVALID: &str = "SIGN_IN_CODE_INVALID";
 
@@ -148,10 +146,18 @@ async fn identity_joins_the_buyer_of_a_verified_address_and_keeps_that_buyer() {
     );
 }
 
+/// Before format 11, a sign-in stored only the address, and not the first account of its mailbox.
 #[tokio::test]
 async fn accounts_of_format_10_keep_their_mailbox_against_a_new_spelling() {
-    let options = Options::default().with("EARLYBIRD_STORE__FORM_MAX", "10");
-    let Some(mut theatre) = Theatre::open_from(options, &[]).await else { return };
+    let Some(mut theatre) = Theatre::open().await else { return };
+    theatre.server.kill9().await;
+    let store = earlybird_persistence::open(&theatre.server.store()).await.expect("a store");
+    for (number, email) in ["ann+22@example.com", "ann+1@example.com"].into_iter().enumerate() {
+        store.claim_address(email, &format!("buyer-{number:032}").into()).await.expect("it is stored");
+    }
+    store.close().await;
+    theatre.server.restart().await;
+
     let find_first = async |theatre: &Theatre, email: &str| {
         let session = theatre
             .call(
@@ -161,16 +167,7 @@ async fn accounts_of_format_10_keep_their_mailbox_against_a_new_spelling() {
             .await;
         theatre.call("SignIn/CheckSession", json!({"session": session})).await["first_email"].clone()
     };
-    for email in ["ann+22@example.com", "ann+1@example.com"] {
-        assert_eq!(find_first(&theatre, email).await, "");
-    }
-    theatre.server.kill9().await;
-    theatre.server.set_variable("EARLYBIRD_STORE__FORM_MAX", "11");
-    theatre.server.restart().await;
-    eventually("format 11 has begun", async || {
-        (find_first(&theatre, "ann+22@example.com").await != "").then_some(())
-    })
-    .await;
+    assert_eq!(find_first(&theatre, "ann+22@example.com").await, "ann+1@example.com");
     assert_eq!(find_first(&theatre, ANN).await, "ann+1@example.com");
     assert_eq!(find_first(&theatre, "ann+1@example.com").await, "");
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use earlybird_engine::{Action, BuyerId, HoldId, Millis, OrderId, OrderStateName, Timestamp};
 use earlybird_persistence::testing::{TempPostgres, skips_postgres};
-use earlybird_persistence::{AppendBatch, Bucket, Form, JournalRow, OrderRow, PerformanceId, Sequence};
+use earlybird_persistence::{AppendBatch, Bucket, JournalRow, OrderRow, PerformanceId, Sequence};
 use tokio::time::timeout;
 
 use super::Window;
@@ -60,8 +60,6 @@ async fn damage(node: &Node, performance: &PerformanceId, order: &OrderRow) {
         epoch: node.directory.epoch(bucket).expect("it is this node's"),
         sequence: Sequence(1),
         at: order.created_at,
-        kind: "held".into(),
-        form: Form::NEWEST,
         body: b"damaged".as_slice().into(),
     };
     let order = OrderRow {

@@ -373,7 +373,7 @@ impl Repayment {
             return Standing::Reverted;
         }
         let cancellation = &self.cancellation;
-        // Nodes of the release before sent refunds without the time in their reason.
+        // Releases before format 4 sent refunds without the time in their reason.
         let is_ours = |cancel: &&CancelRecord| {
             cancel.reason == cancellation.reason
                 || (cancel.reason == old_refund_mark(self.refund)
@@ -493,7 +493,7 @@ mod tests {
     fn a_refund_is_told_by_its_reason() {
         check_captured(700, &[("refund 1 of 3", Done)], Standing::Open);
         check_captured(400, &[("refund 1 of 3", Done), (OURS, Done)], Standing::Done);
-        // A node of the release before sent it.
+        // A release before format 4 sent it.
         check_captured(400, &[("refund 1", Done), ("refund 2", Done)], Standing::Done);
         // A backup was restored since, and the number was given out again.
         let mut other = record(PaymentState::Captured, 500, &[("refund 2 of 4", Done), ("refund 2", Done)]);

@@ -1,6 +1,6 @@
 //! What an actor remembers.
 
-use earlybird_engine::{Action, Form};
+use earlybird_engine::Action;
 
 use super::*;
 use crate::config::{Config, LaneConfig};
@@ -26,7 +26,6 @@ async fn a_full_lane_is_no_outage_of_the_store() {
         shard,
         lane,
         hold_ack_memory: false,
-        journal_form: Arc::new(JournalForm::new(Form::NEWEST)),
         backlog: Arc::new(DueBacklog::new(1)),
         snapshots: mpsc::channel(1).0,
         rest: Sequence(0),

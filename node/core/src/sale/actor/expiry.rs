@@ -44,7 +44,6 @@ impl ActorState {
             // 3. Lock the state, unless a handoff has sealed it.
             let instant = Instant::now();
             let mut state = shard.state.write();
-            state.write_in_form(self.journal_form.form_to_write());
             if shard.is_sealed() {
                 // The next owner expires them. If the bucket stays after all, they are still in `due_holds`.
                 return false;

@@ -27,7 +27,6 @@ impl ActorState {
         if self.refusal_reason().is_some() || !self.lane.has_room() {
             return;
         }
-        state.write_in_form(self.journal_form.form_to_write());
         let mut decided = Vec::new();
         while decided.len() < BATCH_COMMANDS_MAX && self.is_follow_up_due() {
             let (now, chance) = (shard.now(), Chance(shard.machine().draw_u64()));

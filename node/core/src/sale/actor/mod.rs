@@ -28,7 +28,6 @@ use tokio::time::Instant;
 
 use super::DueBacklog;
 use super::lane::{DecidedCommand, Lane, ShardBatch};
-use super::ownership::JournalForm;
 use super::reply::{Failure, Reply, ReplyTo, Unavailable};
 use super::shard::inbox::QueuedCommand;
 use super::shard::projection::{changes_sale, project_entry};
@@ -53,7 +52,6 @@ pub(crate) struct ShardActorArguments {
     pub lane: Arc<Lane>,
     /// Whether a hold is acknowledged before it is durable.
     pub hold_ack_memory: bool,
-    pub journal_form: Arc<JournalForm>,
     pub(crate) backlog: Arc<DueBacklog>,
     pub snapshots: mpsc::Sender<SnapshotRequest>,
     /// The last entry after which the store knows the performance at rest.
@@ -84,7 +82,6 @@ pub(crate) struct ActorState {
     shard: Arc<Shard>,
     lane: Arc<Lane>,
     hold_ack_memory: bool,
-    journal_form: Arc<JournalForm>,
     backlog: Arc<DueBacklog>,
     snapshots: mpsc::Sender<SnapshotRequest>,
     /// The last entry whose snapshot was asked for because the performance goes to rest after it.
@@ -157,8 +154,7 @@ impl Actor for ShardActor {
 
 impl ActorState {
     fn new(arguments: ShardActorArguments) -> Self {
-        let ShardActorArguments { shard, lane, hold_ack_memory, journal_form, backlog, snapshots, rest } =
-            arguments;
+        let ShardActorArguments { shard, lane, hold_ack_memory, backlog, snapshots, rest } = arguments;
         let now = shard.now();
         let mut state = Self {
             timers: Timers::new(now),
@@ -176,7 +172,6 @@ impl ActorState {
             shard,
             lane,
             hold_ack_memory,
-            journal_form,
             backlog,
             snapshots,
             rest,
@@ -203,7 +198,6 @@ impl ActorState {
             // 1. Take the commands out of the inbox, under the lock of the state: whoever looks at the state finds a command
             //    either decided or in the inbox. One clock reading serves all of them.
             let mut state = shard.state.write();
-            state.write_in_form(self.journal_form.form_to_write());
             let refusal = self.refusal_reason();
             let limit = match refusal {
                 None => self.admit_batch(&state, granted, &mut outcome),
@@ -376,8 +370,6 @@ impl ActorState {
             epoch: self.shard.epoch,
             sequence: store::Sequence(entry.sequence.0),
             at: to_store(entry.at),
-            kind: entry.events.first().map_or("", Event::kind).into(),
-            form: store::Form(entry.form.number()),
             body: Bytes::from(encode_entry(entry)),
         };
         let mut projection = project_entry(performance, state, entry, ending_reservations);

@@ -38,13 +38,12 @@ impl ActorState {
         if shard.is_sealed() {
             return false;
         }
-        state.write_in_form(self.journal_form.form_to_write());
         let mut decided = Vec::new();
         for (buyer, news) in shard.take_late_offers() {
             let OfferNews::Offered { hold, seat, .. } = news else { continue };
             let renew = Command { clock_lead: shard.clock_lead(), ..Action::RenewOffer { hold }.into() };
             let Ok(Decision::Commit(entry)) = decide(&state, now, &renew) else {
-                // Older nodes could not read why it goes on, the sale is over, or it is paid already. If it has ended, its buyer was told so.
+                // The sale is over, or the offer is paid already. If the offer has ended, its buyer was told so.
                 if state.hold(hold).is_some() {
                     shard.publish_offer_news(&buyer, news);
                 }

@@ -20,7 +20,6 @@ impl ActorState {
             if self.refusal_reason().is_some() || !self.lane.has_room() {
                 return;
             }
-            state.write_in_form(self.journal_form.form_to_write());
             let (now, mut decided, mut replaced) = (shard.now(), None, None);
             if state.records() > FEW_RECORDS_MAX {
                 let release = |copy: &mut State| decided = self.release_next(copy, now);

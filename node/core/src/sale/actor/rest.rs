@@ -41,7 +41,6 @@ impl ActorState {
             return false;
         }
         let mut state = shard.state.write();
-        state.write_in_form(self.journal_form.form_to_write());
         let command = Command::from(Action::ForgetRequests);
         let Ok(Decision::Commit(entry)) = decide(&state, now, &command) else { return false };
         if shard.is_sealed() {

@@ -320,14 +320,6 @@ impl Directory {
             Some(ahead) => recovery::complete_state(store, self.machine(), info, ahead).await,
             None => recovery::recover_beside_sales(store, self.machine(), info).await,
         };
-        if let Ok(recovered) = &recovered
-            && !self.parts.journal_form.may_read(recovered.state.form())
-        {
-            let form = recovered.state.form().number();
-            return Err(ActivateError::Corrupt(format!(
-                "format version {form} is newer than store.form_max"
-            )));
-        }
         recovered.map_err(|error| match error {
             RecoveryError::Store(error) => interpret_store_error(error),
             RecoveryError::Corrupt(what) => ActivateError::Corrupt(what),
@@ -345,7 +337,6 @@ impl Directory {
             shard: Arc::clone(shard),
             lane: Arc::clone(self.lane(bucket)),
             hold_ack_memory,
-            journal_form: Arc::clone(&self.parts.journal_form),
             backlog: Arc::clone(&self.parts.backlog),
             snapshots: self.parts.snapshots.clone(),
             rest,

@@ -30,7 +30,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use earlybird_engine::{Form, HoldId, State, Timestamp};
+use earlybird_engine::{HoldId, State, Timestamp};
 use earlybird_persistence::{Bucket, PerformanceId, SaleStore};
 use hashbrown::HashMap;
 use parking_lot::{Mutex, RwLock};
@@ -39,7 +39,7 @@ use tokio::sync::{Notify, Semaphore, mpsc, watch};
 use tokio::time::Instant;
 
 use super::lane::Lane;
-use super::ownership::{Epochs, JournalForm, Lease};
+use super::ownership::{Epochs, Lease};
 use super::reply::Unavailable;
 use super::shard::{Shard, ShardMessage, SnapshotRequest};
 use crate::catalog::Catalog;
@@ -91,7 +91,6 @@ pub(crate) struct DirectoryParts {
     pub clock: Arc<Clock>,
     pub lanes: Vec<Arc<Lane>>,
     pub lease: Arc<Lease>,
-    pub journal_form: Arc<JournalForm>,
     pub(crate) backlog: Arc<super::DueBacklog>,
     /// Takes performances that want a snapshot.
     pub snapshots: mpsc::Sender<SnapshotRequest>,
@@ -189,11 +188,6 @@ impl Directory {
         if let Some(flag) = before.as_ref().and_then(Weak::upgrade) {
             flag.store(false, Ordering::Release);
         }
-    }
-
-    /// The form in which new entries are written.
-    pub(crate) fn written_form(&self) -> Form {
-        self.parts.journal_form.form_to_write()
     }
 
     pub(crate) fn machine(&self) -> &Arc<dyn Machine> {

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use earlybird_engine::{
-    Action, BuyerId, Decision, Entry, Event, HoldId, Millis, SeatIndex, State, Timestamp, decide,
-    encode_entry, evolve,
+    Action, BuyerId, Decision, Entry, HoldId, Millis, SeatIndex, State, Timestamp, decide, encode_entry,
+    evolve,
 };
 use earlybird_persistence::{AppendBatch, JournalRow};
 
@@ -51,8 +51,6 @@ async fn an_offer_that_lapsed_long_before_an_activation_begins_anew() {
         epoch,
         sequence: earlybird_persistence::Sequence(entry.sequence.0),
         at: to_store(entry.at),
-        kind: entry.events.first().map_or("", Event::kind).into(),
-        form: earlybird_persistence::Form(entry.form.number()),
         body: encode_entry(entry).into(),
     };
     let writer = node.cluster.incarnation();

@@ -282,8 +282,8 @@ async fn copy_performance(house: &House, original: &PerformanceId, count: u32) {
         INSERT INTO snapshot (performance_id, sequence, bucket, epoch, at_ms, body, rests, names_hash)
             SELECT id, sequence, in_bucket, epoch, at_ms, body, rests, names_hash
             FROM copies, snapshot WHERE performance_id = '{original}';
-        INSERT INTO state_hash (performance_id, sequence, hash, made_by, has_names)
-            SELECT id, sequence, hash, made_by, has_names FROM copies, state_hash WHERE performance_id = '{original}';
+        INSERT INTO state_hash (performance_id, sequence, hash, made_by)
+            SELECT id, sequence, hash, made_by FROM copies, state_hash WHERE performance_id = '{original}';
         COMMIT"
     );
     execute_on_file(&house.file(), &statements).await.expect("they are stored");

@@ -81,7 +81,7 @@ fn require_open(shard: &Shard) -> Result<(), DateFault> {
 
 fn classify_failure(failure: &Failure) -> DateFault {
     match failure {
-        Failure::Rejected(Rejection::LimitReached { .. } | Rejection::OlderNodes) => DateFault::Unavailable,
+        Failure::Rejected(Rejection::LimitReached { .. }) => DateFault::Unavailable,
         Failure::Rejected(_) => DateFault::NotOnSale,
         _ if failure.has_changed_nothing() => DateFault::Unavailable,
         _ => DateFault::Unknown,

@@ -77,8 +77,6 @@ async fn a_sale_opens_in_time_where_the_performance_is_ahead() {
         epoch: node.directory.epoch(info.bucket).expect("the node owns everything"),
         sequence: earlybird_persistence::Sequence(1),
         at: to_store(entry.at),
-        kind: "blocked".into(),
-        form: earlybird_persistence::Form(entry.form.number()),
         body: encode_entry(&entry).into(),
     };
     let writer = node.cluster.incarnation();

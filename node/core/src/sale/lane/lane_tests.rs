@@ -27,8 +27,6 @@ fn batch(shard: &Arc<Shard>, entries: u64) -> ShardBatch {
             epoch: shard.epoch(),
             sequence: earlybird_persistence::Sequence(sequence),
             at: UnixMillis(1),
-            kind: "held".into(),
-            form: earlybird_persistence::Form::NEWEST,
             body: bytes::Bytes::new(),
         }),
         projection: None,

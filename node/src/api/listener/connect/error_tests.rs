@@ -99,7 +99,7 @@ fn json_error_has_the_bytes_that_the_libraries_write() {
     let mut random = StdRng::seed_from_u64(2);
     for _ in 0..2_000 {
         let problem = draw_problem(&mut random);
-        // A node of an earlier release writes the second, and the transport the third.
+        // The library encodes the details of the second, and the transport writes the third.
         for status in [problem.clone().into(), build_status(&problem), Status::out_of_range(problem.message)]
         {
             assert_eq!(write_error(&status).body(), &build_json(&status));

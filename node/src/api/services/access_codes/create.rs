@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use earlybird_core::access_codes::{generate_code, stored_code_key};
 use earlybird_core::runtime::time::to_store;
-use earlybird_engine::Form;
 use earlybird_persistence::{
     AccessCodeKey, AccessCodeSetId, AccessCodeTerms, AccessCodesOutcome, Fingerprint, NewAccessCodes,
     PerformanceId,
@@ -20,7 +19,7 @@ use super::reply::{count_fitting, wire_access_code};
 use super::see_set;
 use crate::api::Api;
 use crate::api::auth::Caller;
-use crate::api::errors::{Problem, Reason, require_form, require_form_for};
+use crate::api::errors::{Problem, Reason};
 use crate::api::wire::{names, validate};
 
 const CODES_MAX: usize = 10_000;
@@ -99,12 +98,6 @@ impl Api {
 
     /// The checks whose result can change. A retry skips them (I8).
     async fn check_new_codes(&self, terms: &AccessCodeTerms) -> Result<(), Problem> {
-        // An older node would ignore the code of a request, or its limits.
-        let form = self.node.cluster.journal_form().form_to_write();
-        if terms.count_tickets() {
-            require_form_for("tickets_max or frees_when_unused", form, Form::V10)?;
-        }
-        require_form(form, Form::V9)?;
         // Codes for a mistyped performance would be sent to buyers before anyone noticed.
         for id in &terms.performances {
             if self.node.store.performance(id).await?.is_none() {

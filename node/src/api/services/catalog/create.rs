@@ -2,13 +2,13 @@
 
 use earlybird_core::catalog::{BodyError, PerformanceSpec, VenueBytes as _, VenueSummary};
 use earlybird_core::runtime::time::to_store;
-use earlybird_engine::{Form, LimitsOverTime, Rejection, SeatIndex, Timestamp};
+use earlybird_engine::{SeatIndex, Timestamp};
 use earlybird_persistence::{
     Bucket, CreateOutcome, Fingerprint, NewPerformance, NewVenue, PerformanceId, PerformanceRow, RequestId,
     StoreError, VenueId, VenueRow,
 };
 use earlybird_plans::{
-    ImportedPlan, ListOptions, NewStandingArea, PlanError, SeatingHints, VenueExtension, import_with_options,
+    ImportedPlan, ListOptions, NewStandingArea, PlanError, SeatingHints, import_with_options,
 };
 use earlybird_proto::v1;
 use prost::Message;
@@ -18,12 +18,11 @@ use super::defaults::{fill_in_defaults, find_zone};
 use super::hints::{changed_hints, read_front};
 use super::performance::{check_spec, wire_performance};
 use super::refund_steps::count_days_at_venue;
-use super::refunds::check_policy_format;
 use super::rooms::{join_rooms, named_rooms, require_same_sign_in};
 use super::venue::{wire_seat, wire_venue};
 use super::{CatalogService, venue_not_found};
 use crate::api::auth::Caller;
-use crate::api::errors::{Problem, Reason, require_form};
+use crate::api::errors::{Problem, Reason};
 use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
@@ -135,7 +134,6 @@ impl CatalogService {
     ) -> Result<(ImportedPlan, [Vec<u8>; 2]), Problem> {
         let permit = self.imports.clone().acquire_owned().await.map_err(|_| internal_error())?;
         let plan = request.seating_plan.clone();
-        let form = self.node.cluster.journal_form().form_to_write();
         let standing_areas: Vec<_> = request.standing_areas.iter().map(read_standing_area).collect();
         let options = ListOptions {
             columns: request.columns.clone(),
@@ -145,14 +143,8 @@ impl CatalogService {
         };
         let work = move || {
             let _permit = permit;
-            let mut imported = import_with_options(&plan, &options, &named, &standing_areas)
+            let imported = import_with_options(&plan, &options, &named, &standing_areas)
                 .map_err(|error| plan_error(&error, &named))?;
-            if form < Form::V10 {
-                drop_wheelchair_seats(&mut imported);
-            }
-            if form < Form::V9 {
-                drop_extension(&mut imported)?;
-            }
             let venue = &imported.venue;
             let bodies = venue.encode().and_then(|body| Ok([body, venue.encode_areas()?]));
             let bodies = bodies.map_err(|error| encoding_failed(&error))?;
@@ -231,14 +223,6 @@ impl CatalogService {
         if let Some(changes) = self.node.store.venue_changes(&venue, &venue).await?.pop() {
             spec.hints = changed_hints(&changes)?.filter(|hints| *hints != imported.venue.hints());
         }
-        let form = self.node.cluster.journal_form().form_to_write();
-        if form < Form::V4 {
-            // Releases of that time do not know of them, and could not read the performance.
-            let limits = &mut spec.settings.limits;
-            limits.over_time = LimitsOverTime::usual_for(limits);
-        }
-        check_policy_format(&spec.settings, form)?;
-        require_form(form, spec.oldest_form())?;
         let (request_id, fingerprint) = stamp.ok_or_else(internal_error)?;
         let rooms = named_rooms(&spec.settings);
         // If the id is taken, the call fails, and must not change a room.
@@ -322,38 +306,6 @@ fn answer_creation_again(row: &PerformanceRow) -> Result<v1::Performance, Proble
 fn read_standing_area(area: &v1::StandingArea) -> NewStandingArea {
     let v1::StandingArea { zone, category, first_seat: _, capacity, corners } = area.clone();
     NewStandingArea { zone, category, capacity, corners }
-}
-
-/// Keeps a venue readable for nodes without format 10.
-fn drop_wheelchair_seats(ImportedPlan { venue, warnings, .. }: &mut ImportedPlan) {
-    if venue
-        .extension
-        .as_mut()
-        .is_some_and(|extension| !std::mem::take(&mut extension.wheelchair_seats).is_empty())
-    {
-        warnings.push("the column wheelchair is not stored, because format 10 has not begun".to_owned());
-        venue.extension.take_if(|extension| **extension == VenueExtension::default());
-    }
-}
-
-/// Keeps a venue readable for nodes without format 9. Its seats stay ranked from the front that was named.
-fn drop_extension(imported: &mut ImportedPlan) -> Result<(), Problem> {
-    if !imported.venue.hints().wheelchair_categories.is_empty() || !imported.venue.standing_areas().is_empty()
-    {
-        return Err(Problem::from_rejection(Rejection::OlderNodes, ""));
-    }
-    let extension = imported.venue.extension.take().unwrap_or_default();
-    if !extension.companions.is_empty() {
-        imported
-            .warnings
-            .push("companion seats are sold like other seats, because format 9 has not begun".to_owned());
-    }
-    if !extension.labels.is_empty() {
-        imported
-            .warnings
-            .push("row_label and seat_label are not stored, because format 9 has not begun".to_owned());
-    }
-    Ok(())
 }
 
 /// Names the field of the request if that has the fault, and otherwise the field of the plan.

@@ -276,21 +276,15 @@ fn limits_are_checked_and_have_defaults() {
     );
 }
 
-/// Older releases read every performance that does not set them.
 #[test]
-fn limits_over_time_are_stored_where_they_are_set() {
-    let version = |limits: v1::Limits| {
+fn limits_over_time_are_stored_and_come_back() {
+    for seconds in [0, 5, 3_600] {
+        let hold_again_after = Some(Duration { seconds, nanos: 0 });
+        let limits = v1::Limits { hold_again_after, ..v1::Limits::default() };
         let spec = read(&v1::Performance { limits: Some(limits), ..performance() }).unwrap();
-        let stored = spec.encode().unwrap();
-        assert_eq!(PerformanceSpec::decode(&stored).unwrap(), spec);
-        assert_eq!(wire_limits(&spec.settings.limits).hold_again_after, limits.hold_again_after);
-        stored[0]
-    };
-    let pause = |seconds| v1::Limits {
-        hold_again_after: Some(Duration { seconds, nanos: 0 }),
-        ..v1::Limits::default()
-    };
-    assert_eq!([0, 5, 3_600].map(|seconds| version(pause(seconds))), [3, 2, 3]);
+        assert_eq!(PerformanceSpec::decode(&spec.encode().unwrap()).unwrap(), spec);
+        assert_eq!(wire_limits(&spec.settings.limits).hold_again_after, hold_again_after);
+    }
 }
 
 #[test]

@@ -1,7 +1,6 @@
 //! The parts of a performance's terms that come from its venue and its seller.
 
 use earlybird_core::node::Node;
-use earlybird_engine::Form;
 use earlybird_persistence::VenueId;
 use earlybird_proto::v1;
 use jiff::tz::TimeZone;
@@ -45,8 +44,5 @@ pub(super) async fn fill_in_defaults(
         terms,
         wrong,
     );
-    if node.cluster.journal_form().form_to_write() < Form::V11 {
-        terms.relative_times.clear();
-    }
     Ok(())
 }

@@ -1,11 +1,9 @@
 //! Checks venues and performances as their mutations do, without changing anything.
 //!
 //! A waiting room that a phase names does not have to exist yet, because a sale file is checked before any part of it is created.
-//!
-//! These are methods, not a `validate_only` field: a node of an earlier release would ignore the field and make the change.
 
-use earlybird_core::catalog::{PerformanceInfo, PerformanceSpec};
-use earlybird_engine::{CategoryIndex, Form, Layout, LimitsOverTime, RowIndex, SeatPlace};
+use earlybird_core::catalog::PerformanceInfo;
+use earlybird_engine::{CategoryIndex, Layout, RowIndex, SeatPlace};
 use earlybird_persistence::{PerformanceId, VenueChangesRow, VenueId};
 use earlybird_plans::SEATS_MAX;
 use earlybird_proto::v1;
@@ -14,12 +12,11 @@ use prost_types::FieldMask;
 use super::defaults::{choose_zone, fill_in_defaults};
 use super::performance::{check_spec, wire_performance};
 use super::refund_steps::count_days_in_zone;
-use super::refunds::check_policy_format;
 use super::relative_times::{MoveCause, StartMove};
 use super::rooms::{check_organiser, named_rooms};
 use super::update_venue::change_fields;
 use super::{CatalogService, update};
-use crate::api::errors::{Problem, Reason, require_form};
+use crate::api::errors::{Problem, Reason};
 use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
@@ -48,12 +45,6 @@ impl CatalogService {
             let message = format!("there is a venue named venues/{id} already, or there was one");
             return Err(Problem::new(Reason::VenueExists, message));
         }
-        if wanted.front.is_some()
-            || !wanted.wheelchair_categories.is_empty()
-            || !wanted.standing_areas.is_empty()
-        {
-            self.require_form(Form::V9)?;
-        }
         Ok(())
     }
 
@@ -74,19 +65,14 @@ impl CatalogService {
         count_days_in_zone(&mut wanted, &venue.time_zone, &mut wrong);
         let zone = choose_zone(&self.node, id.as_str(), &venue.time_zone).await?;
         fill_in_defaults(&self.node, (id.as_str(), &zone), &mut wanted, &mut wrong).await?;
-        let mut spec =
-            check_spec(&wanted, &stand_in_layout(&venue, &wanted), self.node.clock.now(), &mut wrong);
+        let spec = check_spec(&wanted, &stand_in_layout(&venue, &wanted), self.node.clock.now(), &mut wrong);
         wrong.into_result(Reason::InvalidPerformance)?;
         check_organiser(id, &named_rooms(&spec.settings))?;
         if stored.is_some() {
             let message = format!("there is a performance named performances/{id} already, or there was one");
             return Err(Problem::new(Reason::PerformanceExists, message));
         }
-        if self.require_form(Form::V4).is_err() {
-            // `CreatePerformance` drops these limits for older nodes.
-            spec.settings.limits.over_time = LimitsOverTime::usual_for(&spec.settings.limits);
-        }
-        self.require_form_of(&spec)
+        Ok(())
     }
 
     async fn dry_run_update(
@@ -108,29 +94,15 @@ impl CatalogService {
         if fields.iter().any(|field| field == "refund_policy") {
             count_days_in_zone(&mut wanted, time_zone, &mut wrong);
         }
-        let (zone, form) = (
-            choose_zone(&self.node, id.as_str(), time_zone).await?,
-            self.node.cluster.journal_form().form_to_write(),
-        );
+        let zone = choose_zone(&self.node, id.as_str(), time_zone).await?;
         let start_move = StartMove {
             cause: MoveCause::Edit { has_buyers: true },
             zone: &zone,
             now: self.node.clock.now(),
         };
-        let terms = update::change_terms(&present, &wanted, &fields, (&stored.layout, form), &start_move)?;
+        let terms = update::change_terms(&present, &wanted, &fields, &stored.layout, &start_move)?;
         wrong.into_result(Reason::InvalidPerformance)?;
-        check_organiser(id, &named_rooms(&terms.settings))?;
-        let spec = PerformanceSpec { settings: terms.settings, ..stored.spec.clone() };
-        self.require_form_of(&spec)
-    }
-
-    fn require_form_of(&self, spec: &PerformanceSpec) -> Result<(), Problem> {
-        check_policy_format(&spec.settings, self.node.cluster.journal_form().form_to_write())?;
-        self.require_form(spec.oldest_form())
-    }
-
-    fn require_form(&self, needed: Form) -> Result<(), Problem> {
-        require_form(self.node.cluster.journal_form().form_to_write(), needed)
+        check_organiser(id, &named_rooms(&terms.settings))
     }
 }
 

@@ -40,7 +40,7 @@ use tokio::sync::Semaphore;
 use tokio::time::Instant;
 
 use crate::api::auth::Caller;
-use crate::api::errors::{Problem, Reason, require_form_for};
+use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
 use crate::api::wire::page::Listing;
 use crate::api::wire::time::required_time;
@@ -67,10 +67,6 @@ impl CatalogService {
     #[must_use]
     pub fn new(node: Arc<Node>) -> Self {
         Self { node, imports: Arc::new(Semaphore::new(IMPORTS_MAX)), listings: Arc::new(Listings::new()) }
-    }
-
-    fn require_format_11(&self, what: &str) -> Result<(), Problem> {
-        require_form_for(what, self.node.cluster.journal_form().form_to_write(), earlybird_engine::Form::V11)
     }
 
     /// A venue with its seats.

@@ -20,7 +20,6 @@ impl CatalogService {
         &self,
         request: v1::UploadPictureRequest,
     ) -> Result<PictureRow, Problem> {
-        self.require_format_11("a picture")?;
         let permit = self.imports.clone().acquire_owned().await;
         let work = async move {
             let _permit = permit;

@@ -32,7 +32,6 @@ impl Api {
         };
         let id = caller.see_performance("name", &request.name)?;
         validate::reason(&request.reason)?;
-        self.require_format_10("a postponement")?;
         let shard = self.find_shard(id).await?;
         let plan = |present: &v1::Performance, zone: &TimeZone| {
             plan_postponement(present, request, shard.now(), zone)

@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use earlybird_engine::{Form, Millis, RefundFee, RefundPolicy, Settings, Timestamp};
+use earlybird_engine::{Millis, RefundFee, RefundPolicy, Timestamp};
 use earlybird_proto::v1::{self, refund_policy::Fee};
 
 use super::refund_steps::{check_schedule, wire_close, wire_step};
-use crate::api::errors::{Problem, require_form_for};
 use crate::api::wire::time::{parse_span, parse_time, wire_time};
 use crate::api::wire::validate::AMOUNT_MINOR_MAX;
 use crate::api::wire::violations::Violations;
@@ -37,22 +36,6 @@ pub(super) fn check_refund_policy(
     };
     let fee = check_fee(wire.fee, wrong);
     RefundPolicy { buyers_may_refund: !wire.buyers_forbidden, closes_at, fee, schedule }
-}
-
-/// Refuses `remaining_seats_must_qualify` while the cluster writes an older format.
-pub(super) fn check_policy_format(settings: &Settings, form: Form) -> Result<(), Problem> {
-    let options = [
-        ("refund_policy.remaining_seats_must_qualify", settings.remaining_seats_must_qualify(), Form::V10),
-        ("refund_policy.steps.hours_after_payment_max", !settings.refund_step_hours().is_empty(), Form::V10),
-        ("transfer_policy", settings.transfer_policy().is_some(), Form::V10),
-        ("resale_policy", settings.resale_policy().is_some(), Form::V10),
-        ("offer_ttl_max", settings.long_offers().is_some(), Form::V11),
-        ("draft", settings.is_draft(), Form::V11),
-        ("sign_in_required", settings.requires_sign_in(), Form::V11),
-        ("tax_rates", settings.tax().is_some(), Form::V10),
-    ];
-    let mut used = options.into_iter().filter(|(_, is_used, _)| *is_used);
-    used.try_for_each(|(option, _, needed)| require_form_for(option, form, needed))
 }
 
 fn check_fee(wire: Option<Fee>, wrong: &mut Violations) -> RefundFee {

@@ -6,12 +6,12 @@
 use std::collections::BTreeSet;
 
 use earlybird_core::node::Node;
-use earlybird_engine::{Form, Settings};
+use earlybird_engine::Settings;
 use earlybird_persistence::{PerformanceId, ROOM_PERFORMANCES_MAX, RoomJoinOutcome};
 use earlybird_proto::names::organiser_of;
 use earlybird_proto::v1;
 
-use crate::api::errors::{Problem, Reason, require_form};
+use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
 
 /// The ids of the rooms that the phases name.
@@ -72,9 +72,6 @@ pub(super) async fn join_rooms(
     rooms: &BTreeSet<&str>,
 ) -> Result<(), Problem> {
     check_organiser(performance, rooms)?;
-    if !rooms.is_empty() {
-        require_form(node.cluster.journal_form().form_to_write(), Form::V9)?;
-    }
     let organiser = organiser_of(performance.as_str()).unwrap_or_default();
     for &room in rooms {
         let name = names::of_waiting_room(room);

@@ -45,7 +45,6 @@ impl SeatQuery {
                     format!("must be at most {FILTER_BYTES_MAX} bytes"),
                 ));
             }
-            // Without a filter, tokens are the same as those of older nodes.
             if !text.is_empty() {
                 scope = format!("{scope} {field}={text:?}");
             }

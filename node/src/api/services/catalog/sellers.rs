@@ -54,7 +54,6 @@ impl CatalogService {
         let change =
             changes::read_request(ChangeMethod::UpdateSeller, &request_id, &request, self.node.clock.now())?;
         let fields = validate::update_mask(request.update_mask, &FIELDS)?;
-        self.require_format_11("a seller's profile")?;
         loop {
             let present = sellers.read_profile(&wanted.organiser).await?;
             if changes::is_repeated(store, &change).await? {

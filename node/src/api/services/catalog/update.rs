@@ -13,8 +13,8 @@ use earlybird_core::catalog::{PerformanceChanges, PerformanceInfo, PerformanceSp
 use earlybird_core::sale::reply::Failure;
 use earlybird_core::sale::shard::Shard;
 use earlybird_engine::{
-    Action, Answer, Command, Event, Form, Layout, Postponement, Rejection, RequestStamp, Sequence, Settings,
-    State, Terms, Timestamp, decode_entry,
+    Action, Answer, Command, Event, Layout, Postponement, Rejection, RequestStamp, Sequence, Settings, State,
+    Terms, Timestamp, decode_entry,
 };
 use earlybird_persistence::{self as store, StoreError};
 use earlybird_proto::v1;
@@ -26,7 +26,6 @@ use super::defaults::find_zone;
 use super::former_starts::record_former_starts;
 use super::performance::{check_spec, show_changes, wire_performance};
 use super::refund_steps::count_days_at_venue;
-use super::refunds::check_policy_format;
 use super::relative_times::{MoveCause, StartMove, carry_over};
 use super::rooms::{join_rooms, named_rooms, require_same_sign_in};
 use crate::api::Api;
@@ -125,7 +124,6 @@ impl Api {
             // Its first answer comes again (I8), also if its fields would not go with what has changed since.
             let TermsPlan { wanted, fields, postponement } =
                 if is_repeated { TermsPlan::default() } else { plan(&present, &zone)? };
-            let form = self.node.cluster.journal_form().form_to_write();
             let cause = if postponement.is_some() {
                 MoveCause::Postponement
             } else {
@@ -135,13 +133,10 @@ impl Api {
                 &present,
                 &wanted,
                 &fields,
-                (&info.layout, form),
+                &info.layout,
                 &StartMove { cause, zone: &zone, now: shard.now() },
             )?;
-            check_policy_format(&terms.settings, form)?;
-            if form >= Form::V10 {
-                record_former_starts(&mut terms, former_starts, &present, postponement, shard.now());
-            }
+            record_former_starts(&mut terms, former_starts, &present, postponement, shard.now());
             // The first attempt may have ended before it woke the deposits.
             moves_cutoff |= is_repeated
                 || fields.iter().any(|field| field == "start_time" || field.starts_with("resale_policy"));
@@ -216,7 +211,7 @@ pub(super) fn change_terms(
     present: &v1::Performance,
     wanted: &v1::Performance,
     fields: &[String],
-    (layout, form): (&Layout, Form),
+    layout: &Layout,
     start_move: &StartMove<'_>,
 ) -> Result<Terms, Problem> {
     let revision = present.etag.parse::<u64>().unwrap_or(0) + 1;
@@ -238,9 +233,6 @@ pub(super) fn change_terms(
     }
     let mut wrong = Violations::default();
     start_move.move_times(present, &mut changed, &mut wrong);
-    if form < Form::V11 {
-        changed.relative_times.clear();
-    }
     if changed.draft && !present.draft {
         wrong.add(
             "performance.draft",
@@ -314,7 +306,7 @@ mod tests {
             zone: &TimeZone::UTC,
             now: Timestamp(0),
         };
-        change_terms(present, wanted, fields, (&layout(), Form::NEWEST), &start_move)
+        change_terms(present, wanted, fields, &layout(), &start_move)
     }
 
     #[test]

@@ -1,6 +1,5 @@
 //! Changes the name, time zone, front and wheelchair categories of a venue, and deletes venues that nothing uses.
 
-use earlybird_engine::Form;
 use earlybird_persistence::{VenueChangesRow, VenueId};
 use earlybird_plans::check_hints;
 use earlybird_proto::v1;
@@ -9,7 +8,7 @@ use prost::Message as _;
 use super::hints::{changed_hints, read_front};
 use super::{CatalogService, see_venue, venue_not_found};
 use crate::api::auth::Caller;
-use crate::api::errors::{Problem, Reason, require_form};
+use crate::api::errors::{Problem, Reason};
 use crate::api::services::changes::{self, ChangeMethod};
 use crate::api::wire::time::parse_time_zone;
 use crate::api::wire::violations::Violations;
@@ -67,7 +66,6 @@ impl CatalogService {
         if !has_front && !has_categories {
             return Ok(());
         }
-        require_form(self.node.cluster.journal_form().form_to_write(), Form::V9)?;
         let invalid = |field: &str, what: String| {
             Problem::new(Reason::InvalidVenue, "").with_field(format!("venue.{field}"), what)
         };
@@ -98,8 +96,6 @@ impl CatalogService {
         if changes::is_repeated(&*self.node.store, &change).await? {
             return Ok(v1::DeleteVenueResponse {});
         }
-        // The release before would go on selling there.
-        require_form(self.node.cluster.journal_form().form_to_write(), Form::V4)?;
         loop {
             let present = self.present_changes(&id).await;
             // The first attempt of a retry may have deleted the venue just now.

@@ -2,7 +2,6 @@
 
 use earlybird_core::coupons::{ClaimableBy, Discount, Terms, Validity, decode_terms, is_organiser_prefix};
 use earlybird_core::runtime::time::{from_store, to_store};
-use earlybird_engine::Form;
 use earlybird_persistence::{
     CampaignId, CampaignRow, CreateOutcome, Fingerprint, NewCampaign, RequestId, UnixMillis,
 };
@@ -13,7 +12,7 @@ use super::promo_code::check_promo_code;
 use super::{CouponMethod, hash_request};
 use crate::api::Api;
 use crate::api::auth::Caller;
-use crate::api::errors::{Problem, Reason, require_form, require_form_for};
+use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
 use crate::api::wire::time::{parse_time, wire_time};
 use crate::api::wire::validate::{self, AMOUNT_MINOR_MAX};
@@ -52,7 +51,6 @@ impl Api {
         check_own_performances(caller, &sent.campaign_id, sent.campaign.as_ref())?;
         let new = new_campaign(request.clone(), (request_id, hash(&request)), now)?;
         let row = CampaignRow { campaign: new, issued: 0, updated_at: now };
-        self.check_campaign_format(&row)?;
         self.check_code_is_free(&row.campaign).await?;
         match self.node.store.create_campaign(&row.campaign).await? {
             CreateOutcome::Created => Ok(wire_campaign(&row)?),
@@ -74,18 +72,6 @@ impl Api {
             campaign.orders = orders.try_into().unwrap_or(u32::MAX);
         }
         Ok(campaign)
-    }
-
-    /// Refuses a campaign whose terms a node of an older release would misread.
-    pub(super) fn check_campaign_format(&self, row: &CampaignRow) -> Result<(), Problem> {
-        let (terms, form) = (decode_terms(row)?, self.node.cluster.journal_form().form_to_write());
-        if terms.orders_max.is_some() {
-            require_form_for("orders_max", form, Form::V10)?;
-        }
-        if terms.needs_format_9() {
-            require_form(form, Form::V9)?;
-        }
-        Ok(())
     }
 }
 

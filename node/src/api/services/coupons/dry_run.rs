@@ -56,7 +56,6 @@ impl Api {
                 now,
             )?,
         };
-        self.check_campaign_format(&row)?;
         let Some(key) = &row.campaign.promo_key else { return Ok(v1::ValidateCampaignResponse {}) };
         let (planned, stored) =
             (request.planned_campaigns, self.node.store.campaign_by_promo_key(key).await?);

@@ -69,9 +69,7 @@ impl Api {
         let wanted = request.campaign.unwrap_or_default();
         let apply = |present: &CampaignRow| {
             changes::check_etag(&name, &wanted.etag, &wire_campaign(present)?.etag)?;
-            let changed = change_fields(present, &wanted, &fields, change.at)?;
-            self.check_campaign_format(&changed)?;
-            Ok(changed)
+            change_fields(present, &wanted, &fields, change.at)
         };
         self.change_campaign(&name, &change, apply).await
     }

@@ -41,7 +41,6 @@ impl Api {
             check_details(request.contact.as_ref())?,
             check_optional_buyer("recipient_id", request.recipient_id)?,
         );
-        self.require_format_11("the contact of an order")?;
 
         let _changing = self.node.contacts.lock_changes().await;
         let holders = self.find_holders(caller, &request.name).await?;

@@ -50,9 +50,7 @@ impl CounterContact {
             .await?
             .draft_row();
         let contact = fill_gaps(self.contact, Some(&row.contact));
-        api.store_order_contact(&self.caller, OrderContactRow { contact, payer: None, ..row }, deadline)
-            .await
-            .map(drop)
+        api.store_order_contact(OrderContactRow { contact, payer: None, ..row }, deadline).await.map(drop)
     }
 
     /// For a hold that the request has made. A retry keeps a later correction, and stores nothing after an erasure.
@@ -73,9 +71,7 @@ impl CounterContact {
                 return Ok(());
             }
             let row = OrderContactRow { contact: self.contact, ..found.draft_row() };
-            api.store_order_contact(&self.caller, row, api.node.clock.now().plus(LONG_HOLD_MAX))
-                .await
-                .map(drop)
+            api.store_order_contact(row, api.node.clock.now().plus(LONG_HOLD_MAX)).await.map(drop)
         };
         stored.await.map_err(Problem::after_execution)
     }

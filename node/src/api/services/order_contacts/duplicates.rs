@@ -132,7 +132,6 @@ impl Api {
     ) -> Result<v1::SeparateAccountResponse, Problem> {
         caller.require_role(Role::Cashier)?;
         let (contacts, buyer) = (&self.node.contacts, check_buyer(request.buyer_id)?);
-        self.require_format_11("a separate account")?;
         let account = contacts.find_account(&buyer).await?;
         let address = account
             .address()

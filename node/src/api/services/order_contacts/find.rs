@@ -134,7 +134,7 @@ impl Api {
         shown.details = Some(wire_details(found.show_to(caller.as_reader())));
         shown.mail_off = self.node.mail.require_on().is_err();
         if found.own.is_none() {
-            shown.set_source(if self.has_format_11() { Source::Buyer } else { Source::OlderFormat });
+            shown.set_source(Source::Buyer);
             shown.update_time = None;
         }
         shown

@@ -65,9 +65,6 @@ impl Api {
                 v1::ContactDetails { email: verified.unwrap_or(details.email), ..details }
             }
             (Some(row), _) if visitor.has_paid(&found) => wire_details(&row.contact),
-            (None, _) if visitor.has_paid(&found) && !self.has_format_11() => {
-                wire_details(found.show_to(caller.as_reader()))
-            }
             (_, Some(account)) => {
                 let stored = self.node.contacts.get(account, caller.organiser().unwrap_or_default()).await?;
                 let details = stored.as_ref().map(wire_details).unwrap_or_default();
@@ -161,9 +158,6 @@ impl Api {
         let (holders, visitor) =
             (self.find_holders(caller, &request.name).await?, self.check_visitor(request.visitor).await?);
         let found = find_by_key(&holders, &visitor)?;
-        if found.account.is_some() {
-            self.require_format_11("a mailed link to an account's order")?;
-        }
         self.node.mail.send_order_link(found, holders.order).await?;
         Ok(v1::SendOrderLinkResponse {})
     }

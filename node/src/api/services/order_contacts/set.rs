@@ -1,6 +1,6 @@
 //! Stores what a visitor has typed for a hold, a waitlist or a transfer.
 
-use earlybird_core::contacts::{HolderContact, TicketHolder, fill_gaps};
+use earlybird_core::contacts::{HolderContact, TicketHolder};
 use earlybird_core::runtime::time::to_store;
 use earlybird_core::sale::contact_retention::REVIEW_AFTER;
 use earlybird_core::sale::shard::Shard;
@@ -50,10 +50,9 @@ impl Api {
             )
         };
         let row = OrderContactRow { contact, payer: Some(payer), terms_version, ..found.draft_row() };
+        let row = self.store_order_contact(row, deadline).await?;
         // With an address, the row takes nothing from other contacts, so the answer needs no further reads.
-        let is_complete = self.has_format_11() && !row.contact.email.is_empty();
-        let row = self.store_order_contact(caller, row, deadline).await?;
-        if is_complete {
+        if !row.contact.email.is_empty() {
             return Ok(v1::OrderContact {
                 mail_off: self.node.mail.require_on().is_err(),
                 ..wire_order_contact(&row)
@@ -86,43 +85,31 @@ impl Api {
         });
         let Some((holder, has_tickets)) = open else { return Ok(()) };
         let found = self.node.contacts.of_holder(holder).await?;
-        if has_tickets && self.has_format_11() && changes_address(&found, &contact) {
+        if has_tickets && changes_address(&found, &contact) {
             return Err(Problem::invalid_field(
                 "contact.email",
                 "must be that of the buyer's other tickets of this order",
             ));
         }
-        self.store_order_contact(caller, OrderContactRow { contact, ..found.draft_row() }, shard.now())
+        self.store_order_contact(OrderContactRow { contact, ..found.draft_row() }, shard.now())
             .await
             .map(drop)
     }
 
-    /// Stores a row for a hold that ends at `deadline`, and returns it. Before format 11, the typed fields go into the buyer's contact.
+    /// Stores a row for a hold that ends at `deadline`, and returns it.
     pub(super) async fn store_order_contact(
         &self,
-        caller: &Caller,
         mut row: OrderContactRow,
         deadline: Timestamp,
     ) -> Result<OrderContactRow, Problem> {
-        let (contacts, clock) = (&self.node.contacts, &self.node.clock);
-        (row.contact.buyer, row.contact.updated_at) = (row.key.buyer.clone(), to_store(clock.now()));
-        if self.has_format_11() {
-            if row.secret.is_empty() {
-                row.secret = clock.machine().draw_uuid().simple().to_string();
-            }
-            row.review_at = Some(to_store(deadline.plus(REVIEW_AFTER)));
-            self.node.store.put_order_contact(&row).await?;
-        } else if [&row.contact.name, &row.contact.email, &row.contact.phone]
-            .iter()
-            .any(|field| !field.is_empty())
-        {
-            self.require_format_10("a contact")?;
-            let organiser = caller.organiser().unwrap_or_default().to_owned();
-            let stored = contacts.get(&row.key.buyer, &organiser).await?;
-            contacts
-                .put(&fill_gaps(ContactRow { organiser, ..row.contact.clone() }, stored.as_ref()))
-                .await?;
+        let clock = &self.node.clock;
+        row.contact.buyer = row.key.buyer.clone();
+        row.contact.updated_at = to_store(clock.now());
+        if row.secret.is_empty() {
+            row.secret = clock.machine().draw_uuid().simple().to_string();
         }
+        row.review_at = Some(to_store(deadline.plus(REVIEW_AFTER)));
+        self.node.store.put_order_contact(&row).await?;
         Ok(row)
     }
 }

@@ -8,7 +8,6 @@ use axum::Router;
 use axum::extract::State;
 use axum::http::HeaderMap;
 use bytes::Bytes;
-use earlybird_persistence::Form;
 use earlybird_persistence::testing::skips_postgres;
 use earlybird_proto::v1::changes_client::ChangesClient;
 use earlybird_proto::v1::webhooks_client::WebhooksClient;
@@ -21,7 +20,6 @@ use tonic::{Code, Status};
 use super::{Cluster, PERFORMANCES, disperse, until_acknowledged};
 use crate::chaos::eventually;
 use crate::chaos::house::{self, Client};
-use crate::chaos::server::Release;
 
 /// The ids of changes, in the order in which they were told.
 type Told = Mutex<Vec<String>>;
@@ -61,15 +59,13 @@ fn of_each(ids: &[String]) -> BTreeMap<&str, Vec<&str>> {
     of_each
 }
 
-/// All nodes are killed one after the other, each while it is read from, and come back as a newer release.
+/// All nodes are killed one after the other, each while it is read from.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_cursor_is_good_for_any_node_after_moves_kills_and_an_upgrade() {
+async fn a_cursor_is_good_for_any_node_after_moves_and_kills() {
     if skips_postgres().expect("PostgreSQL may be left out") {
         return;
     }
-    let mut cluster = Cluster::of(3).await;
-    let before = Form(Form::NEWEST.0 - 1);
-    cluster.sites.iter_mut().for_each(|site| site.release = Release::Held(before));
+    let cluster = Cluster::of(3).await;
     let mut servers = cluster.start().await;
     let endpoints: Vec<String> = cluster.sites.iter().map(|site| site.endpoint()).collect();
     let told = Arc::new(Told::default());
@@ -82,13 +78,10 @@ async fn a_cursor_is_good_for_any_node_after_moves_kills_and_an_upgrade() {
         until_acknowledged(&crowds, 5).await;
         servers.remove(killed).kill().await;
         until_acknowledged(&crowds, 5).await;
-        cluster.sites[killed].release = Release::New;
         servers.insert(killed, cluster.sites[killed].start().await);
         cluster.shared_out(&servers).await;
         disperse(crowds).await;
     }
-    let begun = async || (cluster.form().await == Form::NEWEST).then_some(());
-    eventually("the new form begins", begun).await;
     cluster.sell("-after").await;
     let crowds = cluster.crowds("-after", &[0, 1, 2]);
     until_acknowledged(&crowds, 5).await;

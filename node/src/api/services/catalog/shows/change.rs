@@ -190,9 +190,6 @@ impl CatalogService {
         if wire.age_min > AGE_MAX {
             wrong.add("show.age_min", format!("must be at most {AGE_MAX}"));
         }
-        if !wire.description.is_empty() {
-            self.require_format_11("show.description")?;
-        }
         wrong.check_field(validate::lines("show.description", &wire.description, DESCRIPTION_CHARS_MAX));
         self.check_picture("show.poster", &wire.poster, &mut wrong).await?;
         let dates = self.check_dates(&wire.dates, before, &mut wrong).await?;
