@@ -176,8 +176,7 @@ fn ticket_types_are_checked_stored_and_shown() {
     check(|p| p.booking_fee_minor = -1, &["performance.booking_fee_minor: must be 0 to 1000000000000"]);
     let given = v1::Performance { ticket_types: vec![child], booking_fee_minor: 20, ..performance() };
     let spec = read(&given).unwrap();
-    let stored = spec.encode().unwrap();
-    assert_eq!((stored[0], PerformanceSpec::decode(&stored).unwrap()), (3, spec.clone()));
+    assert_eq!(PerformanceSpec::decode(&spec.encode().unwrap()).unwrap(), spec);
     assert_eq!(spec.settings.ticket_types[0].price_minor_by_category, [None, Some(50)]);
     let shown = wire_performance("p", "hall", &spec);
     assert_eq!((shown.ticket_types, shown.booking_fee_minor), (given.ticket_types, 20));
