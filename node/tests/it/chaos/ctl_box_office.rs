@@ -289,7 +289,7 @@ async fn mistyped_names_get_a_suggestion() {
 #[tokio::test]
 async fn port_of_another_service_gets_the_grpc_port_named() {
     let (server, web) = (Server::start().await, provider(1.0).await);
-    let mut endpoints = vec![format!("http://{}", server.http()), web.url().to_owned()];
+    let mut endpoints = vec![format!("http://{}", server.http()), web.url()];
     if !skips_postgres().expect("PostgreSQL may be left out") {
         let port = TempPostgres::shared().expect("PostgreSQL").port();
         endpoints.push(format!("http://127.0.0.1:{port}"));
