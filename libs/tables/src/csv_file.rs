@@ -7,7 +7,7 @@ use encoding_rs::{Encoding, UTF_8};
 use crate::cell::{COLUMNS_MAX, Cell, RawRow};
 use crate::columns::TableQuery;
 use crate::decode::{DecodedText, StreamEnd};
-use crate::encoding::{find_stated_encoding, guess_encoding};
+use crate::encoding::{find_stated_encoding, guess_encoding, require_one_encoding};
 use crate::error::TableError;
 use crate::header::{Header, read_first_rows};
 
@@ -34,6 +34,10 @@ pub(crate) fn read_rows<const N: usize, E: From<TableError>>(
     let stated = find_stated_encoding(&mut file, query.options.encoding).map_err(TableError::from)?;
     let encoding = stated.map_or_else(|| guess_encoding(&mut file), Ok)?;
     let is_guessed = stated.is_none() && encoding != UTF_8;
+    if is_guessed {
+        file.rewind().map_err(TableError::from)?;
+        require_one_encoding(&mut file, encoding)?;
+    }
     let declared = declared_separator(&mut file, encoding).map_err(TableError::from)?;
     let (separator, header) = find_header(&mut file, encoding, declared, query)?;
     let mut rows = CsvRows::open(&mut file, encoding, separator, declared.is_some())?;

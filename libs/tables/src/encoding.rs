@@ -4,7 +4,10 @@ use std::io::{self, BufRead as _, BufReader, Read, Seek};
 use std::str::FromStr;
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
-use encoding_rs::{BIG5, EUC_KR, Encoding, GBK, SHIFT_JIS, WINDOWS_1250, WINDOWS_1251, WINDOWS_1252};
+use encoding_rs::{
+    BIG5, EUC_KR, Encoding, GBK, ISO_8859_2, SHIFT_JIS, WINDOWS_1250, WINDOWS_1251, WINDOWS_1252,
+    WINDOWS_1254,
+};
 
 use crate::error::TableError;
 
@@ -12,7 +15,8 @@ use crate::error::TableError;
 const EXAMINED_BYTES_MAX: usize = 64 << 10;
 
 /// Code pages in which a short text is often valid Korean too.
-const RIVALS_OF_KOREAN: [&Encoding; 5] = [WINDOWS_1250, WINDOWS_1251, GBK, BIG5, SHIFT_JIS];
+const RIVALS_OF_KOREAN: [&Encoding; 7] =
+    [WINDOWS_1250, ISO_8859_2, WINDOWS_1251, WINDOWS_1254, GBK, BIG5, SHIFT_JIS];
 
 /// An encoding that a user has named, such as `cp949` or `windows-1250`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,4 +71,23 @@ pub(crate) fn guess_encoding(file: impl Read) -> Result<&'static Encoding, Table
     } else {
         Ok(EUC_KR)
     }
+}
+
+/// Refuses a file with a line of UTF-8, which the guessed code page would garble without an error.
+pub(crate) fn require_one_encoding(file: impl Read, guessed: &'static Encoding) -> Result<(), TableError> {
+    // Two bytes of CP949 can be valid UTF-8 by chance, but Korean in UTF-8 has three for each syllable.
+    let sure_bytes_min = if guessed.is_single_byte() { 2 } else { 3 };
+    let (mut file, mut line) = (BufReader::new(file), Vec::new());
+    for number in 1_u64.. {
+        line.clear();
+        if file.by_ref().take(EXAMINED_BYTES_MAX as u64).read_until(b'\n', &mut line)? == 0 {
+            break;
+        }
+        if str::from_utf8(&line)
+            .is_ok_and(|text| text.chars().any(|letter| letter.len_utf8() >= sure_bytes_min))
+        {
+            return Err(TableError::Encoding(format!("line {number} is UTF-8, but other lines are not")));
+        }
+    }
+    Ok(())
 }

@@ -139,7 +139,7 @@ fn save_seat(encoding: &'static Encoding, category: &str) -> Vec<u8> {
 #[test]
 fn one_word_shows_a_korean_or_western_code_page() {
     for (encoding, words) in [
-        (EUC_KR, &["R석", "1층", "가", "김민준", "허희철", "홍훈", "똠방각하"][..]),
+        (EUC_KR, &["R석", "1층", "가열", "김민준", "허희철", "홍훈", "똠방각하"][..]),
         (WINDOWS_1252, &["Größe", "Ángel’s", "Café", "AÇÃO", "Ibáñez", "£20", "O’Brien", "Anaïs Bœuf"]),
     ] {
         for word in words {
@@ -155,7 +155,9 @@ fn one_word_shows_a_korean_or_western_code_page() {
 fn text_that_fits_two_code_pages_needs_a_named_encoding() {
     for (encoding, name, word) in [
         (EUC_KR, "CP949", "A석"),
+        (EUC_KR, "cp949", "가"),
         (WINDOWS_1252, "latin1", "Álvaro Ruiz"),
+        (encoding_rs::WINDOWS_1250, "cp1250", "Łukasz Wałęsa Małgorzata Dąbrowska"),
         (WINDOWS_1251, "cp1251", "Партер"),
         (SHIFT_JIS, "shift_jis", "指定席"),
     ] {
@@ -164,6 +166,17 @@ fn text_that_fits_two_code_pages_needs_a_named_encoding() {
         assert!(refusal.starts_with("the text can be Korean (CP949) or "), "{refusal}");
         let options = ListOptions { encoding: Some(name.parse().unwrap()), ..ListOptions::default() };
         assert_eq!(read_ids(&file, &options), word);
+    }
+}
+
+#[test]
+fn utf8_beside_a_code_page_is_refused() {
+    for (encoding, in_code_page, in_utf8) in
+        [(WINDOWS_1252, "François\nMüller\nZoë", "José"), (EUC_KR, "김민준\n최수진\n박서연", "골드")]
+    {
+        let file = [b"id\n", &*encoding.encode(in_code_page).0, b"\n", in_utf8.as_bytes()].concat();
+        let refusal = read_ids(file, &ListOptions::default());
+        assert_eq!(refusal, "line 5 is UTF-8, but other lines are not; save the file as UTF-8");
     }
 }
 
