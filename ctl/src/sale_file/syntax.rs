@@ -18,8 +18,8 @@ const VALUES_MAX: usize = 500_000;
 const JSON_DEPTH_MAX: usize = 8;
 
 /// The parser's messages describe the grammar, which says little to someone who typed `90,000` or a Windows path.
-const VALUE_EXAMPLES: &str =
-    r#"values look like "Carmen", 90000, 2027-05-01 19:30, true or 'plans\hall.json'"#;
+const VALUE_EXAMPLES: &str = "write a number without separators (90000), a text in straight quotes, a time as \
+                              2027-05-01 19:30, and a path with / or in single quotes ('plans\\hall.json')";
 
 /// Finds the line of a byte offset without counting from the start each time.
 struct LineIndex {
@@ -61,10 +61,14 @@ pub(super) fn parse_toml(file: &str, text: &str, faults: &mut Faults) -> Option<
         Ok(document) => Some(read_table(document.as_table(), lines.at_line(1), &lines)),
         Err(error) => {
             let origin = lines.at_span(error.span(), &lines.at_line(1));
-            // Debug notation shows a no-break space or an invisible character.
             let line = text.lines().nth(origin.line - 1).unwrap_or_default().trim_ascii();
-            faults
-                .add(&origin, format!("not valid TOML: {}, in {line:?}; {VALUE_EXAMPLES}", error.message()));
+            // The escapes show a no-break space or an invisible character.
+            let show = |letter: char| match letter {
+                '"' | '\'' | '\\' => letter.to_string(),
+                _ => letter.escape_debug().to_string(),
+            };
+            let line: String = line.chars().map(show).collect();
+            faults.add(&origin, format!("not valid TOML: `{line}` ({}); {VALUE_EXAMPLES}", error.message()));
             None
         }
     }

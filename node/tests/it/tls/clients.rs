@@ -80,14 +80,14 @@ async fn earlybirdctl_names_the_scheme_that_a_node_needs() {
     let (authority, plain) = (Authority::new(), Server::start().await);
     let files = authority.issue();
     let (secure, ca) = (server(&files).await, files.path("ca.crt"));
-    for (address, wrong, right, more) in
-        [(secure.grpc(), "http", "https", &[][..]), (plain.grpc(), "https", "http", &["--ca-file", &ca])]
+    for (address, wrong, more) in
+        [(secure.grpc(), "http", &[][..]), (plain.grpc(), "https", &["--ca-file", &ca])]
     {
         let endpoint = format!("{wrong}://{address}");
         let output = told("earlybirdctl", &[&["--endpoint", &endpoint, "list"], more].concat()).await;
         let said = String::from_utf8_lossy(&output.stderr);
         assert_eq!(output.status.code(), Some(3), "{said}");
-        assert!(said.contains(&format!("use --endpoint {right}://{address}")), "{said}");
+        assert!(said.contains(&endpoint) && said.contains("https:// only if that port uses TLS"), "{said}");
     }
 }
 
