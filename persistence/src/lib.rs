@@ -114,7 +114,7 @@ pub use mail::{MailBatch, MailFilter, MailProgress, MailRow, MailState, MailStor
 pub use members::{BirthDate, MEMBERS_MAX, MemberFilter, MemberRow, MemberStore, MonthDay};
 #[cfg(feature = "memory")]
 pub use memory::{DatabaseCopy, Delivery, LateWrite, MemoryDatabase, StoreCall, StoreLink};
-pub use open::{check_postgres_address, inspect_store, open, open_and_upgrade, open_with};
+pub use open::{check_postgres_address, inspect_store, open, open_and_upgrade, open_with, upgrade_store};
 pub use order_contacts::{OrderContactFilter, OrderContactKey, OrderContactRow, OrderContactStore, Payer};
 pub use orders::details::{
     ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails, ResaleDetails, TaxDetails,

@@ -29,20 +29,30 @@ pub fn open_with(options: StoreOptions) -> BoxFuture<'static, Result<Arc<dyn Sto
     Box::pin(open_by_scheme(options))
 }
 
-/// As [`open_with`], but upgrades a database of an older format for good. On PostgreSQL it first waits, without a
-/// limit, until each older node has left or was silent for its lease: `default_lease` if it does not tell its own.
+/// As [`open_with`], but first calls [`upgrade_store`] for a database of an older format.
+///
+/// # Errors
+/// See [`OpenError`].
+pub async fn open_and_upgrade(
+    options: StoreOptions,
+    default_lease: Duration,
+) -> Result<Arc<dyn Store>, OpenError> {
+    match open_with(options.clone()).await {
+        Err(OpenError::TooOld { .. }) => upgrade_store(options, default_lease).await,
+        opened => opened,
+    }
+}
+
+/// Upgrades an existing database for good, and opens it. On PostgreSQL it first waits, without a limit, until each
+/// older node has left or was silent for its lease: `default_lease` if it does not tell its own.
 ///
 /// # Errors
 /// See [`OpenError`]. The next call resumes the upgrade.
-pub fn open_and_upgrade(
+pub fn upgrade_store(
     options: StoreOptions,
     default_lease: Duration,
 ) -> BoxFuture<'static, Result<Arc<dyn Store>, OpenError>> {
     Box::pin(async move {
-        match open_with(options.clone()).await {
-            Err(OpenError::TooOld { .. }) => {}
-            opened => return opened,
-        }
         match strip_sqlite_scheme(&options.url) {
             Some(path) => crate::sqlite::open::upgrade(&sqlite_path(path)?).await?,
             None => {

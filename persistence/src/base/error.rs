@@ -170,6 +170,9 @@ pub enum OpenError {
         Form::NEWEST
     )]
     TooOld { found: Form },
+    /// An upgrade was asked of a database without tables.
+    #[error("the database has no tables of earlybird; check its name, and that the restore has succeeded")]
+    Empty,
     /// The copy that an upgrade makes of an SQLite file cannot be written. The file is unchanged.
     #[error("cannot copy the database to {path} before its upgrade, so it is unchanged: {reason}")]
     NotCopied { path: String, reason: Box<dyn std::error::Error + Send + Sync> },

@@ -11,7 +11,7 @@ use crate::base::ids::Form;
 const MIGRATION_LOCK: i64 = 0x6561_726c_7962_7264;
 
 /// How long a step waits for a table that somebody reads, such as a backup. Meanwhile nobody else gets it either.
-const STEP_LOCK_TIMEOUT: &str = "SET LOCAL lock_timeout = '1s'";
+pub(super) const STEP_LOCK_TIMEOUT: &str = "SET LOCAL lock_timeout = '1s'";
 const LOCKED_TABLE_PAUSE: Duration = Duration::from_secs(3);
 const LOCK_NOT_AVAILABLE: &str = "55P03";
 
@@ -34,7 +34,8 @@ pub(super) async fn begin_step(
     connection: &mut PgConnection,
 ) -> Result<Transaction<'_, Postgres>, sqlx::Error> {
     let mut step = connection.begin().await?;
-    step.execute("SET LOCAL statement_timeout = 0").await?;
+    // Without the second setting, each step would log that the tables of the bookkeeping exist.
+    step.execute("SET LOCAL statement_timeout = 0; SET LOCAL client_min_messages = warning").await?;
     sqlx::query("SELECT pg_advisory_xact_lock($1)").bind(MIGRATION_LOCK).execute(&mut *step).await?;
     step.execute(CREATE_BOOKKEEPING).await?;
     Ok(step)
@@ -70,20 +71,23 @@ pub(super) async fn make_additions(connection: &mut PgConnection, is_new: bool) 
             tracing::info!(step = name, "migrating the database");
         }
         while let Err(error) = make_addition(connection, addition).await {
-            if error
-                .as_database_error()
-                .and_then(|error| error.code())
-                .is_none_or(|code| code != LOCK_NOT_AVAILABLE)
-            {
-                return Err(error);
-            }
-            tracing::warn!(
-                step = name,
-                "the migration waits for a table that another session uses, such as a backup"
-            );
-            tokio::time::sleep(LOCKED_TABLE_PAUSE).await;
+            wait_for_locked_table(name, error).await?;
         }
     }
+    Ok(())
+}
+
+/// Pauses before the next try of a step that did not get a table. Returns any other error.
+pub(super) async fn wait_for_locked_table(step: &str, error: sqlx::Error) -> Result<(), sqlx::Error> {
+    if error.as_database_error().and_then(|error| error.code()).is_none_or(|code| code != LOCK_NOT_AVAILABLE)
+    {
+        return Err(error);
+    }
+    tracing::warn!(
+        step,
+        "the migration waits until another session ends its transaction, such as a running pg_dump"
+    );
+    tokio::time::sleep(LOCKED_TABLE_PAUSE).await;
     Ok(())
 }
 

@@ -110,6 +110,9 @@ pub(crate) async fn upgrade(
     default_lease: Duration,
 ) -> Result<(), OpenError> {
     let mut database = find_database(address, options).await?;
+    if database.schema == 0 {
+        return Err(OpenError::Empty);
+    }
     database.require_writable()?;
     upgrade::take_over(&mut database.connection, options, default_lease).await.map_err(unavailable)?;
     let _ = answer_within(options.connect_timeout, database.connection.close()).await;

@@ -22,11 +22,13 @@ use crate::base::ids::Form;
 use crate::base::options::StoreOptions;
 use crate::base::wait::answer_within;
 
-use super::migration::{add_once, begin_step, raise_format, read_schema};
+use super::migration::{
+    STEP_LOCK_TIMEOUT, add_once, begin_step, raise_format, read_schema, wait_for_locked_table,
+};
 
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 const REPORT_EVERY: Duration = Duration::from_secs(30);
-/// The lock-out waits for the commits of a frozen node, and for a backup that reads its tables.
+/// The lock-out waits for the migration of another new node.
 const LOCK_OUT_TIMEOUT: Duration = Duration::from_secs(3_600);
 
 /// The additions with the trigger that refuses an older node, and with the columns that the lock-out sets.
@@ -64,13 +66,16 @@ pub(super) async fn take_over(
             }
         }
         if live.is_empty() {
-            answer_within(LOCK_OUT_TIMEOUT, lock_out(connection, &runs)).await??;
+            if let Err(error) = answer_within(LOCK_OUT_TIMEOUT, lock_out(connection, &runs)).await? {
+                wait_for_locked_table("format", error).await?;
+            }
             continue;
         }
         if asked >= next_report {
             tracing::warn!(
                 nodes = live.join(", "),
-                "waiting to upgrade the database to format {}: stop the nodes of the older release",
+                "waiting to upgrade the database to format {}, until the nodes of the older release stop renewing \
+                 their leases in it",
                 Form::NEWEST
             );
             next_report = asked + REPORT_EVERY;
@@ -96,8 +101,11 @@ async fn lock_out(connection: &mut PgConnection, silent: &[OlderRun]) -> Result<
     if from >= Form::NEWEST {
         return step.rollback().await;
     }
+    step.execute(STEP_LOCK_TIMEOUT).await?;
     // This waits for renewals and joins that are under way, and holds later ones back.
     step.execute("LOCK TABLE node IN EXCLUSIVE MODE").await?;
+    // A dump locks every table, and would hold up the later steps when there is no way back.
+    step.execute("LOCK TABLE earlybird_schema IN ACCESS EXCLUSIVE MODE").await?;
     if read_older_runs(&mut step).await?.as_deref() != Some(silent) {
         return step.rollback().await;
     }

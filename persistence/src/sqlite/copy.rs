@@ -2,7 +2,7 @@
 
 use std::error::Error;
 use std::fs::{self, File, OpenOptions};
-use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
+use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _, fchown};
 use std::path::Path;
 
 use sqlx::SqliteConnection;
@@ -39,8 +39,11 @@ async fn write_copy(
     copy: &Path,
 ) -> Result<(), Box<dyn Error + Send + Sync>> {
     // The copy has private keys and personal data, so it is no more readable than the file.
-    let mode = fs::metadata(file)?.mode();
-    let written = OpenOptions::new().write(true).create(true).truncate(true).mode(mode).open(partial)?;
+    let original = fs::metadata(file)?;
+    let written =
+        OpenOptions::new().write(true).create(true).truncate(true).mode(original.mode()).open(partial)?;
+    // The node's user needs it for a rollback, also if root migrates. Other users cannot give a file away.
+    drop(fchown(&written, Some(original.uid()), Some(original.gid())));
     // SQLite makes the copy, since closing another descriptor of the file would release this process's lock.
     let target = std::path::absolute(partial)?;
     sqlx::query("VACUUM INTO $1").bind(target.to_string_lossy().as_ref()).execute(connection).await?;

@@ -39,6 +39,9 @@ pub(super) async fn open(path: &Path) -> Result<SqliteConnection, OpenError> {
 pub(crate) async fn upgrade(path: &Path) -> Result<(), OpenError> {
     let (mut connection, schema) = connect(path).await?;
     let upgraded = async {
+        if schema == 0 {
+            return Err(OpenError::Empty);
+        }
         let Err(OpenError::TooOld { found }) = require_newest(schema) else { return Ok(()) };
         copy_beside(&mut connection, path, found).await?;
         migrate(&mut connection, schema).await.map_err(|error| open_error(path, error))?;

@@ -1,12 +1,13 @@
 //! A database of an older format, and the nodes that still use it.
 
-use std::os::unix::fs::PermissionsExt as _;
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_persistence::testing::execute_on_file;
 use earlybird_persistence::{
     Form, LEASE_MAX, OpenError, Sequence, SnapshotRow, Store, StoreOptions, open, open_and_upgrade,
+    upgrade_store,
 };
 
 use crate::cluster::node;
@@ -131,6 +132,35 @@ async fn a_renewal_that_commits_during_the_lock_out_prevents_it() {
     upgrade.await.unwrap().unwrap().close().await;
 }
 
+/// The later steps would wait for the dump, when the older release can no longer start.
+#[tokio::test]
+async fn the_format_stays_while_a_dump_runs() {
+    let Some(fixture) = Fixture::postgres().await else { return };
+    fixture.go_back_to_format_11().await;
+    let locks_of_a_dump = "LOCK TABLE earlybird_schema, node, state_hash IN ACCESS SHARE MODE";
+    let mut dump = crate::postgres_locks::Beside::begin(&fixture, locks_of_a_dump).await;
+    let upgrade = tokio::spawn(fixture.upgrade());
+    dump.sees_waiting(1).await;
+    fixture.run(OLD_JOIN).await;
+    dump.run("COMMIT").await;
+    upgrade.await.unwrap().unwrap().close().await;
+}
+
+#[tokio::test]
+async fn an_empty_database_is_not_taken_for_an_upgraded_one() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut urls = vec![format!("sqlite://{}/empty.db", folder.path().display())];
+    if let Some(fixture) = Fixture::postgres().await {
+        fixture.run("DROP SCHEMA public CASCADE; CREATE SCHEMA public").await;
+        urls.push(fixture.url);
+    }
+    for url in urls {
+        let error =
+            upgrade_store(StoreOptions { url, ..StoreOptions::default() }, SHORT_LEASE).await.unwrap_err();
+        assert!(matches!(error, OpenError::Empty), "{error:?}");
+    }
+}
+
 #[tokio::test]
 async fn a_file_is_copied_first_and_not_upgraded_without_its_copy() {
     let fixture = Fixture::sqlite().await.unwrap();
@@ -141,6 +171,9 @@ async fn a_file_is_copied_first_and_not_upgraded_without_its_copy() {
     let copy = format!("{file}.format-11");
     std::fs::set_permissions(file, std::fs::Permissions::from_mode(0o600)).unwrap();
 
+    // Only root can do this, and only root could make a copy that belongs to another user.
+    drop(std::os::unix::fs::chown(file, Some(4_321), None));
+
     std::fs::create_dir(&copy).unwrap();
     let error = fixture.upgrade().await.unwrap_err();
     assert!(matches!(&error, OpenError::NotCopied { path, .. } if *path == copy), "{error:?}");
@@ -150,6 +183,8 @@ async fn a_file_is_copied_first_and_not_upgraded_without_its_copy() {
     std::fs::remove_dir(&copy).unwrap();
     fixture.upgrade().await.unwrap().close().await;
     assert_eq!(std::fs::metadata(&copy).unwrap().permissions().mode() & 0o777, 0o600);
+    let [owner, copy_owner] = [file, &copy].map(|path| std::fs::metadata(path).unwrap().uid());
+    assert_eq!(copy_owner, owner);
     execute_on_file(copy.as_ref(), "SELECT has_names FROM state_hash").await.unwrap();
     std::fs::rename(&copy, file).unwrap();
     fixture.assert_format_11().await;

@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use anyhow::Context as _;
 use clap::Args;
 use earlybird_core::config::load;
-use earlybird_persistence::{Form, open_and_upgrade};
+use earlybird_persistence::{Form, upgrade_store};
 
 use super::audit::require_existing_file;
 use super::serve::add_environment;
@@ -41,7 +41,7 @@ fn migrate(args: MigrateArgs) -> anyhow::Result<()> {
     start_logging(&config.log)?;
     let url = config.masked_store_url();
     tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
-        let opened = open_and_upgrade(config.store, config.cluster.lease).await;
+        let opened = upgrade_store(config.store, config.cluster.lease).await;
         opened.with_context(|| format!("store.url {url}"))?.close().await;
         println!("{url} is in format {}.", Form::NEWEST);
         Ok(())

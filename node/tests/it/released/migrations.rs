@@ -19,8 +19,8 @@ const LATEST: &str = RELEASES[RELEASES.len() - 1];
 async fn read_journals(url: &str) -> Vec<(PerformanceId, Vec<JournalRecord>)> {
     let store = open_upgraded(url).await;
     let mut journals = Vec::new();
-    for row in store.list_performances(None, 1_000).await.unwrap() {
-        let records = store.journal(&row.id, Sequence::NONE, 10_000).await.unwrap();
+    for row in store.list_performances(None, 1_000).await.expect("the performances") {
+        let records = store.journal(&row.id, Sequence::NONE, 10_000).await.expect("a journal");
         journals.push((row.id, records));
     }
     store.close().await;
@@ -40,18 +40,18 @@ async fn kill_at_each_step(url: &str) -> usize {
     'attempts: loop {
         let mut command = program(&["migrate", "--store", url]);
         command.env("EARLYBIRD_LOG__FORMAT", "json").stdout(Stdio::null()).stderr(Stdio::piped());
-        let mut migration = command.spawn().unwrap();
-        let mut log = BufReader::new(migration.stderr.take().unwrap()).lines();
+        let mut migration = command.spawn().expect("it starts");
+        let mut log = BufReader::new(migration.stderr.take().expect("its log")).lines();
         let mut last_line = String::new();
-        while let Some(line) = log.next_line().await.unwrap() {
+        while let Some(line) = log.next_line().await.expect("a line of text") {
             let step = line.split_once("\"step\":\"").and_then(|(_, rest)| rest.split_once('"'));
             if step.is_some_and(|(step, _)| reached.insert(step.to_owned())) {
-                migration.kill().await.unwrap();
+                migration.kill().await.expect("SIGKILL is sent");
                 continue 'attempts;
             }
             last_line = line;
         }
-        assert!(migration.wait().await.unwrap().success(), "{last_line}");
+        assert!(migration.wait().await.expect("it ends").success(), "{last_line}");
         return reached.len();
     }
 }
@@ -89,7 +89,10 @@ async fn a_full_disk_leaves_a_file_in_its_old_format() {
         match earlybird_persistence::open(&store.url).await {
             Err(OpenError::TooOld { .. }) => {}
             // The disk was full only after the migration's commit.
-            opened => break opened.unwrap().close().await,
+            opened => {
+                opened.unwrap().close().await;
+                break;
+            }
         }
     }
     let is_about_the_copy =

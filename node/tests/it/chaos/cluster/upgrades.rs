@@ -13,7 +13,7 @@ use crate::chaos::eventually;
 use crate::chaos::server::{ChaosServer, Release};
 
 /// About how long the upgrade takes.
-const UPGRADE: Duration = Duration::from_secs(8);
+const UPGRADE: Duration = Duration::from_secs(15);
 /// Definite answers that buyers get in each stage.
 const ANSWERS: u64 = 100;
 
