@@ -346,7 +346,7 @@ check-proto: ## buf lint on protocol files
 	$(PYTHON) scripts/check-sources.py proto
 
 .PHONY: check-breaking
-check-breaking: ## Whether the API is compatible with every release in proto/released/
+check-breaking: ## Whether the API is compatible with the last release, in proto/released/
 	$(PYTHON) scripts/check-sources.py breaking
 
 .PHONY: released-proto

@@ -20,7 +20,7 @@ class Stage:
 # The kinds of files. The first match counts, and `*` also matches `/`. A file without a kind affects every stage.
 KINDS = {
     # Tests run the examples of these pages.
-    "walkthroughs": ["README.md", "docs/start.md", "docs/api/*", "docs/operations/*"],
+    "walkthroughs": ["README.md", "CHANGELOG.md", "docs/start.md", "docs/api/*", "docs/operations/*"],
     "pages": ["*.md", "docs/*"],
     "rust-tests": ["*_tests.rs", "*/tests/*.rs", "tools/fuzz/*.rs"],
     "simulation": ["tools/sim/src/*", "tools/sim/planted-bugs/*", "tools/sim/kept-seeds.txt"],

@@ -14717,7 +14717,7 @@ pub enum Reason {
     TicketsNotRevealed = 119,
     /// There is no such staff account.
     StaffNotFound = 120,
-    /// The address has a staff account with another role or organiser.
+    /// The address has a staff account with another role.
     StaffExists = 121,
     /// The tickets cannot be transferred now. Metadata `cause` says why.
     TransferNotAllowed = 122,
