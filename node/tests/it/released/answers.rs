@@ -98,6 +98,7 @@ async fn check_store(store: &ReleasedStore) {
     let (jobs, others): (Vec<_>, Vec<_>) =
         recorded.into_iter().partition(|call| call.method == "Jobs/GetJob");
     assert_jobs_are_stored(store, &jobs).await;
+    assert_differences_are_stored(store, &others).await;
     assert_audit_is_clean(store).await;
 
     let mut server = Server::start_with(store.options()).await;
@@ -134,16 +135,38 @@ async fn assert_same_answers(store: &ReleasedStore, server: &Server, calls: &[Re
     let mut differences = Vec::new();
     for recorded in calls {
         let Recorded { method, request, answer } = recorded;
-        let today = call(server, method, request.clone()).await;
+        let mut today = call(server, method, request.clone()).await;
         let lacks_amounts = store.recording.starts_with("7bf3f11");
-        let expected = if lacks_amounts { &add_amounts_of_changes(answer, calls) } else { answer };
-        for (path, difference) in find_differences(expected, &today, "") {
+        let mut expected = if lacks_amounts { add_amounts_of_changes(answer, calls) } else { answer.clone() };
+        if method == "Payments/ListDifferences" {
+            [&mut expected, &mut today].into_iter().for_each(remove_refused_refunds);
+        }
+        for (path, difference) in find_differences(&expected, &today, "") {
             if !recorded.may_differ_in(&path) {
                 differences.push(format!("{method} {request}: {path} {difference}"));
             }
         }
     }
     assert!(differences.is_empty(), "{}:\n{}", store.recording, differences.join("\n"));
+}
+
+/// The refunds of `running` were refused for over a day, so the node gives them up, and its next reconciliation ends
+/// their differences. [`assert_differences_are_stored`] reads those before a node runs.
+fn remove_refused_refunds(answer: &mut Value) {
+    let is_of_running = |order: &str| order.starts_with("performances/running/");
+    let differences = answer["differences"].as_array_mut().expect("a list");
+    differences.retain(|difference| !difference["order"].as_str().is_some_and(is_of_running));
+}
+
+async fn assert_differences_are_stored(released: &ReleasedStore, calls: &[Recorded]) {
+    let store = open_upgraded(&released.url).await;
+    let lists = calls.iter().filter(|call| call.method == "Payments/ListDifferences");
+    for difference in lists.flat_map(|call| call.answer["differences"].as_array().expect("a list")) {
+        let key = difference["payment_key"].as_str().expect("a key");
+        let row = store.difference(key).await.expect("a readable difference").expect(key);
+        assert_eq!(*row.kind, difference["kind"], "{key}");
+    }
+    store.close().await;
 }
 
 /// 7bf3f11 left `amount_minor` of `PAID` and `REFUNDED` unset, which its recorded histories show as 0. Today it must be the amount that the
