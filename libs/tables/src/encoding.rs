@@ -14,6 +14,9 @@ use crate::error::TableError;
 /// The detector is slow, so it reads only this much after the first byte outside ASCII.
 const EXAMINED_BYTES_MAX: usize = 64 << 10;
 
+/// With fewer bytes outside ASCII, the detector takes some Western names for Central European ones.
+const TELLING_BYTES_MIN: usize = 32;
+
 /// Code pages in which a short text is often valid Korean too.
 const RIVALS_OF_KOREAN: [&Encoding; 7] =
     [WINDOWS_1250, ISO_8859_2, WINDOWS_1251, WINDOWS_1254, GBK, BIG5, SHIFT_JIS];
@@ -51,7 +54,7 @@ pub(crate) fn find_stated_encoding(
 pub(crate) fn guess_encoding(file: impl Read) -> Result<&'static Encoding, TableError> {
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
     let mut file = BufReader::new(file);
-    let mut examined_bytes = 0;
+    let (mut examined_bytes, mut telling_bytes) = (0, 0);
     while examined_bytes < EXAMINED_BYTES_MAX {
         let chunk = file.fill_buf()?;
         let length = chunk.len();
@@ -60,11 +63,19 @@ pub(crate) fn guess_encoding(file: impl Read) -> Result<&'static Encoding, Table
             break;
         }
         examined_bytes += if has_left_ascii { length } else { 0 };
+        telling_bytes += chunk.iter().filter(|byte| !byte.is_ascii()).count();
         file.consume(length);
     }
     let guess = |domain: Option<&str>| detector.guess(domain.map(str::as_bytes), Utf8Detection::Allow);
     let [unhinted, in_korea, in_france] = [None, Some("kr"), Some("fr")].map(guess);
     if unhinted == WINDOWS_1252 || in_korea != EUC_KR {
+        if unhinted != in_france && telling_bytes >= TELLING_BYTES_MIN {
+            return Err(TableError::Encoding(format!(
+                "the text can be {} or {}",
+                in_france.name(),
+                unhinted.name()
+            )));
+        }
         Ok(in_france)
     } else if RIVALS_OF_KOREAN.contains(&unhinted) && in_france != EUC_KR {
         Err(TableError::Encoding(format!("the text can be Korean (CP949) or {}", in_france.name())))

@@ -170,6 +170,18 @@ fn text_that_fits_two_code_pages_needs_a_named_encoding() {
 }
 
 #[test]
+fn long_list_in_another_latin_code_page_is_not_taken_for_western() {
+    for (encoding, names) in [
+        (encoding_rs::WINDOWS_1250, "Łukasz Wiśniewski\nŻaneta Dąbrowska\nPaweł Zieliński\n"),
+        (encoding_rs::WINDOWS_1254, "Ayşe Yılmaz\nÇağla Doğan\nİbrahim Kılıç\n"),
+    ] {
+        let file = encoding.encode(&format!("id\n{}", names.repeat(10))).0.into_owned();
+        let refusal = read_ids(file, &ListOptions::default());
+        assert!(refusal.starts_with("the text can be windows-1252 or "), "{refusal}");
+    }
+}
+
+#[test]
 fn utf8_beside_a_code_page_is_refused() {
     for (encoding, in_code_page, in_utf8) in
         [(WINDOWS_1252, "François\nMüller\nZoë", "José"), (EUC_KR, "김민준\n최수진\n박서연", "골드")]
