@@ -70,7 +70,7 @@ pub(crate) struct RowPlan<'a> {
     pub(crate) body: Vec<u8>,
     pub(crate) entries: u64,
     pub(crate) checksum: Hash,
-    /// Who the buyers in it are, as it is stored; none if it has none.
+    /// The stored names of the row's buyers; none if the row names no buyer.
     pub(crate) kept_names: Option<Vec<u8>>,
 }
 

@@ -41,7 +41,7 @@ async fn is_shared(
     Ok(is_shared)
 }
 
-/// What a node finds at an address that it can use.
+/// A connection to a usable server, and the state of its database.
 struct Database {
     connection: PgConnection,
     server_version: i64,
