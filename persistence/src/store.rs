@@ -18,6 +18,7 @@ use crate::contacts::ContactStore;
 use crate::coupons::CouponStore;
 use crate::differences::DifferenceStore;
 use crate::erasures::ErasureStore;
+use crate::hall_claims::HallClaimStore;
 use crate::jobs::JobStore;
 use crate::journal::JournalStore;
 use crate::mail::MailStore;
@@ -29,6 +30,7 @@ use crate::receivers::ReceiverStore;
 use crate::seals::SealStore;
 use crate::search::SearchStore;
 use crate::sellers::SellerStore;
+use crate::show_plans::ShowPlanStore;
 use crate::shows::ShowStore;
 use crate::sign_ins::SignInStore;
 use crate::staff::StaffStore;
@@ -52,7 +54,7 @@ combine!(ContactBookStore: ContactStore + OrderContactStore + OrderStore + SignI
 combine!(CouponExpiryStore: CouponStore + JobStore, "For the job that expires coupons and prunes old jobs.");
 combine!(FeedStore: CommitStore + JournalStore + OrderStore, "For the change feed.");
 combine!(JobRunnerStore: JobStore + ClusterStore, "For running jobs.");
-combine!(ListingStore: ShowStore + CatalogCacheStore, "For the index of shows.");
+combine!(ListingStore: ShowStore + CatalogCacheStore + SaleStore, "For the index of shows, and summaries of sales.");
 combine!(MailingStore: MailStore + BallotStore + SignInStore + StaffStore + BillingStore, "For queueing and writing mail.");
 combine!(MemberCouponStore: CouponStore + MemberStore, "For issuing and using coupons.");
 combine!(OwnershipStore: ClusterStore + JournalStore, "For membership and handoff.");
@@ -68,8 +70,10 @@ pub trait Store:
     + AccessCodeStore
     + ApiKeyStore
     + ContactBookStore
+    + HallClaimStore
     + MailingStore
     + ReceiverStore
+    + ShowPlanStore
     + TicketKeyStore
     + WaitingRoomStore
     + AuditStore

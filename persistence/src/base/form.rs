@@ -128,7 +128,9 @@ macro_rules! additions {
             "search",
             "search_orders",
             "performance_ends",
-            "old_snapshots"
+            "old_snapshots",
+            "show_plans",
+            "halls"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -11,6 +11,17 @@ use crate::base::error::StoreError;
 use crate::base::ids::{Bucket, PerformanceId, UnixMillis, VenueId};
 use crate::base::requests::{CreateOutcome, Fingerprint, RequestId};
 
+/// Refuses a transaction that would hold its locks for too long.
+pub(crate) fn check_batch_size(performances: &[NewPerformance]) -> Result<(), StoreError> {
+    const PERFORMANCES_MAX: usize = 1_000;
+    if performances.len() > PERFORMANCES_MAX {
+        let what =
+            format!("{} performances; at most {PERFORMANCES_MAX} are taken at once", performances.len());
+        return Err(StoreError::Invalid { what });
+    }
+    Ok(())
+}
+
 /// A venue to create, and the row that it becomes.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NewVenue {
@@ -139,7 +150,19 @@ pub trait CatalogStore: Debug + Send + Sync {
     async fn create_performance(
         &self,
         performance: &NewPerformance,
-    ) -> Result<CreateOutcome<PerformanceRow>, StoreError>;
+    ) -> Result<CreateOutcome<PerformanceRow>, StoreError> {
+        let mut outcomes = self.create_performances(std::slice::from_ref(performance)).await?;
+        Ok(outcomes.pop().expect("each performance has an outcome"))
+    }
+
+    /// Creates up to 1,000 performances in one transaction, and returns their outcomes in the same order.
+    ///
+    /// # Errors
+    /// As [`CatalogStore::create_performance`]. After [`StoreError::Invalid`], no performance was created.
+    async fn create_performances(
+        &self,
+        performances: &[NewPerformance],
+    ) -> Result<Vec<CreateOutcome<PerformanceRow>>, StoreError>;
 
     /// The performance of that name.
     ///

@@ -11,7 +11,7 @@ use crate::base::ids::{PerformanceId, UnixMillis, VenueId};
 use crate::base::requests::{CreateOutcome, Fingerprint, RequestId};
 use crate::catalog::{
     CancellationRow, CatalogStore, CurrentPerformance, NewPerformance, NewVenue, PerformanceChangesRow,
-    PerformanceEnd, PerformanceRow, VenueRow,
+    PerformanceEnd, PerformanceRow, VenueRow, check_batch_size,
 };
 
 use super::MemoryStore;
@@ -89,23 +89,30 @@ impl CatalogStore for MemoryStore {
         .await
     }
 
-    async fn create_performance(
+    async fn create_performances(
         &self,
-        new: &NewPerformance,
-    ) -> Result<CreateOutcome<PerformanceRow>, StoreError> {
-        self.write("create_performance", |tables, _| {
+        performances: &[NewPerformance],
+    ) -> Result<Vec<CreateOutcome<PerformanceRow>>, StoreError> {
+        check_batch_size(performances)?;
+        self.write("create_performances", |tables, _| {
             let catalog = &mut tables.catalog;
-            let clash =
-                find_clash(&catalog.performances, &new.id, new, |row| (row.request_id, row.fingerprint));
-            if let Some(clash) = clash {
-                return Ok(clash);
+            let mut created = BTreeMap::new();
+            let mut outcomes = Vec::new();
+            for new in performances {
+                let find = |table| find_clash(table, &new.id, new, |row| (row.request_id, row.fingerprint));
+                if let Some(clash) = find(&catalog.performances).or_else(|| find(&created)) {
+                    outcomes.push(clash);
+                    continue;
+                }
+                catalog.require_venue(&new.venue)?;
+                if catalog.venue_changes.get(&new.venue).is_some_and(|venue| venue.is_deleted) {
+                    return Err(StoreError::Invalid { what: "the venue was deleted".into() });
+                }
+                created.insert(new.id.clone(), new.clone());
+                outcomes.push(CreateOutcome::Created);
             }
-            catalog.require_venue(&new.venue)?;
-            if catalog.venue_changes.get(&new.venue).is_some_and(|venue| venue.is_deleted) {
-                return Err(StoreError::Invalid { what: "the venue was deleted".into() });
-            }
-            catalog.performances.insert(new.id.clone(), new.clone());
-            Ok(CreateOutcome::Created)
+            catalog.performances.extend(created);
+            Ok(outcomes)
         })
         .await
     }

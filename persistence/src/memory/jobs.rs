@@ -14,7 +14,7 @@ use crate::jobs::{JobCursor, JobEnd, JobProgress, JobRow, JobState, JobStore, Ne
 use super::MemoryStore;
 use super::pages::take_sorted_page;
 
-fn is_open(row: &JobRow) -> bool {
+pub(super) fn is_open(row: &JobRow) -> bool {
     matches!(row.state, JobState::Pending | JobState::Running)
 }
 
@@ -29,7 +29,7 @@ fn find_held<'a>(jobs: &'a mut BTreeMap<JobId, JobRow>, held: &JobRow) -> Option
 }
 
 /// The outcome of a creation whose request id or name is taken. `None` if both are free.
-fn find_clash(jobs: &BTreeMap<JobId, JobRow>, new: &NewJob) -> Option<CreateOutcome<JobRow>> {
+pub(super) fn find_clash(jobs: &BTreeMap<JobId, JobRow>, new: &NewJob) -> Option<CreateOutcome<JobRow>> {
     if let Some((request, fingerprint)) = new.request
         && let Some(row) = jobs.values().find(|row| row.job.request.is_some_and(|(id, _)| id == request))
     {
@@ -44,6 +44,21 @@ fn find_clash(jobs: &BTreeMap<JobId, JobRow>, new: &NewJob) -> Option<CreateOutc
     jobs.contains_key(&new.id).then_some(CreateOutcome::AlreadyExists)
 }
 
+pub(super) fn insert_job(jobs: &mut BTreeMap<JobId, JobRow>, new: &NewJob) {
+    let row = JobRow {
+        job: new.clone(),
+        state: JobState::Pending,
+        holder: None,
+        attempt: 0,
+        lease_until: UnixMillis(0),
+        progress: JobProgress::default(),
+        error: None,
+        cancel_requested: false,
+        updated_at: new.created_at,
+    };
+    jobs.insert(new.id.clone(), row);
+}
+
 #[async_trait]
 impl JobStore for MemoryStore {
     async fn create_job(&self, new: &NewJob) -> Result<CreateOutcome<JobRow>, StoreError> {
@@ -51,18 +66,7 @@ impl JobStore for MemoryStore {
             if let Some(clash) = find_clash(&tables.jobs, new) {
                 return Ok(clash);
             }
-            let row = JobRow {
-                job: new.clone(),
-                state: JobState::Pending,
-                holder: None,
-                attempt: 0,
-                lease_until: UnixMillis(0),
-                progress: JobProgress::default(),
-                error: None,
-                cancel_requested: false,
-                updated_at: new.created_at,
-            };
-            tables.jobs.insert(new.id.clone(), row);
+            insert_job(&mut tables.jobs, new);
             Ok(CreateOutcome::Created)
         })
         .await
@@ -150,6 +154,7 @@ impl JobStore for MemoryStore {
                 JobEnd::Cancelled => (JobState::Cancelled, None),
             };
             (row.holder, row.lease_until, row.updated_at) = (None, UnixMillis(0), now);
+            tables.show_plans.plans.remove(&held.job.id);
             Ok(true)
         })
         .await
@@ -178,6 +183,7 @@ impl JobStore for MemoryStore {
             row.cancel_requested |= is_open(row);
             if row.state == JobState::Pending {
                 (row.state, row.updated_at) = (JobState::Cancelled, now);
+                tables.show_plans.plans.remove(id);
             }
             Ok(Some(row.clone()))
         })

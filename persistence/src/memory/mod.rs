@@ -22,6 +22,7 @@ mod contacts;
 mod coupons;
 mod differences;
 mod erasures;
+mod hall_claims;
 mod jobs;
 mod journal;
 mod journal_rows;
@@ -37,6 +38,7 @@ mod payments;
 mod receivers;
 mod seals;
 mod sellers;
+mod show_plans;
 mod shows;
 mod snapshots;
 mod staff;
@@ -82,6 +84,7 @@ struct Tables {
     order_seats: BTreeMap<(PerformanceId, Seat), OrderId>,
     performance_changes: BTreeMap<PerformanceId, Bytes>,
     catalog: catalog::CatalogTables,
+    hall_claims: hall_claims::HallClaims,
     change_requests: admin_changes::ChangeRequests,
     payments: payments::PaymentTables,
     /// By payment key.
@@ -98,6 +101,7 @@ struct Tables {
     receivers: BTreeMap<ReceiverId, receivers::StoredReceiver>,
     seals: BTreeMap<u64, (Seal, Vec<JournalHead>)>,
     shows: shows::ShowTables,
+    show_plans: show_plans::ShowPlanTables,
     api_keys: BTreeMap<String, ApiKeyRow>,
     staff: BTreeMap<String, StaffRow>,
     sellers: BTreeMap<String, SellerRow>,

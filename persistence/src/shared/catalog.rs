@@ -1,5 +1,7 @@
 //! Venues and performances.
 
+use std::collections::BTreeSet;
+
 use async_trait::async_trait;
 use sqlx::{AssertSqlSafe, Connection as _, Row as _};
 
@@ -11,8 +13,9 @@ use crate::base::json_rows::encode_rows;
 use crate::base::requests::{CreateOutcome, RequestId};
 use crate::catalog::{
     CancellationRow, CatalogStore, CurrentPerformance, NewPerformance, NewVenue, PerformanceChangesRow,
-    PerformanceEnd, PerformanceRow, VenueRow, rows,
+    PerformanceEnd, PerformanceRow, VenueRow, check_batch_size, rows,
 };
+use crate::journal::JournalStore as _;
 use crate::shared::replays::confirm_earlier;
 
 for_both_stores!(
@@ -71,24 +74,25 @@ for_both_stores!(
             Ok(run!(self.readers, query.fetch_all)?.into_iter().map(Into::into).collect())
         }
 
-        /// Creates a performance, unless its venue was deleted.
-        async fn create_performance(
+        async fn create_performances(
             &self,
-            new: &NewPerformance,
-        ) -> Result<CreateOutcome<PerformanceRow>, StoreError> {
-            let outcome = on!(self.writers, |connection| async {
+            performances: &[NewPerformance],
+        ) -> Result<Vec<CreateOutcome<PerformanceRow>>, StoreError> {
+            check_batch_size(performances)?;
+            let outcomes = on!(self.writers, |connection| async {
                 let mut transaction = connection.begin().await?;
-                let outcome = create_performance(&mut transaction, new).await?;
-                // The new row holds its venue. Who deletes that has done so before, which is seen here, or waits, and finds the performance.
-                let changes = queries::venue_changes(&mut transaction, &new.venue, &new.venue).await?;
-                if outcome == CreateOutcome::Created && changes.iter().any(|venue| venue.is_deleted) {
+                let outcomes = create_performances(&mut transaction, performances).await;
+                if outcomes.is_ok() {
+                    transaction.commit().await?;
+                } else {
                     transaction.rollback().await?;
-                    return Err(StoreError::Invalid { what: "the venue was deleted".into() });
                 }
-                transaction.commit().await?;
-                Ok(outcome)
+                outcomes
             })?;
-            confirm_earlier(self, outcome).await
+            if outcomes.iter().any(|outcome| matches!(outcome, CreateOutcome::Replayed(_))) {
+                self.confirm_commits().await?;
+            }
+            Ok(outcomes)
         }
 
         async fn performance(&self, id: &PerformanceId) -> Result<Option<PerformanceRow>, StoreError> {
@@ -176,6 +180,30 @@ for_both_stores!(
             let found = run!(self.readers, query.fetch_all)?;
             Ok(found.into_iter().map(rows::performance_changes).collect())
         }
+    }
+
+    /// Creates performances, unless the venue of a new one was deleted.
+    async fn create_performances(
+        connection: &mut SqlConnection,
+        performances: &[NewPerformance],
+    ) -> Result<Vec<CreateOutcome<PerformanceRow>>, StoreError> {
+        let mut outcomes = Vec::with_capacity(performances.len());
+        let mut venues = BTreeSet::new();
+        for new in performances {
+            let outcome = create_performance(connection, new).await?;
+            if outcome == CreateOutcome::Created {
+                venues.insert(&new.venue);
+            }
+            outcomes.push(outcome);
+        }
+        // A new row locks its venue. A deletion has ended before, and is seen here, or it waits and then finds the row.
+        for venue in venues {
+            let changes = queries::venue_changes(connection, venue, venue).await?;
+            if changes.iter().any(|venue| venue.is_deleted) {
+                return Err(StoreError::Invalid { what: "the venue was deleted".into() });
+            }
+        }
+        Ok(outcomes)
     }
 
     async fn create_performance(

@@ -43,33 +43,36 @@ with_own_statements!(
         })
     }
 
+    pub(in crate::shared) async fn create_job(
+        connection: &mut SqlConnection,
+        new: &NewJob,
+    ) -> Result<CreateOutcome<JobRow>, StoreError> {
+        let done = sqlx::query(include_str!("../../sql/shared/create_job.sql"))
+            .bind(new.id.as_str())
+            .bind(&*new.kind)
+            .bind(&*new.arguments)
+            .bind(new.request.map(|(request, _)| request.0.to_vec()))
+            .bind(new.request.map(|(_, fingerprint)| fingerprint.0.cast_signed()))
+            .bind(saturating(new.created_at.0))
+            .execute(&mut *connection)
+            .await?;
+        if done.rows_affected() == 1 {
+            return Ok(CreateOutcome::Created);
+        }
+        let Some((request, fingerprint)) = new.request else {
+            return Ok(CreateOutcome::AlreadyExists);
+        };
+        let query = sqlx::query(include_str!("../../sql/shared/job_by_request.sql")).bind(request.0.to_vec());
+        let earlier = query.fetch_optional(connection).await?;
+        let same = [fingerprint, fingerprint.shortened()].map(|fingerprint| Some((request, fingerprint)));
+        let earlier = earlier.as_ref().map(read_job).transpose()?;
+        Ok(CreateOutcome::of_conflict(earlier, |row| same.contains(&row.job.request)))
+    }
+
     #[async_trait]
     impl JobStore for SqlStore {
         async fn create_job(&self, new: &NewJob) -> Result<CreateOutcome<JobRow>, StoreError> {
-            on!(self.workers, |connection| async {
-                let done = sqlx::query(include_str!("../../sql/shared/create_job.sql"))
-                    .bind(new.id.as_str())
-                    .bind(&*new.kind)
-                    .bind(&*new.arguments)
-                    .bind(new.request.map(|(request, _)| request.0.to_vec()))
-                    .bind(new.request.map(|(_, fingerprint)| fingerprint.0.cast_signed()))
-                    .bind(saturating(new.created_at.0))
-                    .execute(&mut *connection)
-                    .await?;
-                if done.rows_affected() == 1 {
-                    return Ok(CreateOutcome::Created);
-                }
-                let Some((request, fingerprint)) = new.request else {
-                    return Ok(CreateOutcome::AlreadyExists);
-                };
-                let query =
-                    sqlx::query(include_str!("../../sql/shared/job_by_request.sql")).bind(request.0.to_vec());
-                let earlier = query.fetch_optional(connection).await?;
-                let same =
-                    [fingerprint, fingerprint.shortened()].map(|fingerprint| Some((request, fingerprint)));
-                let earlier = earlier.as_ref().map(read_job).transpose()?;
-                Ok(CreateOutcome::of_conflict(earlier, |row| same.contains(&row.job.request)))
-            })
+            on!(self.workers, |connection| create_job(connection, new))
         }
 
         async fn job(&self, id: &JobId) -> Result<Option<JobRow>, StoreError> {

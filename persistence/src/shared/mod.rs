@@ -9,7 +9,7 @@
 /// folder in `sql/`, and `with_rows` fills in its way to read many rows.
 macro_rules! with_own_statements {
     (@ $database:ident $store:ident $connection:ident $row:ident [$($queries:ident)?] $($item:item)*) => {
-        mod $database {
+        pub(super) mod $database {
             $(
                 #[allow(unused_imports, reason = "the star is for macros, which cannot be reached through `queries::`")]
                 use super::$queries::$database::{self as $queries, *};
@@ -74,6 +74,7 @@ mod contacts;
 mod coupons;
 mod differences;
 mod erasures;
+mod hall_claims;
 mod jobs;
 mod mail;
 mod members;
@@ -86,6 +87,7 @@ mod seals;
 mod search;
 mod search_index;
 mod sellers;
+mod show_plans;
 mod shows;
 mod sign_ins;
 mod staff;

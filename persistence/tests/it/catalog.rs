@@ -41,6 +41,21 @@ pub(crate) async fn a_performance_needs_its_venue(fixture: &Fixture) {
     assert!(matches!(created, Err(StoreError::Invalid { .. })), "{created:?}");
 }
 
+pub(crate) async fn performances_are_created_in_one_transaction(fixture: &Fixture) {
+    use CreateOutcome::{AlreadyExists, Created, Replayed};
+    let store = &fixture.store;
+    store.create_venue(&venue("hall", 1, 1)).await.unwrap();
+    let (day, night) = (performance("day", "hall", 2, 1), performance("night", "hall", 3, 1));
+    let refused = store.create_performances(&[day.clone(), performance("noon", "nowhere", 4, 1)]).await;
+    assert!(matches!(refused, Err(StoreError::Invalid { .. })), "{refused:?}");
+    assert_eq!(store.performance(&day.id).await.unwrap(), None);
+
+    store.create_performance(&night).await.unwrap();
+    let batch = [night.clone(), day.clone(), performance("day", "hall", 5, 1)];
+    assert_eq!(store.create_performances(&batch).await.unwrap(), [Replayed(night), Created, AlreadyExists]);
+    assert_eq!(store.performance(&day.id).await.unwrap(), Some(day));
+}
+
 pub(crate) async fn venues_are_listed_by_id(fixture: &Fixture) {
     let store = &fixture.store;
     for (request, id) in ["b", "B", "a-2", "a", "가"].iter().enumerate() {

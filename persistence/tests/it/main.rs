@@ -16,6 +16,7 @@ mod coupon_orders;
 mod coupons;
 mod erasures;
 mod fence;
+mod hall_claims;
 mod jobs;
 mod journal_rows;
 mod mail;
@@ -41,6 +42,7 @@ mod seals;
 mod search;
 mod seats;
 mod sellers;
+mod show_plans;
 mod shows;
 mod sign_ins;
 mod snapshots;
@@ -107,9 +109,19 @@ conformance! {
             list_has_exactly_the_applications_that_were_accepted_around_the_close,
             wins_stay_when_erasure_unlinks_the_buyer_of_a_finished_ballot,
         },
+        hall_claims::{
+            claim_keeps_other_dates_out_until_it_is_released_or_expires,
+            of_racing_claims_one_succeeds,
+        },
         sellers::{
             profile_changes_once_and_only_onto_its_last_revision,
             first_picture_of_an_id_stays,
+        },
+        show_plans::{
+            applied_files_are_replaced_and_read_by_name,
+            show_job_follows_the_ended_last_job_of_its_organiser,
+            of_racing_show_jobs_one_is_created,
+            plan_is_deleted_when_its_job_ends,
         },
         staff::{
             address_has_one_account_and_is_free_after_its_removal,
@@ -156,6 +168,7 @@ conformance! {
             a_venue_has_one_summary,
             a_performance_is_created_once,
             a_performance_needs_its_venue,
+            performances_are_created_in_one_transaction,
             venues_are_listed_by_id,
             performances_are_listed_by_id,
             a_cancellation_is_noted_once,
