@@ -129,6 +129,12 @@ bench-history: website-programs ## Measure everyday reads after one year and aft
 	postgres=$$(scripts/ensure-postgres.sh) && PATH="$$PATH:$$postgres" $(PYTHON) benches/website/bench_history.py "$(TARGET)/release" \
 	$(addprefix --only ,$(ONLY)) $(if $(OLD),--old $(OLD_WORKTREE)/target/release)
 
+# OLD=4b5b7f38 adds that release.
+.PHONY: bench-runs
+bench-runs: website-programs ## Measure the CPU time to create, edit and list a run of 100 and of 1,000 dates
+	@scripts/ensure-python.sh
+	$(PYTHON) benches/website/bench_runs.py "$(TARGET)/release" $(if $(OLD),--old $(OLD_WORKTREE)/target/release)
+
 .PHONY: bench-instructions
 bench-instructions: ## Count the instructions of a rejected hold, and of a hold and its release; they repeat, unlike times
 	@scripts/ensure-program.sh valgrind

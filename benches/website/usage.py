@@ -1,5 +1,6 @@
 """The CPU time and the memory of servers, each with its child processes."""
 
+import ctypes
 import os
 import threading
 import time
@@ -35,6 +36,14 @@ def read_processes(roots: dict[int, str]) -> dict[int, tuple[str, float, float]]
                 ticks = int(fields[11]) + int(fields[12])
                 found[process] = (roots[root], ticks / os.sysconf("SC_CLK_TCK"), (resident - shared) * PAGE_MB)
     return found
+
+
+def read_cpu_s(process: int) -> float:
+    """The CPU seconds of one process with all its threads. They are finer than the ticks of `read_processes`."""
+    clock = ctypes.c_int()
+    if error := ctypes.CDLL(None).clock_getcpuclockid(process, ctypes.byref(clock)):
+        raise OSError(error, os.strerror(error))
+    return time.clock_gettime(clock.value)
 
 
 class Meter:
