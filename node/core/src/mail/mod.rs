@@ -103,6 +103,12 @@ impl Mail {
         })
     }
 
+    /// The page of a ballot in its organiser's shop; empty without `mail.ballot_url`.
+    pub fn write_ballot_url(&self, id: &str) -> String {
+        let organiser = earlybird_proto::names::organiser_of(id).unwrap_or_default();
+        self.parts.config.sender_of(organiser).ballot_url.replace("{ballot}", id)
+    }
+
     /// Queues and sends mail until it is dropped.
     pub(crate) async fn run(self: Arc<Self>) {
         if let Ok(mailer) = self.require_mailer() {

@@ -86,8 +86,10 @@ impl Api {
         caller: &Caller,
         request: v1::GetBallotRequest,
     ) -> Result<v1::Ballot, Problem> {
-        let mut ballot = self.node.ballots.get(see_ballot(caller, "name", &request.name)?).await?;
+        let id = see_ballot(caller, "name", &request.name)?;
+        let mut ballot = self.node.ballots.get(id).await?;
         hide_obstacle(caller, &mut ballot);
+        ballot.status.get_or_insert_default().shop_url = self.node.mail.write_ballot_url(id);
         if request.with_payments {
             caller.require_admin()?;
             self.count_paid_seats(caller, &mut ballot).await?;
