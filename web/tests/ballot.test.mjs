@@ -38,6 +38,11 @@ after(async () => {
   await rm(folder, { recursive: true });
 });
 
+function setGrades(grades) {
+  const changed = { name: performance, allotments: [{ id: "fans", seats: [10, 11, 12], grades }] };
+  return house.api.admin.updatePerformance({ performance: changed, updateMask: { paths: ["allotments"] } });
+}
+
 const click = label => press(page, label);
 const follow = (scope, label) => scope.getByRole("link", { name: label }).click();
 
@@ -77,8 +82,16 @@ test("a manager creates one ballot although replies are lost, corrects it and ca
   await click("Create ballot");
   await page.getByText("Choose a time before the first date").waitFor();
   await fill(page, { Closes: evening(5) });
-  const restore = await loseReplies(page, "CreateBallot");
+  await setGrades(["fan"]);
+  await page.reload();
   await click("Create ballot");
+  await page.getByText("Others than the winners could get these seats.").waitFor();
+  await setGrades([]);
+  await page.reload();
+  await click("Create ballot");
+  await page.getByText("No → Yes").waitFor();
+  const restore = await loseReplies(page, "ApplyShow");
+  await click("Confirm");
   await page.getByRole("button", { name: "Try again" }).waitFor();
   await restore();
   await click("Try again");
@@ -89,7 +102,10 @@ test("a manager creates one ballot although replies are lost, corrects it and ca
   await fill(page, { Draw: evening(6) });
   await click("Save changes");
   await page.getByText("Winners have 24 hours to pay.").waitFor();
+  const link = await page.getByRole("link", { name: "Open in the shop" }).getAttribute("href");
+  assert.equal(link, `${house.url}/${page.url().split("#/")[1]}`);
   await click("Cancel ballot");
+  await page.getByText("The ballot's seats stay set aside.").waitFor();
   await click("Cancel for good");
   await page.locator(".figures").getByText("Cancelled").waitFor();
   await follow(page, "All ballots");
@@ -106,6 +122,7 @@ test("a ballot goes from the console through the shop to a paid booking and a ch
   await page.getByLabel(/Late set/).check();
   await review(page, "ballot-new");
   await click("Create ballot");
+  await click("Confirm");
   await page.locator(".figures div", { hasText: "Applications" }).getByText("0", { exact: true }).waitFor();
   await goTo(page, IDLE);
 

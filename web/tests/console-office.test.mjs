@@ -112,8 +112,12 @@ test("a file is previewed with its warnings and errors, and an organiser's hall 
   await goTo(blue, "#/new-hall");
   await press(blue, "Remove this line");
   await press(blue, "Add a standing area");
-  await fill(blue, { "Name of the hall": "파랑 홀", Block: "플로어", Category: "스탠딩", Capacity: "300" });
+  await fill(blue, { "Name of the hall": "studio", Block: "플로어", Category: "스탠딩", Capacity: "300" });
   await blue.getByRole("heading", { name: "300 places" }).waitFor();
+  await press(blue, "Create hall");
+  await blue.getByText("There is a hall “studio” already.").waitFor();
+  await press(blue, "Go back");
+  await fill(blue, { "Name of the hall": "파랑 홀" });
   await createHall(blue, "blue--hall-.*");
 });
 
@@ -123,7 +127,11 @@ test("a hall is renamed, and deleted only while no date uses it", async () => {
   await goTo(page, "#/halls");
   const row = page.getByRole("listitem", { name: "spare" });
   await press(row, "Edit");
-  await fill(row, { "Name of the hall": "Attic" });
+  await fill(row, { "Name of the hall": "Used" });
+  await press(row, "Save");
+  await row.getByText("There is a hall “Used” already.").waitFor();
+  await press(row.locator(".asked"), "Go back");
+  await fill(row, { "Name of the hall": "Attic", Address: "1 Roof Lane" });
   await row.getByLabel("Time zone").selectOption("Europe/Paris");
   await row.getByLabel("The best seats").selectOption("Stage");
   await row.getByLabel("Stalls").check();
@@ -131,6 +139,7 @@ test("a hall is renamed, and deleted only while no date uses it", async () => {
   await press(row, "Save");
   await page.getByText("Saved.").waitFor();
   const { displayName, timeZone, front, wheelchairCategories } = await api.catalog.getVenue({ name: spare.name });
+  assert.equal((await api.catalog.getVenue({ name: spare.name })).address, "1 Roof Lane");
   assert.deepEqual([displayName, timeZone, front.place.value, wheelchairCategories], ["Attic", "Europe/Paris", "Stage", ["Stalls"]]);
   await press(page, "Delete: used");
   await press(page, "Delete hall");
@@ -138,6 +147,28 @@ test("a hall is renamed, and deleted only while no date uses it", async () => {
   await press(page, "Delete: Attic");
   await press(page, "Delete hall");
   await page.getByRole("listitem", { name: "Attic" }).waitFor({ state: "detached" });
+});
+
+test("a new time zone of a hall asks about its coming dates, which can keep their time of day", async () => {
+  const venue = await importHall("touring");
+  const described = { name: venue.name, displayName: "Touring", timeZone: "UTC" };
+  await api.catalog.updateVenue(once({ venue: described, updateMask: { paths: ["display_name", "time_zone"] } }));
+  const startTime = { seconds: BigInt(Date.parse("2036-07-01T19:30Z") / 1000) };
+  const name = await createDate("on-tour", venue, { startTime });
+  await page.reload();
+  await goTo(page, "#/halls");
+  const row = page.getByRole("listitem", { name: "Touring" });
+  await press(row, "Edit");
+  await row.getByLabel("Time zone").selectOption("Europe/London");
+  await press(row, "Save");
+  await refused(page, "Coming dates");
+  await row.getByLabel("Coming dates").selectOption({ label: "Keep their time of day" });
+  await press(row, "Save");
+  await row.getByText("Nobody gets a mail.").waitFor();
+  await review(page, "hall-zone");
+  await press(row, "Confirm");
+  await page.getByText("Saved.").waitFor();
+  assert.equal((await api.catalog.getPerformance({ name })).startTime.seconds, startTime.seconds - 3_600n);
 });
 
 test("a profile is saved without losing a second manager's change, and an organiser has its own", async () => {

@@ -72,12 +72,13 @@ const enter = (name, count, prefix = "fan") => rooms.enterWaitingRoom({ name, bu
 const hold = (performance, buyerId, seats) => house.seating.holdSeats({ performance, buyerId, seats, requestId: randomUUID() });
 const press = name => page.getByRole("button", { name, exact: true }).click();
 const shows = text => page.locator("main").getByText(text).first().waitFor();
-const readDateCells = async () => (await page.locator("tbody tr").first().locator("td").allInnerTexts()).slice(1).map(text => text.split("\n")[0]);
+const readDateCells = async () => (await page.locator("tbody tr").first().locator("td").allInnerTexts()).slice(1);
 
 test("an operator creates a room, gives it to a phase, takes it away, and deletes it", async () => {
   await open("waitingRooms");
   await shows("No waiting rooms yet.");
   await press("Create a waiting room");
+  await page.getByLabel("Show", { exact: true }).selectOption({ label: "None yet" });
   await page.getByLabel("Name", { exact: true }).fill("<b>Tour</b>");
   await page.getByLabel("Member grades").fill("gold, silver,");
   await page.getByLabel("Draw").fill("2036-03-30T02:30");
@@ -85,6 +86,7 @@ test("an operator creates a room, gives it to a phase, takes it away, and delete
   await shows("does not exist in Europe/Berlin");
   await page.getByLabel("Draw").fill("2036-03-30T20:00");
   await press("Create room");
+  await press("Confirm");
   await page.getByRole("heading", { name: "<b>Tour</b>" }).waitFor();
   await shows("No date uses this room yet.");
   const name = "waitingRooms/b-tour-b";
@@ -119,6 +121,28 @@ test("an operator creates a room, gives it to a phase, takes it away, and delete
   await shows("No waiting rooms yet.");
   await open("waitingRooms/unknown");
   await shows("no such waiting room");
+  assert.deepEqual(page.faults, []);
+});
+
+test("a room for a date gets a draw at the opening of its sale, and its buyers sign in", async () => {
+  const club = await house.catalog.getPerformance({ name: house.performance });
+  const { venue, currencyCode, prices, phases: [phase], startTime } = club;
+  const openTime = timestampFromMs(Math.floor(Date.now() / HOUR_MS + 2) * HOUR_MS);
+  const terms = { displayName: "Opening", venue, currencyCode, prices, startTime, phases: [{ ...phase, openTime }] };
+  const creation = { performanceId: "opening", performance: terms, requestId: randomUUID() };
+  const { name } = await house.catalog.createPerformance(creation);
+  await open("waitingRooms");
+  await press("Create a waiting room");
+  await page.getByLabel("Show", { exact: true }).selectOption(name);
+  await page.getByLabel("Name", { exact: true }).fill("Fair");
+  await press("Create room");
+  await shows("Queue numbers are drawn on");
+  await review(page, "room-new");
+  await press("Confirm");
+  await shows("get their numbers in a random order");
+  const { signInRequired, phases } = await house.catalog.getPerformance({ name });
+  const { drawTime } = await rooms.getWaitingRoom({ name: phases[0].waitingRoom });
+  assert.deepEqual([signInRequired, drawTime], [true, openTime]);
   assert.deepEqual(page.faults, []);
 });
 

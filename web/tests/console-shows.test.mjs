@@ -10,6 +10,9 @@ import {
 } from "./console.mjs";
 import { eventually } from "./house.mjs";
 import { chooseSize } from "./sizes.mjs";
+import { load } from "./sources.mjs";
+
+const { toLocal, toMs } = await load("time.ts");
 
 const [DAY_S, REFUNDED, CASH] = [86_400, 6, 1];
 const PIXEL = "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mP8z8DwHwAFBQIAX8jx0gAAAABJRU5ErkJggg==";
@@ -61,6 +64,11 @@ async function sell(performance, name, seats, isCash = false) {
 }
 
 const readDate = name => api.catalog.getPerformance({ name });
+
+async function confirm(page, outcome) {
+  await press(page, "Confirm");
+  await page.getByText(outcome).first().waitFor();
+}
 
 test("the list has one row for each show, and finds shows and single dates of any year", async () => {
   // The node's search omits a cancelled date, and returns only 100 of the others.
@@ -139,6 +147,7 @@ test("an organiser adds codes and dates, which stay drafts until they are publis
     await page.locator("[name=code]").fill("STORM10");
     await press(page, "Add code");
     await page.getByText(outcome).waitFor();
+    if (outcome === "10% off") await confirm(page, "The code is added.");
   }
   await page.locator("[name=code][aria-invalid=true]").waitFor();
   await page.locator("[name=code]").fill("Fri-ends");
@@ -151,6 +160,7 @@ test("an organiser adds codes and dates, which stay drafts until they are publis
   await page.getByText("This is already a promo code.").waitFor();
   await page.locator("[name=code]").fill("PRESS");
   await press(page, "Add code");
+  await press(page, "Confirm");
   await page.getByRole("button", { name: "Revoke PRESS" }).waitFor();
 
   await press(page, "Add dates");
@@ -158,9 +168,10 @@ test("an organiser adds codes and dates, which stay drafts until they are publis
   await press(page, "Add another date");
   await fill(page, { "Start time": evening(22) });
   await press(page, "Create dates");
-  await page.getByText("Buyers cannot see 2 dates yet.").waitFor();
+  await confirm(page, "Buyers cannot see 2 dates yet.");
   const performance = `performances/${nameDate("blue--lear", 22)}`;
   await press(page, "Publish");
+  await page.getByText("“King Lear”: 2 dates will be published").waitFor();
   assert.equal((await readDate(performance)).draft, true);
   await press(page, "Publish now");
   await page.getByRole("heading", { name: "Drafts" }).waitFor({ state: "detached" });
@@ -181,35 +192,59 @@ test("an organiser adds codes and dates, which stay drafts until they are publis
   await fill(page, { "Start time": evening(23) });
   await page.getByLabel("Publish at once").check();
   await press(page, "Create date");
+  await press(page, "Confirm");
   await follow(page, /^Created/);
   await page.waitForURL(url => url.hash.includes(nameDate("blue--lear", 23)));
   await press(page, "Cancel performance");
   await press(page, "Cancel and refund all orders");
   await page.getByText(/^Completed/).waitFor();
+  assert.equal(await page.getByRole("link", { name: "All dates" }).getAttribute("href"), "#/shows/blue--lear");
   assert.deepEqual(page.faults, []);
 });
 
-test("added dates go on sale only when all copies have succeeded", async () => {
-  await createShow("run", "A run", [25]);
+test("added dates get the usual terms of the run, and a refused one leaves no other behind", async () => {
+  const [first, , last] = await createShow("run", "A run", [523, 524, 525]);
+  const gala = { name: last, displayName: "Gala", prices: [{ category: "Stalls", amountMinor: 9_000n }] };
+  await api.admin.updatePerformance({ performance: gala, updateMask: { paths: ["display_name", "prices"] } });
   await goTo(page, "#/shows/run");
   await press(page, "Add dates");
-  await fill(page, { "Start time": evening(26) });
+  await fill(page, { "Start time": evening(526) });
   await press(page, "Add another date");
-  await fill(page, { "Start time": evening(25) });
+  await fill(page, { "Start time": toLocal(toMs((await readDate(first)).startTime), ZONE) });
   await page.getByLabel("Publish at once").check();
   await press(page, "Create dates");
   await page.locator("[name='starts.1.start'][aria-invalid=true]").waitFor();
-  const readDrafts = days => Promise.all(days.map(async day => (await readDate(`performances/${nameDate("run", day)}`)).draft));
-  assert.deepEqual(await readDrafts([26]), [true]);
-  await fill(page, { "Start time": evening(27) });
-  const restore = await loseReplies(page, "UpdatePerformance");
+  await assert.rejects(readDate(`performances/${nameDate("run", 526)}`), /no performance/);
+  await fill(page, { "Start time": evening(527) });
   await press(page, "Create dates");
-  await page.getByRole("button", { name: "Try again" }).waitFor();
-  await restore();
-  await press(page, "Try again");
-  await page.getByRole("link", { name: /^Created/ }).nth(1).waitFor();
-  assert.deepEqual(await readDrafts([26, 27]), [false, false]);
-  assert.equal(await page.getByText("as a draft").count(), 0);
+  await page.getByText("“A run”: 2 dates will be published").waitFor();
+  await review(page, "add-dates");
+  await confirm(page, /^Created/);
+  for (const day of [526, 527]) {
+    const { draft, displayName, prices, shows } = await readDate(`performances/${nameDate("run", day)}`);
+    assert.deepEqual([draft, displayName, prices[0].amountMinor, shows], [false, "A run", 3_100n, ["shows/run"]]);
+  }
+});
+
+test("one form gives a show a presale with its code, which opens no other show", async () => {
+  const dates = await createShow("quiet", "Quiet night", [530, 531]);
+  await goTo(page, "#/shows/quiet");
+  await press(page, "Add an access code");
+  await page.locator("[name=code]").fill("EARLY");
+  await press(page, "Add code");
+  await page.locator("[name=sale][aria-invalid=true]").waitFor();
+  await page.getByLabel("Sale opens", { exact: true }).fill(evening(5));
+  await press(page, "Add code");
+  await page.getByText("New access code “EARLY”").waitFor();
+  assert.equal(await page.locator(".asked .danger").count(), 0);
+  await review(page, "add-presale");
+  await confirm(page, "The code is added.");
+  await page.getByRole("button", { name: "Revoke EARLY" }).waitFor();
+  const hold = { performance: dates[1], buyerId: "ann", seats: [0] };
+  await assert.rejects(api.seating.holdSeats({ ...hold, requestId: randomUUID() }));
+  await api.seating.holdSeats({ ...hold, accessCode: "EARLY", requestId: randomUUID() });
+  const performance = await createDate("loud", "Loud night", 532, { phases: presale("quiet-presale", 532) });
+  await assert.rejects(api.accessCodes.redeemAccessCode({ performance, buyerId: "ann", code: "EARLY" }));
 });
 
 test("a date cannot be added before its sale opens", async () => {
@@ -289,16 +324,15 @@ test("ticket holders get a message once, also if its sending is repeated, and he
   await press(page, "Postpone");
   await fill(page, { "New start": evening(-1), Reason: "The lead is ill" });
   await press(page, "Continue");
-  await press(page, "Postpone and tell buyers");
   await page.locator("[name=start][aria-invalid=true]").waitFor();
   await review(page, "postpone");
   await fill(page, { "New start": new Date(Number((await readDate(dates[0])).startTime.seconds) * 1_000).toLocaleString("sv", { timeZone: ZONE }).slice(0, 16).replace(" ", "T") });
   await press(page, "Continue");
-  await page.getByText("already starts in this hall at that time.").waitFor();
-  await page.getByRole("listitem").filter({ hasText: "Joy 020 7946 0001" }).waitFor();
-  await press(page.locator(".asked"), "Go back");
-  await fill(page, { "New start": evening(80) });
+  await page.getByText("This hall already has a date at that time: Hamlet").waitFor();
+  await fill(page, { "New start": evening(200) });
   await press(page, "Continue");
+  await page.getByText("The buyers of 2 seats on 1 date get a mail.").waitFor();
+  await page.getByRole("listitem").filter({ hasText: "Joy 020 7946 0001" }).waitFor();
   await press(page, "Postpone and tell buyers");
   await page.getByText(/^Moved to/).waitFor();
   assert.match((await house.inbox.take("bob@example.com", /New date/)).text, /The lead is ill/);

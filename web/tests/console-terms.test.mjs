@@ -2,13 +2,16 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, afterEach, before, test } from "node:test";
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { PNG } from "pngjs";
+import { Job_State, JobSchema } from "../api/earlybird/v1/jobs_pb.js";
 import {
-  download, evening, fill, freezeReplies, goTo, IDLE, loseReplies, openAs, openEmptyNode, passOnlyFirstCall, press,
-  reopen, resetPage, review, ZONE,
+  download, evening, fill, freezeReplies, goTo, IDLE, loseReplies, openAs, openEmptyNode, press, reopen, resetPage,
+  review, ZONE,
 } from "./console.mjs";
 import { eventually, PLANS, PROGRAMS } from "./house.mjs";
 import { chooseSize } from "./sizes.mjs";
@@ -70,9 +73,12 @@ async function saveSaleFile(page, button, name) {
 }
 const UNCHANGED = "everything is as the file says\n";
 
+/** Each run starts at a minute of its own, because two dates cannot share a hall and a start. */
+let runCount = 0n;
+
 /** A show with a date on each of the next days. `own` gives the terms in which a date differs. */
 async function addRun(id, count, own = () => ({})) {
-  const first = BigInt(Math.floor(Date.now() / 3_600_000) + 240) * HOUR_S;
+  const first = BigInt(Math.floor(Date.now() / 3_600_000) + 240) * HOUR_S + 60n * runCount++;
   const names = await Promise.all(Array.from({ length: count }, async (_, index) => {
     const startTime = { seconds: first + BigInt(index) * 24n * HOUR_S };
     const phases = [{ kind: GENERAL, openTime: { seconds: 1_700_000_001n }, closeTime: startTime }];
@@ -108,7 +114,9 @@ test("a run is created with all its terms, and its sale files match it", async (
   await unfold(page, "Promo codes");
   await press(page, "Add a promo code");
   await fill(part(page, "Promo codes"), { "Promo code": "STORM10", "Percent off": "10" });
-  await unfold(page, "Refunds");
+  await unfold(page, "Seat notes");
+  await press(page, "Add a seat note");
+  await fill(part(page, "Seat notes"), { Note: "Restricted view", Seats: "Stalls D 1-2" });
   await page.getByLabel("Refunds by buyers").selectOption("own");
   await page.getByLabel("Refunds end").selectOption("days");
   await press(page, "Add a refund step");
@@ -132,7 +140,9 @@ test("a run is created with all its terms, and its sale files match it", async (
   // The form stays disabled for a moment after the download. A click waits for that, and a key does not.
   await page.getByLabel("Title").click();
   await page.keyboard.press("Enter");
-  await page.getByText("Put “The Tempest” on sale, with 3 dates in Lantern Theatre?").waitFor();
+  await page.getByText("“The Tempest”: 3 dates will be published").waitFor();
+  await page.getByText("Premium £31 · Standard £21.50").waitFor();
+  await page.getByText("Nobody gets a mail.").waitFor();
   assert.deepEqual(await page.locator(".asked .danger").allTextContents(), ["No member has the grade “freind”. Check its spelling."]);
   assert.deepEqual(await readDates("the-tempest"), []);
   await review(page, "new-show-question");
@@ -148,11 +158,14 @@ test("a run is created with all its terms, and its sale files match it", async (
     assert.deepEqual([draft, venue, amounts(date), tax.basisPoints, tax.basisPointTenths, school.waivesBookingFee], [false, "venues/lantern", [3000n, 2050n], 887, 5, true]);
     assert.deepEqual([seats.seats.length, date.startTime.seconds - seats.releaseTime.seconds], [4, 2n * HOUR_S]);
     assert.deepEqual([refunds.closeBeforeStart.time, refunds.steps[0].daysBeforeStartMin, refunds.fee.value, refunds.remainingSeatsMustQualify], ["17:00", 14, 2500, true]);
+    assert.deepEqual(date.seatNotes.map(note => [note.text, note.seats.length]), [["Restricted view", 2]]);
     assert.deepEqual([date.limits.seatsPerBuyerMax, date.offerTtlMax.seconds, date.signInRequired, date.returnPolicy.draw], [6, 6n * HOUR_S, true, true]);
   }
+  assert.equal((await api.coupons.getCampaign({ name: "campaigns/the-tempest-promo-1" })).show, show.name);
   for (const file of [planned, await saveSaleFile(page, /sale file/, "created.toml")]) assert.equal(await apply(file, "--dry-run"), UNCHANGED);
   await page.getByRole("link", { name: "Edit all dates" }).click();
   await page.getByLabel("Buyers can resell").uncheck();
+  await page.getByLabel("Returned seats have a delay").uncheck();
   await save(page);
   assert.equal((await api.catalog.getPerformance({ name: dates[0].name })).returnPolicy, undefined);
   await goTo(page, "#/new-show");
@@ -174,7 +187,6 @@ test("an organiser's show with a refused code leaves nothing behind, and is then
   const { secret } = await api.apiKeys.createApiKey({ apiKeyId: "blue--manager", roles: ["admin"], organiser: "blue" });
   const page = await openAs(house, "#/new-show", secret);
   await page.getByLabel("Currency").selectOption("KRW");
-  await unfold(page, "Refunds");
   await page.getByLabel("Refunds by buyers").selectOption("usual");
   await fill(page, { Title: "첫 빛", "Start time": evening(30), "Presale opens": evening(5), "Access code for the presale": "FAN-2027", "스탠딩 price": "9900" });
   await page.getByLabel(/^Sale opens/).fill(evening(10));
@@ -206,54 +218,123 @@ test("a long title and its revival get ids that fit and are free, and the same d
   await type("FIRST");
   await putOnSale(page);
   await type("REVIVAL");
+  await page.getByLabel("Title").fill("The Importance of Being Earnest, again");
   await press(page, "Create and put on sale");
-  await expectError(page.getByLabel("Start time"), /exists already/);
-  await fill(page, { "Start time": evening(300) });
+  await expectError(page.getByLabel("Start time"), /already has a date at that time: The Importance of Being Earnest/);
+  await fill(page, { Title: "The Importance of Being Earnest", "Start time": evening(300) });
   await putOnSale(page);
   const dates = await readDates("the-importance");
   assert.deepEqual(dates.map(amounts), [[1250n, 900n], [1250n, 900n]]);
   assert.notDeepEqual(dates[0].phases[0].grades, dates[1].phases[0].grades);
 });
 
-test("a tab that closes halfway leaves only drafts, which another tab completes or deletes", async () => {
-  async function interrupt(title) {
-    const tab = await page.context().newPage();
-    await tab.goto(`${house.url}/#/new-show?hall=lantern`);
-    await fill(tab, { Title: title, "Premium price": "30", "Standard price": "20" });
-    await fill(tab, { "Start time": "2036-05-01T19:30", "Repeat until": "2036-05-02" });
-    await unfold(tab, "Promo codes");
-    await press(tab, "Add a promo code");
-    await fill(part(tab, "Promo codes"), { "Promo code": title, "Percent off": "10" });
-    const countCalls = await passOnlyFirstCall(tab, "CreatePerformance");
-    await press(tab, "Create and put on sale");
-    await press(tab, "Put on sale");
-    await eventually("the first date", async () => (await countCalls()) === 2 && (await readDates(title)).length === 1);
-    await tab.close();
-    assert.deepEqual((await readDates(title)).map(date => date.draft), [true]);
-    // Storage reaches the other tabs asynchronously.
-    await page.waitForFunction(() => Object.values(localStorage).some(draft => draft.includes('"begun":{')));
-    await goTo(page, "#/new-show");
-    await page.getByText(/only partly created/).waitFor();
-  }
+async function typeShow(tab, title, day) {
+  await fill(tab, { Title: title, "Premium price": "30", "Standard price": "20" });
+  await fill(tab, { "Start time": `${day}1T19:30`, "Repeat until": `${day}2` });
+}
 
-  await interrupt("hamlet");
-  const mend = await loseReplies(page, "CreateCampaign");
+test("a show is finished although its tab closes, and a lost reply creates nothing twice", async () => {
+  const tab = await page.context().newPage();
+  await tab.goto(`${house.url}/#/new-show?hall=lantern`);
+  await typeShow(tab, "hamlet", "2036-05-0");
+  await press(tab, "Create and put on sale");
+  await Promise.all([tab.waitForRequest("**/GetJob"), press(tab, "Put on sale")]);
+  await tab.close();
+  await eventually("both dates", async () => (await readDates("hamlet")).filter(date => !date.draft).length === 2);
+
+  // Storage reaches the other tabs asynchronously.
+  await page.waitForFunction(() => !Object.values(localStorage).some(draft => draft.includes("hamlet")));
+  await goTo(page, "#/new-show?hall=lantern");
+  await typeShow(page, "lear", "2036-06-0");
+  await press(page, "Add a ticket type");
+  await fill(part(page, "Ticket types"), { "Ticket type": "Carer", "Standard price": "0" });
   await press(page, "Create and put on sale");
+  await page.getByText("Carer: box office only").waitFor();
+  const mend = await loseReplies(page, "ApplyShow");
   await press(page, "Put on sale");
   await page.getByRole("button", { name: "Try again" }).waitFor();
   await mend();
   await press(page, "Try again");
-  await page.waitForURL(/#\/shows\/hamlet$/);
-  assert.deepEqual((await readDates("hamlet")).map(date => date.draft), [false, false]);
-  assert.equal((await api.shows.getShow({ name: "shows/hamlet" })).dates.length, 2);
+  await page.waitForURL(/#\/shows\/lear$/);
+  const summarize = date => [date.draft, date.ticketTypes[0].boxOfficeOnly];
+  assert.deepEqual((await readDates("lear")).map(summarize), Array(2).fill([false, true]));
+});
 
-  await goTo(page, IDLE);
-  await interrupt("lear");
-  await press(page, "Undo the creation");
-  await press(page, "Delete the drafts");
-  await price(page, "Premium").fill("40");
-  await putOnSale(page);
-  assert.deepEqual((await readDates("lear")).map(amounts), Array(2).fill([4000n, 2000n]));
+test("a downloaded file states the terms that are off, so that a new date of it does not get them", async () => {
+  const ticketTypes = [{ name: "Guest", prices: prices(0n, 0n), boxOfficeOnly: false }];
+  const refundPolicy = { remainingSeatsMustQualify: false };
+  await addRun("lax", 1, () => ({ ticketTypes, refundPolicy, resalePolicy: {}, returnPolicy: {} }));
+  await goTo(page, "#/shows/lax");
+  const text = await readFile(await saveSaleFile(page, /sale file/, "lax.toml"), "utf8");
+  for (const term of ["remaining_seats_must_qualify", "box_office_only", "draw", "sign_in_required"])
+    assert.match(text, new RegExp(`^${term} = false$`, "m"));
+});
+
+test("one form moves the time of a run, and asks what that means for its buyers", async () => {
+  const names = await addRun("late", 3, index => {
+    const startTime = { seconds: BigInt(Date.parse(`2036-03-${29 + index}T19:00+0${index ? 2 : 1}:00`) / 1000) };
+    const phases = [{ kind: GENERAL, openTime: { seconds: 1_700_000_001n }, closeTime: startTime }];
+    return { venue: "venues/studio", startTime, phases };
+  });
+  const sale = { performance: names[1], buyerId: "ann", seats: [0, 1], requestId: randomUUID() };
+  await api.boxOffice.issueComplimentary({ ...sale, contact: { name: "Ann", email: "ann@example.com" } });
+  const countPostponed = async () =>
+    (await readDates("late")).flatMap(date => date.formerStarts).filter(former => former.fullRefundCloseTime).length;
+  const meaning = page.getByLabel("For buyers, the new start is");
+  await goTo(page, "#/shows/late/edit");
+  for (const [time, move, postponed] of [["19:30", "correction", 0], ["21:00", "postponement", 1]]) {
+    await page.getByLabel("Time of day").fill(time);
+    await press(page, "Review changes");
+    await expectError(meaning, "Tickets are sold already");
+    await meaning.selectOption(move);
+    await press(page, "Review changes");
+    await page.getByText(`The buyers of 2 seats on 1 date get a mail. This is a ${move}`).waitFor();
+    await page.getByRole("listitem").filter({ hasText: `→ ${time}3 dates` }).waitFor();
+    if (postponed) await review(page, "edit-time");
+    await press(page, "Save");
+    await page.getByText("Saved for 3 dates.").waitFor();
+    assert.equal(await countPostponed(), postponed);
+  }
+  for (const { startTime, phases } of await readDates("late")) {
+    const local = new Date(Number(startTime.seconds) * 1000).toLocaleTimeString("sv", { timeZone: "Europe/Berlin" });
+    assert.deepEqual([local, phases[0].closeTime], ["21:00:00", startTime]);
+  }
+
+  await goTo(page, `#/${names[1]}/edit`);
+  await fill(page, { "Start time": "2036-03-29T21:00" });
+  await press(page, "Review changes");
+  await expectError(page.getByLabel("Start time"), "This hall already has a date at that time: late");
+  await fill(page, { "Start time": "" });
+  await press(page, "Review changes");
+  await expectError(meaning, "only a correction can clear its start");
+  await meaning.selectOption("correction");
+  await press(page, "Review changes");
+  await page.getByText("Nobody gets a mail.").waitFor();
+  await press(page, "Save");
+  await page.getByRole("link", { name: "Back to the date" }).click();
+  assert.equal(await page.getByRole("link", { name: "All dates" }).getAttribute("href"), "#/shows/late");
+});
+
+test("the calls of an edit do not grow with the dates of the run", async () => {
+  async function listCalls(id, count) {
+    await addRun(id, count, () => ({ allotments: [{ id: "house", seats: [0] }] }));
+    await page.reload();
+    await page.locator("header.top").waitFor();
+    const calls = [];
+    const note = request => calls.push(request.url().split("/").at(-1));
+    page.on("request", note);
+    await goTo(page, `#/shows/${id}/edit`);
+    await price(page, "Premium").fill("35");
+    await page.getByLabel("Seats", { exact: true }).fill("Stalls A 1-2");
+    await save(page);
+    page.off("request", note);
+    await goTo(page, IDLE);
+    assert.deepEqual((await readDates(id)).map(amounts), Array(count).fill([3500n, 2000n]));
+    return calls.filter(call => call !== "GetJob");
+  }
+  const [few, many] = [await listCalls("few", 2), await listCalls("many", chooseSize(30, 1000))];
+  assert.deepEqual(many.sort(), few.sort());
+  assert.equal(many.filter(call => call === "ApplyShow").length, 2);
 });
 
 test("one date is edited, its deadlines follow the start, and what is not touched stays as it was", async () => {
@@ -278,6 +359,7 @@ test("one date is edited, its deadlines follow the start, and what is not touche
   await page.getByLabel("Name", { exact: true }).fill("Second night");
   await fill(part(page, "Ticket types"), { "Premium price": "9.50" });
   await page.getByLabel("Waiting room").selectOption({ label: "Rush" });
+  assert.ok(await page.getByLabel("Buyers must sign in").isChecked());
   await press(part(page, "Allotments").locator(".row").first(), "Remove this line");
   await unfold(page, "Limits");
   await fill(page, { "Most seats in one order": "4" });
@@ -354,7 +436,7 @@ test("an edit of a run does not undo another manager's change", async () => {
   await expectPrices([5000n, 2300n]);
 });
 
-test("an interrupted edit of a run is repeated, and adds nothing twice", async () => {
+test("an edit waits for another job, shows the error of its own, and adds nothing twice", async () => {
   await addRun("broken", 3);
   await goTo(page, "#/shows/broken/edit");
   await price(page, "Premium").fill("31");
@@ -365,17 +447,38 @@ test("an interrupted edit of a run is repeated, and adds nothing twice", async (
   await unfold(page, "Allotments");
   await press(page, "Add an allotment");
   await fill(part(page, "Allotments"), { Allotment: "Press", Seats: "Stalls B" });
-  const countCalls = await passOnlyFirstCall(page, "UpdatePerformance");
   await press(page, "Review changes");
+  await page.getByRole("list", { name: "Changes" }).waitFor();
+
+  const startOther = async route => {
+    const describeDate = (_, day) => ({ id: `other-${day}`, startTime: { seconds: BigInt(3e9 + day * 86_400) } });
+    const groups = [{ original: "shows/broken", dates: Array.from({ length: 20 }, describeDate) }];
+    await api.productions.applyShow({ groups, requestId: randomUUID() });
+    await route.continue();
+  };
+  await page.route("**/ApplyShow", startOther, { times: 1 });
+  // A real failure needs a change between two steps of the job, so the page is only told of one.
+  await page.route("**/GetJob", async route => {
+    const response = await route.fetch();
+    const body = await response.body();
+    const end = 5 + body.readUInt32BE(1);
+    const job = fromBinary(JobSchema, body.subarray(5, end));
+    if (job.state === Job_State.SUCCEEDED) Object.assign(job, { state: Job_State.FAILED, error: "the disk is full" });
+    const [head, message] = [Buffer.alloc(5), toBinary(JobSchema, job)];
+    head.writeUInt32BE(message.length, 1);
+    await route.fulfill({ response, body: Buffer.concat([head, message, body.subarray(end)]) });
+  });
   await press(page, "Save");
-  const countSaved = async () => (await readDates("broken")).filter(date => date.allotments.length).length;
-  await eventually("one saved date", async () => (await countCalls()) === 3 && (await countSaved()) === 1);
+  await page.getByRole("alert").getByText(/Only a part is saved.*The disk is full/).waitFor();
+  await page.unrouteAll();
+  const performance = { name: "performances/broken-1000", prices: prices(3000n, 2000n) };
+  await api.admin.updatePerformance({ performance, updateMask: { paths: ["prices"] } });
   await page.reload();
   await press(page, "Review changes");
   await page.getByRole("list", { name: "Changes" }).waitFor();
   assert.equal(await page.getByRole("list", { name: "Not changed" }).count(), 0);
   await press(page, "Save");
-  await page.getByText("Saved for 2 dates.").waitFor();
+  await page.getByText("Saved for 1 date.").waitFor();
   const summarize = date => [amounts(date), date.ticketTypes.length, date.allotments.map(each => each.id), date.startTime.seconds - date.phases[0].closeTime.seconds];
   assert.deepEqual((await readDates("broken")).map(summarize), Array(3).fill([[3100n, 2000n], 1, ["press"], 1800n]));
   assert.equal(await page.getByRole("link", { name: "Back to the show" }).getAttribute("href"), "#/shows/broken");
@@ -389,20 +492,22 @@ test("an edit cannot take a ballot's seats, and its review names the seats that 
   await api.ballots.createBallot({ name: "ballots/club", ballot: { displayName: "Club draw", performances: [name], allotment: "fans", closeTime } });
   await goTo(page, `#/${name}/edit`);
   const rows = part(page, "Allotments").locator(".row");
-  const expectRefusal = async field => {
+  const expectRefusal = async () => {
     await press(page, "Review changes");
-    await expectError(field, /ballot “Club draw”/);
+    await page.getByRole("alert").getByText(/ballot “Club draw”/).waitFor();
   };
   await press(rows.first(), "Remove this line");
-  await expectRefusal(rows.first().getByLabel("Allotment"));
+  await expectRefusal();
+  await reopen(page);
+  await press(page, "Discard them");
   await rows.first().getByLabel("Release").selectOption("start");
-  await expectRefusal(rows.first().getByLabel("Release"));
+  await expectRefusal();
   await rows.first().getByLabel("Release").selectOption("none");
   await rows.first().getByLabel("Member grades").fill("vip");
-  await expectRefusal(rows.first().getByLabel("Member grades"));
+  await expectRefusal();
   await rows.first().getByLabel("Member grades").fill("");
   await rows.first().getByLabel("Seats").fill("Stalls A 1-2");
-  await expectRefusal(rows.first().getByLabel("Seats"));
+  await expectRefusal();
 
   await rows.first().getByLabel("Seats").fill("Stalls A 1-4; Stalls B 1");
   await press(rows.last(), "Remove this line");
@@ -415,21 +520,20 @@ test("an edit cannot take a ballot's seats, and its review names the seats that 
   await page.getByText("These seats of “Fans” go on public sale: Stalls A 1-4.").waitFor();
 });
 
-test("a released allotment is shown as such, and a change of it names the dates where it sets nothing aside", async () => {
+test("a released allotment is shown as such, and a change of it warns that it sets nothing aside", async () => {
   const [name] = await addRun("freed", 2, () => ({ allotments: ALLOTMENTS }));
   await api.allotments.releaseAllotment({ performance: name, allotment: "fans" });
   await goTo(page, "#/shows/freed/edit");
   const seats = page.getByLabel("Seats", { exact: true }).first();
-  const day = /\w+,? \d+ \w+ 20\d\d, \d\d:\d\d/.source;
-  await page.getByText(new RegExp(`^Already released for these dates: ${day}$`)).waitFor();
   await seats.fill("Stalls A");
   await press(page, "Review changes");
-  await page.getByRole("listitem").filter({ hasText: new RegExp(`^“Fans” is already released.*[a-z]\\.${day}$`) }).waitFor();
+  await page.getByText("On a date where “Fans” is already released").waitFor();
   await goTo(page, `#/${name}/edit`);
   await page.getByText("Already released", { exact: true }).waitFor();
   await seats.fill("Stalls A");
   await press(page, "Review changes");
-  await expectError(seats, /already released/);
+  await page.getByText("“Fans” is already released, so its seats stay on public sale.").waitFor();
+  await press(page, "Go back");
 
   await press(part(page, "Allotments").locator(".row").first(), "Remove this line");
   await save(page);
@@ -453,6 +557,7 @@ test("an edit of phases and limits is refused and reviewed in the form's words",
   await press(page, "Discard them");
   await unfold(page, "Limits");
   await page.getByLabel("Minutes to pay", { exact: true }).fill("30");
+  await page.getByLabel("Minutes to pay, with").fill("25");
   await press(page, "Review changes");
   await expectError(page.getByLabel("Minutes to pay, with"), "at least as much as “Minutes to pay”");
   await page.getByLabel("Minutes to pay, with").fill("");
@@ -481,5 +586,5 @@ test("a new show tells halls of one name apart, and says what to do about a refu
   await expectError(promo, /already an access code/);
   await fill(page, { "Access code for the presale": "taken" });
   await press(page, "Save as draft");
-  await expectError(page.getByLabel("Access code for the presale"), "This code is in use. Choose another.");
+  await expectError(page.getByLabel("Access code for the presale"), "This code is in use");
 });

@@ -74,8 +74,11 @@ test("each task of the week takes no more steps than it may", async context => {
   await doTask("write to a run's ticket holders", 6, [...openShow, button("Write to ticket holders"), field("Message", "The bar is closed."), button("Send"), button("Send now")]);
   for (const name of ["ann", "gil"]) assert.match((await house.inbox.take(`${name}@example.com`, /About your tickets/)).text, /The bar is closed/);
 
-  await doTask("add a promo code later", 7, [...openShow, button("Add a promo code"), () => page.locator("[name=code]").fill("STORM10"), field("Percent off", "10"), button("Add code")]);
-  await page.getByText("10% off").waitFor();
+  await doTask("add a promo code later", 7, [
+    ...openShow, button("Add a promo code"), () => page.locator("[name=code]").fill("STORM10"),
+    field("Percent off", "10"), button("Add code"), button("Confirm"),
+  ]);
+  await page.getByText("The code is added.").waitFor();
   for (const { name } of dates) await api.coupons.findPromoCode({ performance: name, memberId: "ann", promoCode: "STORM10" });
 
   const read = page.waitForRequest(request => request.url().endsWith("/GetCashUp") && request.postDataBuffer().includes(lastMonth()));

@@ -144,21 +144,6 @@ export async function freezeReplies(page, method) {
   });
 }
 
-/**
- * Only the page's first call of a method is sent. Returns a function that counts the calls. A route would not do,
- * because the browser sends a request that a route holds back when its tab closes.
- */
-export async function passOnlyFirstCall(page, method) {
-  const counter = await page.evaluateHandle(path => {
-    const { fetch } = window;
-    const counted = { calls: 0 };
-    const isHeldBack = url => String(url).endsWith(path) && ++counted.calls > 1;
-    window.fetch = (url, options) => (isHeldBack(url) ? new Promise(() => {}) : fetch(url, options));
-    return counted;
-  }, `/${method}`);
-  return () => counter.evaluate(({ calls }) => calls);
-}
-
 /** The page gets the messages of a method's stream, but not its end until the returned function is called. */
 export async function holdStreamOpen(page, method) {
   const gate = await page.evaluateHandle(path => {

@@ -69,6 +69,7 @@ test("an operator sees who sells what and who did what, and an organiser sees ne
   await press(blue, "Create a waiting room");
   await fill(blue, { Name: "Tour" });
   await press(blue, "Create room");
+  await press(blue, "Confirm");
   await blue.waitForURL(/waitingRooms\/blue--tour$/);
   await follow(blue, "On-sale");
   await follow(blue, "Ballots");

@@ -145,6 +145,7 @@ test("a theatre is set up, sells, postpones, cancels, admits and cashes up witho
   await fill(manager, { "Start time": evening(81) });
   await manager.getByLabel("Publish at once").check();
   await press(manager, "Create date");
+  await press(manager, "Confirm");
   await follow(manager, /^Created/);
   await manager.locator(`a[href="#/${dateName(81)}/edit"]`).click();
   await fill(manager, { "Start time": evening(81).replace("19:", "14:") });

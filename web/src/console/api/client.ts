@@ -6,6 +6,7 @@ import { AccessCodes } from "../../../api/earlybird/v1/access_codes_pb.js";
 import { Admin } from "../../../api/earlybird/v1/admin_pb.js";
 import { Allotments } from "../../../api/earlybird/v1/allotments_pb.js";
 import { ApiKeys } from "../../../api/earlybird/v1/api_keys_pb.js";
+import { Productions } from "../../../api/earlybird/v1/apply_show_pb.js";
 import { Ballots } from "../../../api/earlybird/v1/ballots_pb.js";
 import { BoxOffice } from "../../../api/earlybird/v1/box_office_pb.js";
 import { Catalog } from "../../../api/earlybird/v1/catalog_pb.js";
@@ -55,6 +56,7 @@ export const api = {
   orderContacts: client(OrderContacts),
   orders: client(Orders),
   payments: client(Payments),
+  productions: client(Productions),
   seating: client(Seating),
   shows: client(Shows),
   staff: client(Staff),

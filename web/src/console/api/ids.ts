@@ -2,13 +2,15 @@
 
 import { createUuid } from "../../element/api";
 import { toSearchKey } from "../../names";
+import { words } from "../text/words";
+import { Refusal } from "./problem";
 
 const ID_CHARS_MAX = 28;
 /** With its organiser and number. Of the API's 63, this leaves room for the start of a date. */
 export const WHOLE_ID_CHARS_MAX = 45;
 const GRADE_CHARS_MAX = 32;
 /** How many numbers are tried for a derived id that is taken. */
-export const ID_ATTEMPTS_MAX = 100;
+const ID_ATTEMPTS_MAX = 100;
 
 /** `The Paper Orchard` becomes `the-paper-orchard`. A name without Latin letters gets `fallback`. */
 export function suggestId(name: string, fallback: string): string {
@@ -37,5 +39,12 @@ export function nameGrade(setId: string): string {
 /** The organiser in a name such as `venues/blue--hall`; empty for none. */
 export const findOrganiser = (name: string): string => /\/([a-z0-9-]+?)--/.exec(name)?.[1] ?? "";
 
-/** The id of one date, as `apply` makes it. `start` is a time at the venue, such as `2027-04-07T19:30`. */
-export const nameDate = (id: string, start: string): string => `${id}-${start.replace(/[-:]/g, "").replace("T", "-")}`;
+/** `id`, or else `id` with the first number for which `isFree` says so, as for a revival. */
+export async function findFreeId(id: string, isFree: (id: string) => Promise<boolean>): Promise<string> {
+  for (let attempt = 1; attempt <= ID_ATTEMPTS_MAX; attempt++) {
+    const number = attempt > 1 ? `-${attempt}` : "";
+    const numbered = id.slice(0, WHOLE_ID_CHARS_MAX - number.length).replace(/-$/, "") + number;
+    if (await isFree(numbered)) return numbered;
+  }
+  throw new Refusal(words.noFreeId);
+}

@@ -17,6 +17,17 @@ export class Refusal extends Error {
   }
 }
 
+/** One cause of a refusal. It stands at the field with its `path`, or else at one whose `refusals` name it. */
+export interface Violation extends Pick<Problem, "message" | "reason" | "field"> {
+  path: string;
+}
+
+export class Violations extends Refusal {
+  constructor(readonly list: Violation[]) {
+    super(list.map(each => each.message).join(" "));
+  }
+}
+
 export interface Problem {
   message: string;
   /** The API's reason, such as `CODE_EXISTS`; may be empty. */

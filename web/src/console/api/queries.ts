@@ -47,7 +47,7 @@ export async function refreshReads(): Promise<void> {
   if (first.length) await queryClient.invalidateQueries({ predicate: query => first.includes(query) });
 }
 
-const listVenues = (): Promise<Venue[]> => readList(api.catalog.listVenues, { pageSize: PAGE }, "venues");
+export const listVenues = (): Promise<Venue[]> => readList(api.catalog.listVenues, { pageSize: PAGE }, "venues");
 
 export const useVenues = (): UseQueryResult<Venue[]> => useRead(listVenues, undefined, { staleTime: 10_000 });
 
@@ -83,18 +83,22 @@ const toDate = (performance: Performance, venue: Venue | null | undefined, selle
   timeZone: venue?.timeZone || seller.timeZone || BROWSER_ZONE,
 });
 
-export async function readDate(name: string): Promise<ShowingDate> {
-  const performance = await api.catalog.getPerformance({ name });
-  const [venue, seller] = await Promise.all([
-    queryClient.fetchQuery({
-      queryKey: ["venue", performance.venue],
-      queryFn: () => unless(api.catalog.getVenue({ name: performance.venue }), "PERMISSION_DENIED"),
-      staleTime: 60_000,
-    }),
-    queryClient.fetchQuery(SELLER),
-  ]);
-  return toDate(performance, venue, seller);
+const fetchVenue = (name: string): Promise<Venue | null> =>
+  queryClient.fetchQuery({
+    queryKey: ["venue", name],
+    queryFn: () => unless(api.catalog.getVenue({ name }), "PERMISSION_DENIED"),
+    staleTime: 60_000,
+  });
+
+/** Reads each hall once. */
+export async function addHalls(performances: Performance[]): Promise<ShowingDate[]> {
+  const names = [...new Set(performances.map(performance => performance.venue))];
+  const [venues, seller] = await Promise.all([Promise.all(names.map(fetchVenue)), queryClient.fetchQuery(SELLER)]);
+  return performances.map(performance => toDate(performance, venues[names.indexOf(performance.venue)], seller));
 }
+
+export const readDate = async (name: string): Promise<ShowingDate> =>
+  (await addHalls([await api.catalog.getPerformance({ name })]))[0];
 
 /** `name` is `performances/{performance}`. */
 export const dateQuery = (name: string): UseQueryOptions<ShowingDate> => ({
@@ -129,21 +133,12 @@ export const useDates = (daysBack: number, refreshMs: number | false = false): U
     placeholderData: previous => previous,
   });
 
-const SHOWS_MAX = 1_000;
+const findShow = async (name: string | undefined): Promise<Show | null> =>
+  name ? unless(api.shows.getShow({ name }), "SHOW_NOT_FOUND") : null;
 
-/** The show of a date, or null. A search omits cancelled dates and all after the first hundred, so a show of the same title and hall is read in full too. */
-export async function findShow({ name, venue, displayName }: Performance): Promise<Show | null> {
-  const hasDate = ({ dates }: Show): boolean => dates.some(date => date.performance === name);
-  const request = { fromTime: timestampFromMs(1_000), pageSize: 100 };
-  const found = await readList(api.shows.searchShows, request, "shows", { wanted: SHOWS_MAX });
-  const likely = found.filter(
-    show => hasDate(show) || (show.title === displayName && show.dates.some(date => date.venue === venue)),
-  );
-  return (await Promise.all(likely.map(show => api.shows.getShow({ name: show.name })))).find(hasDate) ?? null;
-}
-
-export const useShowOf = (performance: Performance): UseQueryResult<Show | null> =>
-  useQuery({ queryKey: ["show-of", performance.name], queryFn: () => findShow(performance), staleTime: 60_000 });
+/** The show of a date, or null. */
+export const useShowOf = ({ shows: [name] }: Performance): UseQueryResult<Show | null> =>
+  useRead(findShow, name, { staleTime: 60_000 });
 
 export const findPerformance = (name: string): Promise<Performance | null> =>
   unless(api.catalog.getPerformance({ name }), "PERFORMANCE_NOT_FOUND");

@@ -8,14 +8,13 @@ import type { Campaign } from "../../../api/earlybird/v1/coupons_pb.js";
 import { createUuid } from "../../element/api";
 import { toMs } from "../../time";
 import { api } from "../api/client";
-import { money } from "../text/format";
 import { Action } from "../ui/action";
 import { Item } from "../ui/list";
 import { Loaded } from "../ui/loaded";
 import { Badge, Section } from "../ui/page";
 import { AddAccess, AddPromo, type ShowProps } from "./add-codes";
 import { listGrades, readCodes } from "./show-codes";
-import { words } from "./words";
+import { nameDiscount, words } from "./words";
 
 /** It also frees the code, so a wrong discount can be replaced under the same code. */
 const endCampaign = (name: string): Promise<Campaign> =>
@@ -26,15 +25,14 @@ const endCampaign = (name: string): Promise<Campaign> =>
   });
 
 function PromoRow({ campaign, dates }: { campaign: Campaign; dates: ShowProps["dates"] }): JSX.Element {
-  const { name, promoCode, displayName, discount, currencyCode, performances, endTime, ordersMax } = campaign;
+  const { name, promoCode, displayName, performances, endTime, ordersMax } = campaign;
   const own = new Set(dates.map(date => date.performance.name));
   const played = dates.filter(date => !date.performance.cancellation);
   const covered = played.filter(date => performances.includes(date.performance.name)).length;
   const isGeneral = !performances.length || performances.some(each => each.endsWith("--"));
   const isShared = isGeneral || performances.some(each => !own.has(each));
   const facts = [
-    discount.case &&
-      words.off(discount.case === "amountMinor" ? money(discount.value, currencyCode) : `${discount.value / 100}%`),
+    nameDiscount(campaign),
     campaign.waivesBookingFee && words.waivesFee,
     isGeneral ? words.allShows : covered < played.length && words.someDates(covered, played.length),
     ordersMax ? words.orders(campaign.orders, ordersMax) : words.entered(campaign.issued),

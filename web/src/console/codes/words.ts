@@ -1,8 +1,16 @@
 // The words of promo codes and access codes.
 
-import { count } from "../text/format";
+import type { Campaign } from "../../../api/earlybird/v1/coupons_pb.js";
+import { count, money } from "../text/format";
 import { t } from "../text/language";
 import { words as shared } from "../text/words";
+
+/** Empty for a campaign that only waives the booking fee. */
+export function nameDiscount({ discount, currencyCode }: Campaign): string {
+  if (!discount.case) return "";
+  const size = discount.case === "amountMinor" ? money(discount.value, currencyCode) : `${discount.value / 100}%`;
+  return t(`${size} off`, `${size} 할인`);
+}
 
 export const words = {
   ...shared,
@@ -14,17 +22,9 @@ export const words = {
   ordersMax: t("Most orders (optional)", "최대 주문 수(선택)"),
   noDiscount: t("Enter a discount above zero.", "0보다 큰 할인을 입력하세요."),
   accessCode: t("Access code", "인증 코드"),
-  accessTaken: t(
-    "This code is already taken, perhaps by a deleted show. Choose another code.",
-    "이미 등록된 코드입니다(삭제된 작품 포함). 다른 코드를 입력하세요.",
-  ),
-  isAccess: t(
-    "This is already an access code. Choose another code.",
-    "이미 인증 코드로 쓰이고 있습니다. 다른 코드를 입력하세요.",
-  ),
-  isPromo: t(
-    "This is already a promo code. Choose another code.",
-    "이미 할인 코드로 쓰이고 있습니다. 다른 코드를 입력하세요.",
+  codeTaken: t(
+    "This code is in use, perhaps by a deleted show. Choose another code.",
+    "이미 사용 중인 코드입니다(삭제된 작품 포함). 다른 코드를 입력하세요.",
   ),
   ticketsMax: t("Most tickets (optional)", "최대 매수(선택)"),
 
@@ -33,11 +33,15 @@ export const words = {
   addCode: t("Add code", "코드 추가"),
   added: t("The code is added.", "코드를 추가했습니다."),
   opens: t("What it opens", "이용 대상"),
-  nothingToOpen: t(
-    "An access code needs a presale or an allotment that it opens.",
-    "인증 코드를 추가하려면 선예매나 할당분이 필요합니다.",
+  newPresale: t("A new presale", "새 선예매"),
+  presaleOpens: t("Presale opens", "선예매 오픈"),
+  presaleHint: t("Empty for at once. It ends when the sale opens.", "비우면 즉시 오픈하며, 티켓 오픈 때 끝납니다."),
+  saleOpens: t("Sale opens", "티켓 오픈"),
+  saleHint: t("Empty keeps the present opening.", "비우면 현재 오픈 시각이 유지됩니다."),
+  saleIsOpen: t(
+    "The sale would be open before the presale. Enter a later opening; until then, only this code can buy.",
+    "선예매보다 티켓 오픈이 빠릅니다. 더 늦은 오픈 시각을 입력하세요. 그때까지는 이 코드로만 예매할 수 있습니다.",
   ),
-  off: (discount: string): string => t(`${discount} off`, `${discount} 할인`),
   allShows: t("For all shows", "모든 작품에 적용"),
   someDates: (some: number, all: number): string =>
     t(`For ${some} of ${all} dates`, `${all}개 회차 중 ${some}개에 적용`),

@@ -1,19 +1,24 @@
 // Lists the halls, and changes or deletes one.
 
-import type { JSX } from "preact";
-import type { Venue } from "../../../api/earlybird/v1/catalog_pb.js";
+import type { ComponentChildren, JSX } from "preact";
+import { type Venue, ZoneChange } from "../../../api/earlybird/v1/catalog_pb.js";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { findOrganiser } from "../api/ids";
+import { Refusal } from "../api/problem";
 import { useVenues } from "../api/queries";
+import { ApplyAction } from "../apply/apply-action";
+import { isRoutine, makePlan, type Plan } from "../apply/plan";
+import { Review } from "../apply/review";
 import { useEtag } from "../settings/etag";
 import { count, joinFacts } from "../text/format";
 import { Action } from "../ui/action";
 import { LinkButton } from "../ui/button";
-import { Choice, Field, LineField, type Option, Tick } from "../ui/fields";
+import { Choice, Field, LineField, type Option, TextArea, Tick } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { LoadedList } from "../ui/list";
 import { Page } from "../ui/page";
+import { hasName } from "./hall-names";
 import { listZones } from "./time-zones";
 import { words } from "./words";
 
@@ -23,11 +28,18 @@ const POINT = "\npoint";
 const PATHS: Record<string, string | undefined> = {
   name: "display_name",
   zone: "time_zone",
+  address: "address",
   front: "front",
   x: "front",
   y: "front",
   categories: "wheelchair_categories",
 };
+
+const ZONE_CHANGES: Option[] = [
+  ["", words.chooseZoneChange],
+  [String(ZoneChange.KEEP_LOCAL_TIMES), words.keepLocalTimes],
+  [String(ZoneChange.KEEP_INSTANTS), words.keepInstants],
+];
 
 function EditHall({ venue }: { venue: Venue }): JSX.Element {
   const place = venue.front?.place;
@@ -35,6 +47,8 @@ function EditHall({ venue }: { venue: Venue }): JSX.Element {
   const form = useForm(`edit ${venue.name}`, {
     name: venue.displayName,
     zone: venue.timeZone,
+    zoneChange: "",
+    address: venue.address,
     front: place?.case === "area" ? place.value : point ? POINT : "",
     x: String(point?.x ?? ""),
     y: String(point?.y ?? ""),
@@ -43,12 +57,14 @@ function EditHall({ venue }: { venue: Venue }): JSX.Element {
   });
   const guard = useEtag(form, () => api.catalog.getVenue({ name: venue.name }));
   const { zone, front, x, y, categories, etag } = form.values;
+  const isRezoned = zone !== venue.timeZone;
+  const { data: others = [] } = useVenues();
   const areas = [...new Set([...venue.areas.map(area => area.text), front])].filter(text => text && text !== POINT);
   const fronts: Option[] = [["", words.guessed], ...areas.map((text): Option => [text, text]), [POINT, words.point]];
 
-  async function save(requestId: string): Promise<void> {
+  function plan(): Promise<Plan> {
     const paths = [...new Set(Object.keys(form.edits).flatMap(name => PATHS[name] ?? []))];
-    if (!paths.length) return;
+    if (!paths.length) throw new Refusal(words.untouched);
     const place =
       front === POINT
         ? { case: "point" as const, value: { x: Number(x), y: Number(y) } }
@@ -57,15 +73,31 @@ function EditHall({ venue }: { venue: Venue }): JSX.Element {
       name: venue.name,
       displayName: form.text("name"),
       timeZone: zone,
+      address: form.text("address"),
       front: front ? { place } : undefined,
       wheelchairCategories: categories.filter(each => each.isTicked).map(each => each.name),
       etag,
     };
-    await guard(api.catalog.updateVenue({ venue: changed, updateMask: { paths }, requestId }));
+    const zoneChange = Number(form.values.zoneChange);
+    return guard(makePlan({ venue: { venue: changed, stated: { paths }, zoneChange } }));
+  }
+
+  function confirm(planned: Plan): ComponentChildren {
+    const isTwin =
+      form.text("name") !== venue.displayName && hasName(others, form.text("name"), findOrganiser(venue.name));
+    if (!isTwin && !(isRezoned && form.values.zoneChange) && isRoutine(planned)) return null;
+    return (
+      <Review plan={planned}>
+        {isTwin && <p class="danger">{words.nameTaken(form.text("name"))}</p>}
+        {isRezoned && Number(form.values.zoneChange) === ZoneChange.KEEP_INSTANTS && (
+          <p class="danger">{words.startsShift}</p>
+        )}
+      </Review>
+    );
   }
 
   return (
-    <Action label={words.save} opener={words.edit} form={form} run={save} done={words.saved}>
+    <ApplyAction label={words.save} opener={words.edit} form={form} plan={plan} confirm={confirm} done={words.saved}>
       <div class="fields">
         <LineField form={form} name="name" label={words.hallName} refusals="venue.display_name" required />
         <Choice
@@ -75,6 +107,16 @@ function EditHall({ venue }: { venue: Venue }): JSX.Element {
           refusals="venue.time_zone"
           options={[["", words.sellersZone], ...listZones(venue.timeZone)]}
         />
+        {isRezoned && (
+          <Choice
+            form={form}
+            name="zoneChange"
+            label={words.zoneChange}
+            refusals="ZONE_CHANGE_NEEDED"
+            options={ZONE_CHANGES}
+          />
+        )}
+        <TextArea form={form} name="address" label={words.address} refusals="venue.address" maxLength={500} rows={2} />
         <Choice form={form} name="front" label={words.front} refusals="venue.front" options={fronts} />
         {front === POINT &&
           (["x", "y"] as const).map(axis => (
@@ -94,7 +136,7 @@ function EditHall({ venue }: { venue: Venue }): JSX.Element {
         ))}
       </div>
       <p class="hint">{words.forNewDates}</p>
-    </Action>
+    </ApplyAction>
   );
 }
 

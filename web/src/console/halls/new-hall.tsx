@@ -7,20 +7,21 @@ import type { Seat, Venue } from "../../../api/earlybird/v1/catalog_pb.js";
 import { createUuid, sleep } from "../../element/api";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
-import { addOrganiser, createFallbackId, ID_ATTEMPTS_MAX, suggestId } from "../api/ids";
+import { addOrganiser, createFallbackId, findFreeId, findOrganiser, suggestId } from "../api/ids";
 import { Refusal, readProblem, unless } from "../api/problem";
-import { queryClient, useSeller } from "../api/queries";
+import { listVenues, queryClient, useSeller } from "../api/queries";
 import { navigate } from "../frame/route";
 import { BROWSER_ZONE } from "../text/format";
 import { Action } from "../ui/action";
 import { downloadCsv } from "../ui/download";
-import { Choice, Field, FieldFrame, LineField } from "../ui/fields";
+import { Choice, Field, FieldFrame, LineField, TextArea } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
 import { Page } from "../ui/page";
 import { BlockFields } from "./block-fields";
 import { type HallFile, writePlan, writeSeatList } from "./block-files";
 import { BLANK_BLOCK, type BlocksValues, Incomplete, readBlocks } from "./blocks";
+import { hasName } from "./hall-names";
 import { HallPreview, Warnings } from "./hall-preview";
 import { listZones } from "./time-zones";
 import { words } from "./words";
@@ -30,7 +31,7 @@ const FILE_BYTES_MAX = 32 * 2 ** 20;
 /** The preview waits for a pause in typing. */
 const PAUSE_MS = 250;
 const UPLOAD = { timeoutMs: 120_000 };
-const DESCRIBED = { paths: ["display_name", "time_zone"] };
+const DESCRIBED = { paths: ["display_name", "time_zone", "address"] };
 const BLANK: BlocksValues = { blocks: [BLANK_BLOCK], standing: [] };
 
 interface Preview {
@@ -41,6 +42,8 @@ interface Preview {
 
 interface Plan extends Preview {
   venueId: string;
+  /** Another hall has its name. */
+  isTwin: boolean;
 }
 
 async function readFile(file: File | undefined): Promise<HallFile> {
@@ -50,7 +53,15 @@ async function readFile(file: File | undefined): Promise<HallFile> {
 }
 
 function HallForm({ usualZone }: { usualZone: string }): JSX.Element {
-  const form = useForm("new-hall", { name: "", zone: usualZone, id: "", triedId: "", source: "blocks", ...BLANK });
+  const form = useForm("new-hall", {
+    name: "",
+    zone: usualZone,
+    address: "",
+    id: "",
+    triedId: "",
+    source: "blocks",
+    ...BLANK,
+  });
   const [chosen, setChosen] = useState<{ file?: File; key: string }>({ key: "" });
   const { source, blocks, standing } = form.values;
   const reading = queryOptions({
@@ -67,28 +78,35 @@ function HallForm({ usualZone }: { usualZone: string }): JSX.Element {
     structuralSharing: false,
   });
   const preview = useQuery({ ...reading, placeholderData: previous => previous });
-  const describe = (id: string): Pick<Venue, "name" | "displayName" | "timeZone"> => ({
+  const describe = (id: string): Pick<Venue, "name" | "displayName" | "timeZone" | "address"> => ({
     name: `venues/${id}`,
     displayName: form.text("name"),
     timeZone: form.values.zone,
+    address: form.text("address"),
   });
 
-  async function findFreeId(): Promise<string> {
+  async function chooseId(): Promise<string> {
     // A request without an answer may have taken its id, and is repeated as it was.
     if (form.readRequestId()) return form.values.triedId;
     const typed = form.text("id");
     if (!/^([a-z]([a-z0-9-]*[a-z0-9])?)?$/.test(typed)) form.refuse("id", words.noId);
     const first = addOrganiser(typed || suggestId(form.text("name"), createFallbackId("hall")), caller.organiser);
-    for (let attempt = 1; ; attempt++) {
-      const id = attempt > 1 ? `${first}-${attempt}` : first;
-      const check = api.catalog.validateVenue({ venue: describe(id), updateMask: DESCRIBED, isNew: true });
-      if (await (typed || attempt === ID_ATTEMPTS_MAX ? check : unless(check, "VENUE_EXISTS"))) return id;
-    }
+    const check = (id: string): Promise<object> =>
+      api.catalog.validateVenue({ venue: describe(id), updateMask: DESCRIBED, isNew: true });
+    if (typed) return check(first).then(() => first);
+    return findFreeId(first, async id => !!(await unless(check(id), "VENUE_EXISTS")));
   }
 
   const review = async (): Promise<Plan> => ({
     ...(await queryClient.fetchQuery(reading)),
-    venueId: await findFreeId(),
+    venueId: await chooseId(),
+    isTwin:
+      !form.readRequestId() &&
+      hasName(
+        await listVenues(),
+        form.text("name"),
+        findOrganiser(`venues/${addOrganiser(form.text("id"), caller.organiser)}`),
+      ),
   });
 
   async function create(requestId: string, { file, venueId }: Plan): Promise<string> {
@@ -105,7 +123,14 @@ function HallForm({ usualZone }: { usualZone: string }): JSX.Element {
           label={words.createHall}
           form={form}
           review={review}
-          confirm={({ venue }) => !!venue.importReport?.warnings.length && <Warnings venue={venue} />}
+          confirm={({ venue, isTwin }) =>
+            (isTwin || !!venue.importReport?.warnings.length) && (
+              <>
+                {isTwin && <p class="danger">{words.nameTaken(form.text("name"))}</p>}
+                {!!venue.importReport?.warnings.length && <Warnings venue={venue} />}
+              </>
+            )
+          }
           run={create}
           onDone={name => location.hash.includes("/new-hall") && navigate(`/new-show?hall=${name}`)}
         >
@@ -128,6 +153,14 @@ function HallForm({ usualZone }: { usualZone: string }): JSX.Element {
               ]}
             />
             <Field form={form} name="id" label={words.id} refusals="VENUE_EXISTS venue.name" maxLength={45} />
+            <TextArea
+              form={form}
+              name="address"
+              label={words.address}
+              refusals="venue.address"
+              maxLength={500}
+              rows={2}
+            />
           </div>
           {source === "blocks" && <BlockFields form={form} />}
           <div hidden={source !== "file"}>

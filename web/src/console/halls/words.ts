@@ -8,6 +8,20 @@ export const words = {
   halls: t("Halls", "공연장"),
   noHalls: t("No halls yet. A show needs one.", "등록된 공연장이 없습니다. 작품을 만들려면 공연장이 필요합니다."),
   hallName: t("Name of the hall", "공연장 이름"),
+  nameTaken: (name: string): string =>
+    t(
+      `There is a hall “${name}” already. Buyers cannot tell the two apart, and both can sell at one time. Go on?`,
+      `‘${name}’ 공연장이 이미 있습니다. 구매자가 구분할 수 없고, 같은 일시에 중복 판매될 수 있습니다. 계속할까요?`,
+    ),
+  address: t("Address, for pages and tickets (optional)", "주소(선택, 페이지와 티켓에 표시)"),
+  zoneChange: t("Coming dates", "예정된 회차"),
+  chooseZoneChange: t("Choose if there are any", "있으면 선택"),
+  keepLocalTimes: t("Keep their time of day", "표시된 시각 유지"),
+  keepInstants: t("Show another time of day", "새 시간대로 환산해 표시"),
+  startsShift: t(
+    "Coming dates will show another time of day than the mails that their buyers have.",
+    "예정된 회차의 시각이 구매자가 받은 메일과 다르게 표시됩니다.",
+  ),
   sellersZone: t("As in the profile", "판매자 정보와 동일"),
   places: (count: string): string => t(`${count} ${count === "1" ? "place" : "places"}`, `총 ${count}석`),
   organiser: (organiser: string): string => t(`Organiser: ${organiser}`, `기획사: ${organiser}`),

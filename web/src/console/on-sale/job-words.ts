@@ -9,6 +9,7 @@ export const words = {
   birthdayOf: (date: string): string => t(`Issue birthday coupons for ${date}`, `${date} 생일 쿠폰 발급`),
   kinds: {
     "performance-cancellation": t("Refund the orders of a cancelled date", "취소된 회차의 주문 일괄 환불"),
+    "apply-show": t("Create or change a show", "작품 등록 또는 변경"),
     "issue-coupons": t("Issue coupons", "쿠폰 발급"),
     "coupon-expiry": t("Expire coupons", "쿠폰 만료 처리"),
     "buyer-erasure": t("Erase a buyer's data", "구매자 개인정보 삭제"),

@@ -2,8 +2,7 @@
 
 import type { Timestamp } from "@bufbuild/protobuf/wkt";
 import { toLocal, toMs } from "../../time";
-import { ID_ATTEMPTS_MAX } from "../api/ids";
-import { unless } from "../api/problem";
+import { findFreeId } from "../api/ids";
 import { navigate } from "../frame/route";
 import { type RootForm, toApiName } from "../ui/form";
 
@@ -16,17 +15,16 @@ export const listChanged = <Values extends object>({ edits }: RootForm<Values>, 
     .filter(([name, value]) => value !== stored[name as keyof Values])
     .map(([name]) => toApiName(name));
 
-/** Adds a number to `name` while the node answers `exists`. It accepts the same settings again, so a retry creates nothing. */
-export async function createNumbered<Created>(
-  name: string,
-  exists: string,
-  create: (name: string) => Promise<Created>,
-): Promise<Created> {
-  for (let number = 1; ; number++) {
-    const call = create(number === 1 ? name : `${name}-${number}`);
-    const created = await (number < ID_ATTEMPTS_MAX ? unless(call, exists) : call);
-    if (created) return created;
-  }
+/** The name of a new room or ballot. After an unanswered request it is the same, so a reload creates no second one. */
+export async function chooseName<Values extends { triedName: string }>(
+  form: RootForm<Values>,
+  [collection, id]: [string, string],
+  find: (name: string) => Promise<object | null>,
+): Promise<string> {
+  if (form.readRequestId()) return form.values.triedName;
+  const name = `${collection}/${await findFreeId(id, async each => !(await find(`${collection}/${each}`)))}`;
+  form.put("triedName", name);
+  return name;
 }
 
 /** Opens `next` after an action on the page `from`, unless the person has left that page in the meantime. */

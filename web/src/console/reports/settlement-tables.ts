@@ -3,7 +3,7 @@
 import type { SalesSums, Settlement } from "../../../api/earlybird/v1/payments_pb.js";
 import { api } from "../api/client";
 import type { ShowingDate } from "../api/queries";
-import { callForEach } from "../terms/batches";
+import { callForEach } from "../api/batches";
 import { day } from "../text/format";
 import { type Cell, NO_SUMS, type SheetRow, type SheetTable } from "./cells";
 import type { Report } from "./sheet";

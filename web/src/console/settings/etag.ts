@@ -10,12 +10,13 @@ import { words } from "./words";
 export function useEtag(
   form: RootForm<{ etag: string }>,
   read: () => Promise<{ etag: string }>,
-): (call: Promise<object>) => Promise<void> {
+): <Result extends object>(call: Promise<Result>) => Promise<Result> {
   useLayoutEffect(() => {
     if (form.isChanged && form.edits.etag === undefined) form.set({ etag: form.values.etag });
   });
   return async call => {
-    if (await unless(call, "ETAG_MISMATCH")) return;
+    const result = await unless(call, "ETAG_MISMATCH");
+    if (result) return result;
     const { etag } = await read();
     await queryClient.invalidateQueries();
     form.set({ etag });

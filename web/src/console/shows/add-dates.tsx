@@ -1,113 +1,84 @@
-// Adds dates with the terms of an existing one. The node also adds them to its show and that show's codes.
+// Adds dates with the usual terms of a show, or with those of one date. The node adds them to the show's codes.
 
 import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import type { JSX } from "preact";
-import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
-import { api } from "../api/client";
-import { Refusal, readProblem } from "../api/problem";
+import { Refusal } from "../api/problem";
 import type { ShowingDate } from "../api/queries";
-import { day } from "../text/format";
-import { Action } from "../ui/action";
+import { ApplyAction } from "../apply/apply-action";
+import { findPosition } from "../apply/findings";
+import { makePlan, type Plan, state } from "../apply/plan";
+import { shorten } from "../text/format";
 import { nameStart } from "../ui/date-page";
-import { Choice, Rows, Tick, TimeField } from "../ui/fields";
-import { Form, useForm } from "../ui/form";
-import { publish } from "./drafts";
+import { Choice, type Option, Rows, Tick, TimeField } from "../ui/fields";
+import { useForm } from "../ui/form";
 import { isPlayed } from "./run";
-import { deriveId, keepBatchId } from "./step-ids";
 import { words } from "./words";
 
 /** The times that move with the start, while the opening before them stays. */
-const SALE_END = /^performance\.(phases\[\d+\]\.close_time|allotments\[\d+\]\.release_time)$/;
+const SALE_END = /^(phases\[\d+\]\.close_time|allotments\[\d+\]\.release_time)$/;
 
 interface Props {
   opener: string;
-  /** The name of the page's show or date. */
+  /** The name of the page's show or date. New dates get its terms, unless the manager chooses one of `originals`. */
   subject: string;
+  /** The show that the new dates join. */
+  show: string | undefined;
   originals: ShowingDate[];
 }
 
-export function AddDates({ opener, subject, originals }: Props): JSX.Element | null {
-  const dated = originals.filter(date => date.performance.startTime);
-  const form = useForm(`copy ${subject}`, { original: "", starts: [{ start: "" }], isPublished: false, batch: "" });
-  const original =
-    dated.find(date => date.performance.name === form.values.original) ?? dated.findLast(isPlayed) ?? dated.at(-1);
-  if (!original) return null;
-  const {
-    performance: { name, draft },
-    timeZone,
-  } = original;
-  const rows = form.rows("starts");
+const listCreated = ({ dates }: Plan): JSX.Element[] =>
+  dates.map(({ after }) => (
+    <p key={after.performance.name}>
+      <a href={`#/${after.performance.name}/manage`}>{words.created(nameStart(after), after.performance.draft)}</a>
+    </p>
+  ));
 
-  /** The node cannot check a copy without making it, so a slip in the last line is caught here. */
-  function review(): { batch: string; starts: number[] } {
+export function AddDates({ opener, subject, show, originals }: Props): JSX.Element | null {
+  const dated = originals.filter(date => date.performance.startTime);
+  const form = useForm(`copy ${subject}`, { original: "", starts: [{ start: "" }], isPublished: false });
+  const chosen = dated.find(date => date.performance.name === form.values.original);
+  const timeZone = (chosen ?? dated.findLast(isPlayed) ?? dated.at(-1))?.timeZone;
+  if (!timeZone) return null;
+  const rows = form.rows("starts");
+  const canPublish = dated.some(date => !date.performance.draft);
+
+  const plan = (): Promise<Plan> => {
     const starts = rows.map(row => Number(row.time("start", timeZone)));
     for (const [index, start] of starts.entries()) {
       if (start <= Date.now()) rows[index].refuse("start", words.notInFuture);
       if (starts.indexOf(start) < index) rows[index].refuse("start", words.dateTwice);
     }
     if (!starts.length) throw new Refusal(words.noDates);
-    // The default is the last date, which the first copy would replace.
-    form.put("original", name);
-    return { batch: keepBatchId(form), starts };
-  }
-
-  /** A copy that fails half way exists outside its show, so none is published before all have succeeded. */
-  async function copy(_: string, { batch, starts }: ReturnType<typeof review>): Promise<Performance[]> {
-    const copies: Performance[] = [];
-    for (const [index, start] of starts.entries()) {
-      const request = {
-        name,
-        startTime: timestampFromMs(start),
-        draft: true,
-        requestId: deriveId(batch, String(start)),
-      };
-      try {
-        copies.push(await api.admin.copyPerformance(request));
-      } catch (error) {
-        const { isUnknown, message, field } = readProblem(error);
-        throw isUnknown
-          ? error
-          : new Refusal(SALE_END.test(field) ? words.startsTooEarly : message, rows[index].pathOf("start"));
-      }
-    }
-    if (draft || !form.values.isPublished) return copies;
-    await publish(
-      batch,
-      copies.filter(each => each.draft),
+    const original = chosen?.performance.name ?? subject;
+    const dates = starts.map(ms => ({ id: shorten(original), isIdDerived: true, startTime: timestampFromMs(ms) }));
+    const terms = { draft: !(canPublish && form.values.isPublished) };
+    return makePlan(
+      {
+        show: show ? { show: { name: show } } : undefined,
+        groups: [{ original, terms, stated: state("draft"), dates }],
+      },
+      {
+        locate: finding => (finding.origin.includes("dates") ? rows[findPosition(finding)].pathOf("start") : undefined),
+        reword: ({ field }) => (SALE_END.test(field) ? words.startsTooEarly : ""),
+      },
     );
-    return copies.map(each => ({ ...each, draft: false }));
-  }
+  };
 
-  const listCopies = (copies: Performance[]): JSX.Element[] =>
-    copies.map(each => (
-      <p key={each.name}>
-        <a href={`#/${each.name}/manage`}>{words.created(day(each.startTime, timeZone), each.draft)}</a>
-      </p>
-    ));
+  const options = dated.map((date): Option => [date.performance.name, words.termsOf(nameStart(date))]);
   return (
-    <Action
-      opener={opener}
-      label={words.createDates(rows.length)}
-      form={form}
-      review={review}
-      run={copy}
-      done={listCopies}
-    >
-      <p class="hint">{words.copyHint(timeZone)}</p>
+    <ApplyAction opener={opener} label={words.createDates(rows.length)} form={form} plan={plan} done={listCreated}>
+      <p class="hint">
+        {words.copyHint} {words.timesIn(timeZone)}
+      </p>
       <Rows form={form} name="starts" addLabel={words.addAnother} blank={{ start: "" }}>
         {row => <TimeField form={row} name="start" label={words.start} required />}
       </Rows>
       <div class="fields">
         {dated.length > 1 && (
-          <Choice
-            form={new Form({ ...form.values, original: name }, form.set)}
-            name="original"
-            label={words.original}
-            options={dated.map(date => [date.performance.name, nameStart(date)])}
-          />
+          <Choice form={form} name="original" label={words.original} options={[["", words.usualTerms], ...options]} />
         )}
-        {!draft && <Tick form={form} name="isPublished" label={words.publishAtOnce} />}
+        {canPublish && <Tick form={form} name="isPublished" label={words.publishAtOnce} />}
       </div>
-    </Action>
+    </ApplyAction>
   );
 }

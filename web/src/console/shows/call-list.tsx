@@ -2,12 +2,12 @@
 
 import type { JSX } from "preact";
 import { Order_State, SalesChannel } from "../../../api/earlybird/v1/orders_pb.js";
+import { callForEach } from "../api/batches";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
 import { PAGE } from "../api/queries";
 import { readList, useRead } from "../api/reads";
 import { pickDetails } from "../orders/order-contact";
-import { callForEach } from "../terms/batches";
 import { shorten } from "../text/format";
 import { Button } from "../ui/button";
 import { downloadCsv } from "../ui/download";

@@ -2,34 +2,30 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
 import { createUuid } from "../../element/api";
 import { api } from "../api/client";
 import { Refusal, unless } from "../api/problem";
 import { findPerformance, type ShowingDate } from "../api/queries";
+import { ApplyAction } from "../apply/apply-action";
+import { groupWith } from "../apply/groups";
+import { makePlan } from "../apply/plan";
+import { Review } from "../apply/review";
 import { freePromoCode } from "../codes/code-requests";
 import { listCampaigns, readCodes } from "../codes/show-codes";
 import { navigate } from "../frame/route";
-import { publishDate } from "../terms/creation";
 import { shorten } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Section } from "../ui/page";
 import { Preview } from "./preview";
 import { nameSpan } from "./run";
-import { deriveId } from "./step-ids";
 import { words } from "./words";
 
 interface Props {
   /** Null for a date without a show. */
   show: Show | null;
   drafts: ShowingDate[];
-}
-
-/** With the etags, no terms go on sale that the person was not asked about. */
-export async function publish(requestId: string, drafts: Performance[]): Promise<void> {
-  for (const { name, etag } of drafts) await publishDate({ name, etag }, deriveId(requestId, name));
 }
 
 export function DeleteDrafts({ show, drafts }: Props): JSX.Element {
@@ -97,12 +93,16 @@ export function Drafts({ show, drafts }: Props): JSX.Element {
         <Button aria-expanded={isPreview} onPress={() => setPreview(!isPreview)}>
           {words.preview}
         </Button>
-        <Action
+        <ApplyAction
           label={words.publish}
           kind="main"
-          confirm={words.askPublish(nameSpan(drafts))}
+          plan={() => makePlan({ groups: groupWith(performances, { draft: false }, "draft") })}
+          confirm={plan => (
+            <Review plan={plan}>
+              <p>{words.publishIsFinal}</p>
+            </Review>
+          )}
           confirmLabel={words.publishNow}
-          run={requestId => publish(requestId, performances)}
         />
         <DeleteDrafts show={show} drafts={drafts} />
       </div>

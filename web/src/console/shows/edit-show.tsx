@@ -4,10 +4,10 @@ import { create } from "@bufbuild/protobuf";
 import { DurationSchema } from "@bufbuild/protobuf/wkt";
 import type { JSX } from "preact";
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
-import { createUuid } from "../../element/api";
 import { toMs } from "../../time";
-import { api } from "../api/client";
-import { Action } from "../ui/action";
+import { ApplyAction } from "../apply/apply-action";
+import { groupWith } from "../apply/groups";
+import { makePlan, type Plan, state } from "../apply/plan";
 import { Field, LineField, TextArea } from "../ui/fields";
 import { bindFields, Form, toApiName, useForm } from "../ui/form";
 import { PictureField } from "../ui/picture";
@@ -48,7 +48,7 @@ export function EditShow({ show }: { show: Show }): JSX.Element {
     draft.set({ ...changes, before: { ...seen, ...before } });
   });
 
-  async function save(): Promise<void> {
+  async function plan(): Promise<Plan> {
     const { show: present, dates } = await readRun(show.name);
     const stored = toValues(present);
     const names = (Object.keys(before) as Name[]).filter(
@@ -59,32 +59,34 @@ export function EditShow({ show }: { show: Show }): JSX.Element {
       draft.set({ before: { ...before, [overtaken]: stored[overtaken] } });
       form.refuse(overtaken, words.changedMeanwhile(overtaken === "poster" ? "" : stored[overtaken]));
     }
-    if (!names.length) return;
-    const wanted = { ...present, ...readChanges(form, names) };
-    await api.shows.validateShow({ show: wanted });
-    // The show comes last, so after an interruption its old title still finds the other dates.
-    for (const {
-      performance: { name, etag, displayName },
-    } of names.includes("title") ? dates.filter(isPlayed) : []) {
-      if (displayName !== present.title) continue;
-      await api.admin.updatePerformance({
-        performance: { name, etag, displayName: wanted.title },
-        updateMask: { paths: ["display_name"] },
-        requestId: createUuid(),
-      });
-    }
-    await api.shows.updateShow({
-      show: wanted,
-      updateMask: { paths: names.map(toApiName) },
-      requestId: createUuid(),
+    const wanted = { ...present, ...readChanges(form, names), dates: [] };
+    const renamed = dates
+      .filter(date => names.includes("title") && isPlayed(date) && date.performance.displayName === present.title)
+      .map(date => date.performance);
+    return makePlan({
+      show: { show: names.length ? wanted : { name: show.name }, stated: state(...names.map(toApiName)) },
+      groups: groupWith(renamed, { displayName: wanted.title }, "display_name"),
     });
   }
 
   const bind = bindFields(form, "show");
   return (
-    <Action opener={words.editShow} label={words.save} form={draft} run={save} done={words.saved}>
+    <ApplyAction
+      opener={words.editShow}
+      label={words.save}
+      form={draft}
+      plan={plan}
+      confirm={() => null}
+      done={words.saved}
+    >
       <div class="fields">
-        <LineField {...bind("title")} label={words.title} hint={words.titleHint} required />
+        <LineField
+          {...bind("title")}
+          refusals="show.title performance.display_name"
+          label={words.title}
+          hint={words.titleHint}
+          required
+        />
         <LineField {...bind("artist")} label={words.artist} />
         <LineField {...bind("genre")} label={words.genre} />
         <Field {...bind("runningTime")} label={words.minutes} inputMode="numeric" />
@@ -93,6 +95,6 @@ export function EditShow({ show }: { show: Show }): JSX.Element {
         <PictureField {...bind("poster")} label={words.poster} />
         {show.posterUrl && <Field {...bind("posterUrl")} label={words.posterUrl} type="url" />}
       </div>
-    </Action>
+    </ApplyAction>
   );
 }

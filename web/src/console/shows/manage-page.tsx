@@ -24,7 +24,7 @@ function DateParts({ date }: { date: ShowingDate }): JSX.Element {
       <Section title={words.thisDate}>
         <div class="acts">
           {!cancellation && <LinkButton href={`#/${name}/edit`}>{words.editDate}</LinkButton>}
-          <AddDates opener={words.copyDate} subject={name} originals={[date]} />
+          <AddDates opener={words.copyDate} subject={name} show={date.performance.shows[0]} originals={[date]} />
           {!draft && !cancellation && <Announcement subject={name} title={displayName} dates={[date]} />}
         </div>
       </Section>

@@ -1,11 +1,11 @@
 // Moves a date that has buyers.
 
-import type { Timestamp } from "@bufbuild/protobuf/wkt";
 import type { JSX } from "preact";
-import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
-import { toMs } from "../../time";
 import { api } from "../api/client";
-import { listPerformances, type ShowingDate } from "../api/queries";
+import type { ShowingDate } from "../api/queries";
+import { groupWith } from "../apply/groups";
+import { makePlan } from "../apply/plan";
+import { MailNotice } from "../apply/review";
 import { day } from "../text/format";
 import { Action } from "../ui/action";
 import { nameStart } from "../ui/date-page";
@@ -13,14 +13,6 @@ import { LineField, TimeField } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { CallList } from "./call-list";
 import { words } from "./words";
-
-/** Another date of the hall with this start. */
-async function findClash({ name, venue }: Performance, start?: Timestamp): Promise<Performance | undefined> {
-  const later = await listPerformances(toMs(start));
-  return later.find(
-    each => each.name !== name && each.venue === venue && !each.cancellation && toMs(each.startTime) === toMs(start),
-  );
-}
 
 export function Postponement({ date }: { date: ShowingDate }): JSX.Element {
   const {
@@ -33,18 +25,19 @@ export function Postponement({ date }: { date: ShowingDate }): JSX.Element {
       opener={words.postpone}
       label={words.next}
       form={form}
-      review={async () => ({
-        times: {
-          startTime: form.timestamp("start", timeZone),
-          fullRefundCloseTime: form.timestamp("refunds", timeZone),
-        },
-        clash: await findClash(date.performance, form.timestamp("start", timeZone)),
-        door: await api.checkIns.getDoorStatus({ performance: name }),
-      })}
-      confirm={({ times, clash, door: { inside, exited } }) => (
+      review={async () => {
+        const startTime = form.timestamp("start", timeZone);
+        return {
+          times: { startTime, fullRefundCloseTime: form.timestamp("refunds", timeZone) },
+          // Only `PostponePerformance` takes a reason, so the plan is only read.
+          plan: await makePlan({ groups: groupWith([date.performance], { startTime }, "start_time") }),
+          door: await api.checkIns.getDoorStatus({ performance: name }),
+        };
+      }}
+      confirm={({ times, plan, door: { inside, exited } }) => (
         <>
           <p>{words.askPostpone(nameStart(date), day(times.startTime, timeZone))}</p>
-          {clash && <p class="danger">{words.hallTaken(clash.displayName)}</p>}
+          <MailNotice plan={plan} />
           {inside + exited > 0 && <p class="danger">{words.checkedInAlready(inside + exited)}</p>}
           <CallList performance={name} />
         </>
@@ -59,7 +52,13 @@ export function Postponement({ date }: { date: ShowingDate }): JSX.Element {
     >
       <p class="hint">{words.postponeHint(timeZone)}</p>
       <div class="fields">
-        <TimeField form={form} name="start" label={words.newStart} refusals="start_time" required />
+        <TimeField
+          form={form}
+          name="start"
+          label={words.newStart}
+          refusals="start_time performance.start_time"
+          required
+        />
         <TimeField
           form={form}
           name="refunds"

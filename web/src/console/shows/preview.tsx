@@ -1,7 +1,12 @@
 // What buyers will read about drafts. Dates with the same terms stand together, so one wrong price stands out.
 
 import type { JSX } from "preact";
-import { type Price, type RefundPolicy, SalePhase_Kind } from "../../../api/earlybird/v1/catalog_pb.js";
+import {
+  type Price,
+  type RefundPolicy,
+  SalePhase_Kind,
+  type TicketType,
+} from "../../../api/earlybird/v1/catalog_pb.js";
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
 import { toMs } from "../../time";
 import type { ShowingDate } from "../api/queries";
@@ -17,18 +22,23 @@ function nameRefunds(policy: RefundPolicy | undefined, startMs: number): string 
   return hasDeadline || policy?.steps.length || policy?.fee.value ? words.limitedRefunds : words.fullRefunds;
 }
 
-function listTerms({ performance, venue, timeZone }: ShowingDate): string[] {
+/** As in the shop, each price includes the booking fee. */
+export function listTerms({ performance, venue, timeZone }: ShowingDate): string[] {
   const { prices, ticketTypes, bookingFeeMinor, currencyCode, phases, refundPolicy, startTime } = performance;
-  const namePrices = (list: Price[]): string =>
-    list.map(price => `${price.category} ${money(price.amountMinor, currencyCode)}`).join(" · ");
+  const namePrices = (list: Price[], feeMinor: bigint): string =>
+    list.map(price => `${price.category} ${money(price.amountMinor + feeMinor, currencyCode)}`).join(" · ");
+  const nameType = ({ name, prices, waivesBookingFee, boxOfficeOnly }: TicketType): string =>
+    `${name}: ${boxOfficeOnly ? words.counterOnly : namePrices(prices, waivesBookingFee ? 0n : bookingFeeMinor)}`;
   return [
     venue.displayName,
-    namePrices(prices),
-    ...ticketTypes.filter(type => !type.boxOfficeOnly).map(type => `${type.name}: ${namePrices(type.prices)}`),
+    namePrices(prices, bookingFeeMinor),
+    ...ticketTypes.map(nameType),
     bookingFeeMinor ? words.bookingFee(money(bookingFeeMinor, currencyCode)) : "",
     ...phases.map(({ kind, openTime }) =>
       (kind === SalePhase_Kind.PRESALE ? words.presale : words.opens)(day(openTime, timeZone)),
     ),
+    performance.signInRequired ? words.needsSignIn : "",
+    ...performance.seatNotes.map(note => words.seatNote(note.text, note.seats.length)),
     nameRefunds(refundPolicy, toMs(startTime)),
     performance.transferPolicy ? words.transfers : "",
     performance.resalePolicy ? words.resale : "",

@@ -4,8 +4,8 @@ import type { SalePhase } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
 import { toMs } from "../../time";
 import { api } from "../api/client";
-import { unless } from "../api/problem";
-import { listPerformances, readDate, type ShowingDate, startOf } from "../api/queries";
+import { addHalls, PAGE, type ShowingDate, startOf } from "../api/queries";
+import { readList } from "../api/reads";
 import { date as nameDay, day } from "../text/format";
 import { nameStart } from "../ui/date-page";
 import { words } from "./words";
@@ -16,22 +16,13 @@ export interface Run {
   dates: ShowingDate[];
 }
 
-/** The dates of a `Show` lag behind and have no terms, so one list of performances completes them. */
+/** The dates of a `Show` lag behind and have no terms, so they come from the list of performances. */
 export async function readRun(name: string): Promise<Run> {
-  const show = await api.shows.getShow({ name });
-  const listed = await listPerformances(Math.min(Date.now(), ...show.dates.map(date => toMs(date.startTime))));
-  const byName = new Map(listed.map(performance => [performance.name, performance]));
-  const halls = new Map<string, ShowingDate>();
-  const dates: ShowingDate[] = [];
-  for (const { performance: dateName, venue } of show.dates) {
-    const [performance, hall] = [byName.get(dateName), halls.get(venue)];
-    const date =
-      performance && hall ? { ...hall, performance } : await unless(readDate(dateName), "PERFORMANCE_NOT_FOUND");
-    if (!date) continue;
-    halls.set(venue, date);
-    dates.push(date);
-  }
-  return { show, dates: dates.sort((a, b) => startOf(a) - startOf(b)) };
+  const [show, performances] = await Promise.all([
+    api.shows.getShow({ name }),
+    readList(api.catalog.listPerformances, { show: name, pageSize: PAGE }, "performances"),
+  ]);
+  return { show, dates: (await addHalls(performances)).sort((a, b) => startOf(a) - startOf(b)) };
 }
 
 /** The first and the last day of sorted dates, with their number. One date has its time instead. */
@@ -48,6 +39,8 @@ export function nameSpan(dates: ShowingDate[]): string {
 
 export const nameHalls = (dates: ShowingDate[]): string =>
   [...new Set(dates.map(date => date.venue.displayName))].join(", ");
+
+export const isComing = (date: ShowingDate): boolean => isPlayed(date) && startOf(date) > Date.now();
 
 export const isPlayed = ({ performance }: ShowingDate): boolean => !performance.cancellation;
 

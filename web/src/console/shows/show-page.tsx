@@ -56,7 +56,7 @@ function ShowParts({ run }: { run: Run }): JSX.Element {
         tools={played.length > 0 && <LinkButton href={`#/${show.name}/edit`}>{words.editAll}</LinkButton>}
       >
         <DateTable run={run} settlements={sheet.data?.dates ?? []} />
-        <AddDates opener={words.addDates} subject={show.name} originals={dates} />
+        <AddDates opener={words.addDates} subject={show.name} show={show.name} originals={dates} />
       </Section>
       {dates.length > 0 && <CodeList show={show.name} dates={dates} />}
       {isPublished && (

@@ -53,11 +53,10 @@ export const words = {
   preview: t("Preview", "미리 보기"),
   publish: t("Publish", "공개"),
   publishNow: t("Publish now", "지금 공개"),
-  askPublish: (dates: string): string =>
-    t(
-      `Publish ${dates}? Buyers can book as soon as the sale is open. A published date cannot become a draft again.`,
-      `${dates}: 공개하시겠습니까? 판매 기간이 되면 바로 예매할 수 있으며, 초안으로 되돌릴 수 없습니다.`,
-    ),
+  publishIsFinal: t(
+    "Buyers can book as soon as the sale is open. A published date cannot become a draft again.",
+    "판매 기간이 되면 바로 예매할 수 있으며, 초안으로 되돌릴 수 없습니다.",
+  ),
   deleteDrafts: (dates: number): string => t(dates === 1 ? "Delete draft" : "Delete drafts", "초안 삭제"),
   deleteShow: t("Delete show", "작품 삭제"),
   deleteNow: t("Delete for good", "영구 삭제"),
@@ -73,7 +72,10 @@ export const words = {
     "Another person has published a date in the meantime.",
     "그사이 다른 사용자가 회차를 공개했습니다.",
   ),
-  bookingFee: (amount: string): string => t(`Booking fee: ${amount} per ticket`, `예매 수수료: 장당 ${amount}`),
+  bookingFee: (amount: string): string =>
+    t(`Prices include a booking fee of ${amount}`, `가격에 예매 수수료 ${amount} 포함`),
+  counterOnly: t("box office only", "현장 판매 전용"),
+  seatNote: (text: string, seats: number): string => `${text}: ${t(plural(seats, "seat"), `${count(seats)}석`)}`,
   presale: (time: string): string => t(`Presale from ${time}`, `${time} 선예매 오픈`),
   noRefunds: t("No refunds", "환불 불가"),
   fullRefunds: t("Refunds in full until the start", "공연 시작까지 전액 환불"),
@@ -85,12 +87,13 @@ export const words = {
   addAnother: t("Add another date", "회차 하나 더 추가"),
   copyDate: t("Copy to a new date", "새 회차로 복사"),
   createDates: (dates: number): string => t(dates > 1 ? "Create dates" : "Create date", "회차 만들기"),
-  copyHint: (timeZone: string): string =>
-    t(
-      `A new date gets the original's prices, ticket types, allotments and sale opening, and joins its show. Codes for the whole show apply to it. Blocked seats are not copied. Times are in ${timeZone}.`,
-      `가격, 권종, 할당 좌석, 티켓 오픈 시각이 복사되고 같은 작품에 추가됩니다. 작품 전체에 적용되는 코드는 새 회차에도 적용됩니다. 판매 보류 좌석은 복사되지 않습니다. 시각은 ${timeZone} 기준입니다.`,
-    ),
-  original: t("Copy of", "복사할 회차"),
+  copyHint: t(
+    "A new date gets the prices, ticket types, allotments, sale opening and the show's codes, but no blocked seats.",
+    "가격, 권종, 할당 좌석, 티켓 오픈 시각, 작품의 코드가 새 회차에 적용됩니다. 판매 보류 좌석은 복사되지 않습니다.",
+  ),
+  original: t("Terms", "판매 조건"),
+  usualTerms: t("As most dates of this show", "이 작품의 대부분 회차와 동일"),
+  termsOf: (start: string): string => t(`As on ${start}`, `${start} 회차와 동일`),
   publishAtOnce: t("Publish at once, without a draft", "초안 없이 바로 공개"),
   notInFuture: t("Choose a time in the future.", "미래 시각을 선택하세요."),
   startsTooEarly: t(
@@ -153,11 +156,6 @@ export const words = {
     ),
   askPostpone: (from: string, to: string): string =>
     t(`Move this date from ${from} to ${to}?`, `공연 일시를 변경하시겠습니까? ${from} → ${to}`),
-  hallTaken: (title: string): string =>
-    t(
-      `${title} already starts in this hall at that time.`,
-      `같은 공연장, 같은 일시에 이미 ‘${title}’ 회차가 있습니다.`,
-    ),
   checkedInAlready: (tickets: number): string =>
     t(
       `Tickets already checked in: ${count(tickets)}. Undo their scans at the door page, or they cannot be refunded and may be refused on the new date.`,

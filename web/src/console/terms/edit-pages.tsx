@@ -2,13 +2,11 @@
 
 import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
-import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
-import { api } from "../api/client";
-import { type ShowingDate, startOf, useDate } from "../api/queries";
+import { readDate, type ShowingDate, useDate } from "../api/queries";
 import type { PageProps } from "../frame/route";
 import { useHall } from "../live/hall-data";
-import { isPlayed, readRun } from "../shows/run";
+import { isComing, readRun } from "../shows/run";
 import { shorten } from "../text/format";
 import { nameStart } from "../ui/date-page";
 import { Loaded } from "../ui/loaded";
@@ -21,28 +19,28 @@ interface EditedRun {
   /** A date for each hall and currency, by its name in the address. Prices and seats fit only one of them. */
   parts: Map<string, ShowingDate>;
   part: string;
-  dates: Performance[];
-  first: ShowingDate | undefined;
+  dates: ShowingDate[];
 }
 
 const namePart = ({ performance }: ShowingDate): string => `${shorten(performance.venue)}.${performance.currencyCode}`;
 
 async function readEditedRun(name: string, asked: string | null): Promise<EditedRun> {
   const { show, dates: all } = await readRun(name);
-  const upcoming = all.filter(date => isPlayed(date) && startOf(date) > Date.now());
+  const upcoming = all.filter(isComing);
   const parts = new Map(upcoming.map(date => [namePart(date), date]));
   const part = asked && parts.has(asked) ? asked : [...parts.keys()][0];
   const dates = upcoming.filter(date => namePart(date) === part);
-  return { show, parts, part, dates: dates.map(date => date.performance), first: dates[0] };
+  return { show, parts, part, dates };
 }
 
 /** The show has the names of the halls, also of those that an organiser cannot read. */
 const nameHall = ({ dates }: Show, { performance }: ShowingDate): string | undefined =>
   dates.find(date => date.venue === performance.venue)?.venueDisplayName;
 
-type EditorProps = Omit<Parameters<typeof EditForm>[0], "place"> & { first: ShowingDate };
+type EditorProps = Omit<Parameters<typeof EditForm>[0], "place">;
 
-function Editor({ first: { performance, venue, timeZone }, ...props }: EditorProps): JSX.Element {
+function Editor(props: EditorProps): JSX.Element {
+  const [{ performance, venue, timeZone }] = props.dates;
   return (
     <Loaded query={useHall(venue.name)}>
       {hall => <EditForm {...props} place={{ venue, hall, timeZone, currency: performance.currencyCode }} />}
@@ -62,7 +60,7 @@ export function EditShowPage({ params, query }: PageProps): JSX.Element {
   return (
     <Page title={words.editAll} subtitle={subtitle}>
       <Loaded query={run}>
-        {({ show, parts, part, dates, first }) => (
+        {({ show, parts, part, dates }) => (
           <>
             {parts.size > 1 && (
               <div class="stack">
@@ -77,11 +75,11 @@ export function EditShowPage({ params, query }: PageProps): JSX.Element {
                 />
               </div>
             )}
-            {first ? (
+            {dates.length ? (
               <Editor
                 key={part}
                 subject={name}
-                {...{ dates, first }}
+                dates={dates}
                 read={async () => (await readEditedRun(name, part)).dates}
               />
             ) : (
@@ -103,7 +101,7 @@ export function EditDatePage({ params }: PageProps): JSX.Element {
       {query.data.venue.displayName}
     </>
   );
-  const read = async (): Promise<Performance[]> => [await api.catalog.getPerformance({ name })];
+  const read = async (): Promise<ShowingDate[]> => [await readDate(name)];
   return (
     <Page title={words.editOne} subtitle={subtitle}>
       <Loaded query={query}>
@@ -111,7 +109,7 @@ export function EditDatePage({ params }: PageProps): JSX.Element {
           date.performance.cancellation ? (
             <p class="empty">{words.isCancelled}</p>
           ) : (
-            <Editor subject={name} dates={[date.performance]} first={date} read={read} />
+            <Editor subject={name} dates={[date]} read={read} />
           )
         }
       </Loaded>

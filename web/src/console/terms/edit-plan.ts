@@ -2,45 +2,19 @@
 
 import { toJson } from "@bufbuild/protobuf";
 import { type Performance, PerformanceSchema } from "../../../api/earlybird/v1/catalog_pb.js";
-import { createUuid } from "../../element/api";
+import { toMs } from "../../time";
 import { Refusal } from "../api/problem";
+import { findField, type WantedDate } from "../apply/groups";
 import { groupBy } from "../groups";
 import { Form } from "../ui/form";
 import { applyEdit, type Edit, isSame, readAt } from "./edits";
 import { type Place, showTerms, type Terms } from "./values";
-import { words } from "./words";
-import { readGrades, writeTerms } from "./write-terms";
+import { writeTerms } from "./write-terms";
 
-/** An edit with the value that one date has in place of its `from`. */
-export interface Finding extends Edit {
-  date: Performance;
+export interface DatePlan extends WantedDate {
+  /** The edits that the date does not take, each with the date's own value as its `from`. */
+  kept: Edit[];
 }
-
-/** A consequence for one date, which the review states in plain words. */
-export interface Warning {
-  text: string;
-  date: Performance;
-}
-
-export interface DatePlan {
-  before: Performance;
-  /** With its new values, and the etag that was read. */
-  performance: Performance;
-  /** Empty if the date stays as it is. */
-  paths: string[];
-  requestId: string;
-  changed: Finding[];
-  kept: Finding[];
-}
-
-/** A presale that loses its last grade is a general sale. */
-export const listOpenedPresales = (plans: DatePlan[]): Warning[] =>
-  plans
-    .flatMap(plan => plan.changed)
-    .filter(
-      ({ path, from, to }) => path[0] === "phases" && path[2] === "grades" && from && !readGrades(String(to)).length,
-    )
-    .map(({ date }) => ({ text: words.presaleOpened, date }));
 
 /** The value of each term that most dates have. */
 export function findUsualTerms(all: Terms[]): Terms {
@@ -51,21 +25,30 @@ export function findUsualTerms(all: Terms[]): Terms {
   return Object.fromEntries(Object.keys(all[0]).map(name => [name, findUsual(name as keyof Terms)])) as Terms;
 }
 
+type Fields = Record<string, unknown>;
+
+const toFields = (date: Performance): Fields => toJson(PerformanceSchema, date, { useProtoFieldName: true }) as Fields;
+
+const listChangedKeys = (a: Fields = {}, b: Fields = {}): string[] =>
+  Object.keys({ ...a, ...b }).filter(key => !isSame(a[key], b[key]));
+
+/** A limit is stated by itself, so that those which the node derives from it go on following it. */
 function listChangedFields(before: Performance, after: Performance): string[] {
-  const [a, b] = [before, after].map(date => {
-    const relativeTimes = date.relativeTimes.toSorted((x, y) => x.field.localeCompare(y.field));
-    return toJson(PerformanceSchema, { ...date, relativeTimes }, { useProtoFieldName: true }) as Record<
-      string,
-      unknown
-    >;
-  });
-  const paths = Object.keys({ ...a, ...b }).filter(path => !isSame(a[path], b[path]));
-  // A new rule leaves its time empty, and the node fills it in only from the rules that are sent with it.
-  const hasTimes = paths.some(path => ["phases", "allotments", "refund_policy"].includes(path));
-  return [...new Set(hasTimes ? [...paths, "relative_times"] : paths)];
+  const [a, b] = [before, after].map(toFields);
+  const [oldRules, newRules] = [before, after].map(({ relativeTimes }) =>
+    Object.fromEntries(relativeTimes.map(({ field, days, offset }) => [field, [days, toMs(offset)]])),
+  );
+  const paths = [
+    ...listChangedKeys(a, b).filter(path => path !== "limits" && path !== "relative_times"),
+    ...listChangedKeys(a.limits as Fields, b.limits as Fields).map(key => `limits.${key}`),
+    ...listChangedKeys(oldRules, newRules).map(findField),
+  ];
+  return [...new Set(paths)];
 }
 
-/** After an interrupted save, some dates have a new or renamed row under another key than the form. */
+const hasRoom = (date: Performance): boolean => date.phases.some(phase => phase.waitingRoom);
+
+/** After a save that has failed halfway, some dates have a new or renamed row under another key than the form. */
 function matchKeys(terms: Terms, typed: Terms, edits: Edit[]): Terms {
   const match = <Row extends { key: string }>(rows: Row[], wanted: Row[], identify: (row: Row) => unknown): Row[] => {
     const missing = wanted.filter(row => !rows.some(other => other.key === row.key));
@@ -79,6 +62,7 @@ function matchKeys(terms: Terms, typed: Terms, edits: Edit[]): Terms {
     ...terms,
     types: match(terms.types, typed.types, row => row.name.trim()),
     allotments: match(terms.allotments, typed.allotments, row => row.name.trim()),
+    notes: match(terms.notes, typed.notes, row => row.name.trim()),
     phases: match(terms.phases, typed.phases, row => row.opens),
   };
 }
@@ -96,9 +80,9 @@ export function planDate(date: Performance, place: Place, typed: Terms, edits: E
       throw error;
     }
   };
-  const [changed, kept]: Finding[][] = [[], []];
+  const [changed, kept]: Edit[][] = [[], []];
   for (const edit of edits) {
-    const finding = { ...edit, from: readAt(shown, edit.path), date };
+    const finding = { ...edit, from: readAt(shown, edit.path) };
     const hasRow = readAt(shown, edit.path.slice(0, -1)) !== undefined;
     if (isSame(finding.from, edit.to)) continue;
     if (!hasRow) kept.push(finding);
@@ -107,5 +91,7 @@ export function planDate(date: Performance, place: Place, typed: Terms, edits: E
   }
   const performance = write(changed);
   const paths = listChangedFields(date, performance);
-  return { before: date, performance, paths, requestId: createUuid(), changed: paths.length ? changed : [], kept };
+  // The form shows the sign-in beside the room, so the manager has decided on it.
+  if (paths.includes("phases") && hasRoom(performance)) paths.push("sign_in_required");
+  return { performance, paths: [...new Set(paths)], kept };
 }

@@ -1,9 +1,10 @@
 // Names an edited term and its values for the review.
 
-import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { WaitingRoom } from "../../../api/earlybird/v1/waiting_rooms_pb.js";
 import { parseAmount } from "../../money.mjs";
-import { day, money } from "../text/format";
+import type { ShowingDate } from "../api/queries";
+import { money } from "../text/format";
+import { nameStart } from "../ui/date-page";
 import { readAt } from "./edits";
 import type { Moment } from "./moments";
 import { nameRoom } from "./phase-fields";
@@ -14,15 +15,15 @@ import { words } from "./words";
 
 const NAMED_MAX = 12;
 
-export function listDates(dates: Performance[], timeZone: string): string {
-  const named = dates.slice(0, NAMED_MAX).map(date => day(date.startTime, timeZone) || words.noStart);
+export function listDates(dates: ShowingDate[]): string {
+  const named = dates.slice(0, NAMED_MAX).map(nameStart);
   return named.join(" · ") + (dates.length > NAMED_MAX ? ` ${words.andMore(dates.length - NAMED_MAX)}` : "");
 }
 
 const LABELS: Record<string, unknown> = {
   ...words,
   tax: words.taxPercent,
-  isCounterOnly: words.counterOnly,
+  notes: words.note,
   types: words.type,
   allotments: words.allotment,
   phases: words.sale,
@@ -69,6 +70,7 @@ export function nameValue(path: string[], value: unknown, currency: string, room
   if (typeof value === "boolean") return value ? words.yes : words.no;
   if (!value) return words.none;
   if (typeof value === "string") {
+    if (path[2] === "soldAt") return words.salePlaces[value];
     const amount = path.includes("prices") || path[0] === "fee" ? parseAmount(value, currency) : null;
     if (amount !== null) return money(amount, currency);
     return path[0] === "start" ? nameLocal(value) : path[2] === "room" ? nameRoom(value, rooms) : value;

@@ -33,7 +33,7 @@ function WithHalls({ venues, asked }: { venues: Venue[]; asked: Venue | undefine
   useLayoutEffect(() => setChosen(form.values.hall), [form.values.hall]);
   useLayoutEffect(() => {
     if (!asked) return;
-    if (!form.values.begun && asked !== venue) form.put("hall", asked.name);
+    if (!form.values.unfinished && asked !== venue) form.put("hall", asked.name);
     // A reload must not undo a later choice.
     navigate("/new-show", { replace: true });
   }, [asked]);

@@ -2,10 +2,10 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { createUuid } from "../../element/api";
-import { DecimalField, Field, LineField, Rows, Tick } from "../ui/fields";
+import { Choice, DecimalField, Field, LineField, Rows, Tick } from "../ui/fields";
 import type { Form } from "../ui/form";
 import { Group } from "./groups";
-import type { Prices, Terms } from "./values";
+import type { Prices, Terms, TypeRow } from "./values";
 import { words } from "./words";
 
 interface Props {
@@ -27,7 +27,7 @@ export function PriceFields({ form, categories, children }: Props): JSX.Element 
         refusals={required ? `${list}[${index}]` : list}
       />
     ));
-  const blank = { key: createUuid(), name: "", prices: {}, grades: "", isCounterOnly: false, waivesFee: false };
+  const blank: TypeRow = { key: createUuid(), name: "", prices: {}, grades: "", soldAt: "", waivesFee: false };
   return (
     <>
       <Group title={words.prices}>
@@ -48,7 +48,7 @@ export function PriceFields({ form, categories, children }: Props): JSX.Element 
                 <LineField form={row} name="name" label={words.type} required refusals={path} />
                 {listPrices(row.group("prices"), `${path}.prices`, false)}
                 <Field form={row} name="grades" label={words.grades} refusals={`${path}.grades`} />
-                <Tick form={row} name="isCounterOnly" label={words.counterOnly} />
+                <Choice form={row} name="soldAt" label={words.soldAt} options={Object.entries(words.salePlaces)} />
                 <Tick form={row} name="waivesFee" label={words.waivesFee} />
               </>
             );

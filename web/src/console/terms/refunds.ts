@@ -81,7 +81,7 @@ export function writeRefunds(form: Form<Refunds>, date: Performance, currency: s
   // Its fee of 4,000 for each seat is an amount in won.
   if (kind === "usual" && currency !== "KRW") form.refuse("kind", words.onlyInWon);
   if (kind === "standard" || kind === "usual") return readTable(kind, timeZone);
-  const remainingSeatsMustQualify = date.refundPolicy?.remainingSeatsMustQualify ?? true;
+  const remainingSeatsMustQualify = date.refundPolicy?.remainingSeatsMustQualify;
   if (kind !== "own")
     return create(RefundPolicySchema, { buyersForbidden: kind === "none", remainingSeatsMustQualify });
   const [points, perSeat, end] = [form.percent("percent", 2), form.amount("perSeat", currency), form.group("ends")];

@@ -1,4 +1,4 @@
-// The fields of the rarer terms: allotments, refunds, transfer, resale and limits.
+// The fields of the rarer terms: allotments, seat notes, refunds, transfer, resale and limits.
 
 import type { JSX } from "preact";
 import { createUuid } from "../../element/api";
@@ -6,7 +6,7 @@ import { CodeField } from "../codes/code-fields";
 import type { HallData } from "../live/hall-data";
 import { Choice, DecimalField, Field, LineField, Rows, Tick } from "../ui/fields";
 import type { Form, NameOf } from "../ui/form";
-import { Fold } from "./groups";
+import { Fold, Group } from "./groups";
 import { MomentField } from "./moment-field";
 import { BLANK_STEP, type Refunds } from "./refunds";
 import type { AllotmentRow, Terms } from "./values";
@@ -21,6 +21,8 @@ interface Props {
   hasCodes?: boolean;
   /** Says that the allotment with this id is released, if it is. */
   noteRelease?: (id: string) => string | undefined;
+  /** The stored terms have a draw or a delay for returned seats, which a date without resale can drop. */
+  hadReturnRules?: boolean;
 }
 
 function AllotmentFields({ form, hall, hasCodes, noteRelease }: Props): JSX.Element {
@@ -52,6 +54,32 @@ function AllotmentFields({ form, hall, hasCodes, noteRelease }: Props): JSX.Elem
               />
               <Field form={row} name="grades" label={words.allotmentGrades} refusals={`${path}.grades`} />
               {hasCodes && <CodeField form={row} name="code" label={words.accessCode} />}
+            </>
+          );
+        }}
+      </Rows>
+    </Fold>
+  );
+}
+
+function NoteFields({ form, hall }: Props): JSX.Element {
+  const hint = hall && words.notesHint(hall.names.name(0));
+  return (
+    <Fold title={words.notes} hint={hint} isUsed={form.values.notes.length > 0}>
+      <Rows form={form} name="notes" addLabel={words.addNote} blank={{ key: createUuid(), name: "", seats: "" }}>
+        {(row, index) => {
+          const path = `performance.seat_notes[${index}]`;
+          return (
+            <>
+              <LineField form={row} name="name" label={words.note} required refusals={path} />
+              <Field
+                form={row}
+                name="seats"
+                label={words.seats}
+                required
+                spellcheck={false}
+                refusals={`${path}.seats`}
+              />
             </>
           );
         }}
@@ -104,8 +132,7 @@ export function RuleFields(props: Props): JSX.Element {
   );
   return (
     <>
-      <AllotmentFields {...props} />
-      <Fold title={words.afterPurchase} isUsed={refunds.kind !== "untilStart" || hasTransfer || hasResale}>
+      <Group title={words.afterPurchase}>
         <div class="fields">
           <Choice
             form={form.group("refunds")}
@@ -125,9 +152,14 @@ export function RuleFields(props: Props): JSX.Element {
           <div class="stack">
             <Tick form={form} name="hasResale" label={words.hasResale} />
             {hasResale && number("resaleHours", "resale_policy", words.resaleHint)}
+            {!hasResale && props.hadReturnRules && (
+              <Tick form={form} name="hasReturnRules" label={words.hasReturnRules} />
+            )}
           </div>
         </div>
-      </Fold>
+      </Group>
+      <AllotmentFields {...props} />
+      <NoteFields {...props} />
       <Fold title={words.limits} hint={words.limitsHint}>
         <div class="fields">
           {number("seatsPerOrder", "limits.seats_per_hold_max")}
@@ -137,7 +169,6 @@ export function RuleFields(props: Props): JSX.Element {
           {number("waitlistEntries", "limits.waitlist_entries_per_buyer_max")}
           {number("offerHours", "offer_ttl_max", words.offerHint)}
         </div>
-        <Tick form={form} name="needsSignIn" label={words.needsSignIn} refusals="performance.sign_in_required" />
       </Fold>
     </>
   );

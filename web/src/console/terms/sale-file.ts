@@ -2,9 +2,12 @@
 
 import { type DescMessage, type MessageShape, toJson } from "@bufbuild/protobuf";
 import { stringify } from "smol-toml";
-import { CreateAccessCodesRequestSchema } from "../../../api/earlybird/v1/access_codes_pb.js";
+import {
+  type CreateAccessCodesRequest,
+  CreateAccessCodesRequestSchema,
+} from "../../../api/earlybird/v1/access_codes_pb.js";
 import { type Performance, PerformanceSchema, type RelativeTime } from "../../../api/earlybird/v1/catalog_pb.js";
-import { CampaignSchema } from "../../../api/earlybird/v1/coupons_pb.js";
+import { type Campaign, CampaignSchema } from "../../../api/earlybird/v1/coupons_pb.js";
 import { type Show, ShowSchema } from "../../../api/earlybird/v1/shows_pb.js";
 import { loadVenue } from "../../element/venue";
 import { isStanding } from "../../hall/standing";
@@ -12,7 +15,7 @@ import type { Hall } from "../../hall/types";
 import { fromLocal, toLocal, toMs } from "../../time";
 import { api, seatMapApi } from "../api/client";
 import { findOrganiser } from "../api/ids";
-import type { PlannedAccess, PlannedPromo } from "../codes/code-requests";
+import type { Plan } from "../apply/plan";
 import { groupBy } from "../groups";
 import { BROWSER_ZONE, shorten } from "../text/format";
 import { download } from "../ui/download";
@@ -21,9 +24,10 @@ import { HOUR_MS } from "./moments";
 
 type Table = Record<string, unknown>;
 
+/** They name no scope, so they are valid for the show of the file. */
 interface Codes {
-  promos?: PlannedPromo[];
-  accesses?: PlannedAccess[];
+  campaigns?: Campaign[];
+  codeSets?: CreateAccessCodesRequest[];
 }
 
 const SET_BY_SERVER = [
@@ -36,6 +40,8 @@ const SET_BY_SERVER = [
   "cancellation",
   "pause",
   "etag",
+  "shows",
+  "summary",
 ];
 
 /** Without `timeZone`, times keep their offset. */
@@ -77,13 +83,23 @@ function nameSeats(hall: Hall, seats: number[]): Table[] {
   return rows.map(row => ({ ...placeOf(row[0]), numbers: row.map(seat => hall.number[seat]) }));
 }
 
+/** JSON leaves out what is off. A new date of a file would then get the safe default instead of the date's own term. */
+function stateSwitches(table: Table, date: Performance): void {
+  const remaining_seats_must_qualify = !!date.refundPolicy?.remainingSeatsMustQualify;
+  table.refund_policy = { ...(table.refund_policy as Table), remaining_seats_must_qualify };
+  table.sign_in_required = date.signInRequired;
+  if (date.resalePolicy) table.return_policy = { draw: false, ...(table.return_policy as Table) };
+  for (const type of (table.ticket_types ?? []) as Table[]) type.box_office_only ??= false;
+}
+
 function writeDate(date: Performance, hall: Hall | undefined, timeZone: string | undefined): Table {
   const table = toTable(PerformanceSchema, date, SET_BY_SERVER, timeZone);
-  const policy = table.refund_policy as Table | undefined;
+  stateSwitches(table, date);
+  const policy = table.refund_policy as Table;
   // The node derives these two closes from the start.
-  if (policy && (policy.close_before_start || policy.close_time === table.start_time)) delete policy.close_time;
-  for (const allotment of (table.allotments ?? []) as Table[])
-    allotment.seats = hall && nameSeats(hall, allotment.seats as number[]);
+  if (policy.close_before_start || policy.close_time === table.start_time) delete policy.close_time;
+  for (const list of [table.allotments ?? [], table.seat_notes ?? []].flat() as Table[])
+    list.seats = hall && nameSeats(hall, list.seats as number[]);
   for (const rule of date.relativeTimes) {
     const path = rule.field.split(/[[\].]+/);
     const key = String(path.pop());
@@ -97,14 +113,16 @@ function writeDate(date: Performance, hall: Hall | undefined, timeZone: string |
 export async function downloadSaleFile(
   show: Show,
   performances: Performance[],
-  { promos = [], accesses = [] }: Codes = {},
+  { campaigns = [], codeSets = [] }: Codes = {},
 ): Promise<void> {
   const dates = performances.filter(date => !date.cancellation);
   const venue = await api.catalog.getVenue({ name: (dates[0] ?? performances[0]).venue });
   const seller = await api.catalog.getSeller({ organiser: findOrganiser(show.name), asShown: true });
   const timeZone = venue.timeZone || seller.timeZone || BROWSER_ZONE;
   const halls = new Map<string, Hall>();
-  for (const name of new Set(dates.filter(date => date.allotments.length).map(date => date.venue)))
+  for (const name of new Set(
+    dates.filter(date => date.allotments.length || date.seatNotes.length).map(date => date.venue),
+  ))
     halls.set(name, (await loadVenue(seatMapApi, name, null)).hall);
   const tables = dates.map(date =>
     date.venue === venue.name
@@ -119,16 +137,26 @@ export async function downloadSaleFile(
     show: { id: shorten(show.name), ...toTable(ShowSchema, show, [...SET_BY_SERVER, "dates", "poster"]) },
     defaults,
     performances: tables.map(table => Object.fromEntries(Object.entries(table).filter(([key]) => !(key in defaults)))),
-    access_codes: accesses.map(({ creation }) => ({
+    access_codes: codeSets.map(creation => ({
       id: shorten(creation.parent),
       ...toTable(CreateAccessCodesRequestSchema, creation, ["parent"]),
     })),
-    campaigns: promos.map(({ campaign }) => ({
+    campaigns: campaigns.map(campaign => ({
       id: shorten(campaign.name),
       ...toTable(CampaignSchema, campaign, ["name"], timeZone),
-      performances: campaign.performances.map(shorten),
     })),
   };
   const text = stringify(Object.fromEntries(Object.entries(file).filter(([, part]) => Object.keys(part).length)));
   download(`${shorten(show.name)}.toml`, text, "application/toml");
 }
+
+/** The file of a show that is only planned. Its dates have the ids and the defaults that the node would give them. */
+export const downloadPlan = ({ request, dates }: Plan): Promise<void> =>
+  downloadSaleFile(
+    request.show?.show as Show,
+    dates.map(date => date.after.performance),
+    {
+      campaigns: request.campaigns.flatMap(stated => stated.campaign ?? []),
+      codeSets: request.codeSets.flatMap(stated => stated.codeSet ?? []),
+    },
+  );

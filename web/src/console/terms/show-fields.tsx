@@ -14,6 +14,7 @@ import { Choice, Field, LineField, type Option, Rows, TextArea, Tick, TimeField 
 import { bindFields, type Form } from "../ui/form";
 import { PictureField } from "../ui/picture";
 import { Fold, Group } from "./groups";
+import { SignInField } from "./phase-fields";
 import { PriceFields } from "./price-fields";
 import { RuleFields } from "./rule-fields";
 import { type NewShow, toTermsForm } from "./show-plan";
@@ -33,7 +34,7 @@ interface Props {
 }
 
 /** Two organisers may have halls of one name. */
-export function nameHall({ name, displayName }: Venue): string {
+function nameHall({ name, displayName }: Venue): string {
   const organiser = caller.organiser ? "" : findOrganiser(name);
   return displayName && organiser ? `${displayName} (${organiser})` : displayName || shorten(name);
 }
@@ -126,13 +127,14 @@ export function ShowFields({ form, venues, venue, hall, timeZone }: Props): JSX.
           <Field form={form} name="presaleGrades" label={words.presaleGrades} refusals="performance.phases[0].grades" />
           <CodeField form={form} name="presaleCode" label={words.presaleCode} />
         </div>
+        <SignInField form={form} />
       </Group>
+      <RuleFields form={toTermsForm(form)} hall={hall} hasCodes />
       <Fold title={words.promoCodes} isUsed={form.values.promos.length > 0}>
         <Rows form={form} name="promos" addLabel={words.addPromo} blank={BLANK_PROMO}>
           {row => <PromoFields form={row} currency={form.values.currency} />}
         </Rows>
       </Fold>
-      <RuleFields form={toTermsForm(form)} hall={hall} hasCodes />
       <Fold title={words.aboutShow}>
         <div class="fields">
           <LineField {...bind("artist")} label={words.artist} />

@@ -1,4 +1,4 @@
-// Reads the form of a new show into the messages that create it.
+// Reads the form of a new show into the request that creates it.
 
 import { create } from "@bufbuild/protobuf";
 import { durationFromMs, timestampFromMs } from "@bufbuild/protobuf/wkt";
@@ -10,21 +10,19 @@ import {
   SalePhaseSchema,
 } from "../../../api/earlybird/v1/catalog_pb.js";
 import { type Show, ShowSchema } from "../../../api/earlybird/v1/shows_pb.js";
-import { nameDate, nameGrade } from "../api/ids";
-import { type PlannedAccess, type PlannedPromo, type PromoValues, planAccess, readPromo } from "../codes/code-requests";
+import { api } from "../api/client";
+import { addOrganiser, createFallbackId, findFreeId, nameGrade, suggestId, WHOLE_ID_CHARS_MAX } from "../api/ids";
+import { unless } from "../api/problem";
+import { findPosition } from "../apply/findings";
+import { makePlan, type Plan } from "../apply/plan";
+import { type PlannedAccess, type PromoValues, planAccess, readPromo, stateCodes } from "../codes/code-requests";
 import type { Form } from "../ui/form";
 import { MINUTE_MS } from "./moments";
-import { BLANK_DATE, readStarts, type Start } from "./starts";
+import { rewordTerms } from "./node-refusals";
+import { BLANK_DATE, readStarts } from "./starts";
 import { BLANK_TERMS, type Place, type Terms } from "./values";
 import { words } from "./words";
 import { readGrades, writeTerms } from "./write-terms";
-
-/** With the same values and origin, the form gives the same plan. */
-export interface Origin {
-  id: string;
-  /** When a sale without an opening time opens. */
-  nowMs: number;
-}
 
 export const BLANK_SHOW = {
   ...BLANK_TERMS,
@@ -43,35 +41,25 @@ export const BLANK_SHOW = {
   presaleGrades: "",
   presaleCode: "",
   promos: [] as PromoValues[],
-  /** Set from the first stored part of the show until its last. */
-  begun: null as Origin | null,
+  /** The id of a show whose creation has failed halfway. The next attempt finishes it. */
+  unfinished: "",
 };
 
 export type NewShow = typeof BLANK_SHOW;
 
-export interface ShowPlan {
-  origin: Origin;
-  show: Show;
-  starts: Start[];
-  /** One for each start. */
-  dates: Performance[];
-  promos: PlannedPromo[];
-  accesses: PlannedAccess[];
-}
-
 /** The part of the form that an existing date has too. */
 export const toTermsForm = (form: Form<NewShow>): Form<Terms> => form as unknown as Form<Terms>;
 
-export function planShow(form: Form<NewShow>, place: Place, origin: Origin): ShowPlan {
-  const { id, nowMs } = origin;
+export async function planShow(form: Form<NewShow>, place: Place, id: string, isDraft: boolean): Promise<Plan> {
+  const nowMs = Math.floor(Date.now() / MINUTE_MS) * MINUTE_MS;
   const openMs = form.time("opens", place.timeZone) ?? nowMs;
   const starts = readStarts(form.rows("dates"), place.timeZone, Math.max(openMs, nowMs));
   if (!starts.length) form.refuse("dates", words.noDates);
-  const blank = create(PerformanceSchema, { venue: place.venue.name, currencyCode: place.currency });
+  const blank = create(PerformanceSchema, { venue: place.venue.name, currencyCode: place.currency, draft: isDraft });
   const terms = writeTerms(toTermsForm(form), {}, blank, place);
 
   const accesses: PlannedAccess[] = [];
-  /** Each code gets a grade that only this show knows, so it also works on dates that are added later. */
+  /** Each code gets a grade that only this show knows. */
   const addCode = (code: string, path: string, purpose: string): string[] => {
     const setId = `${id}-${purpose}`;
     if (code) accesses.push(planAccess(code, path, { setId, grade: nameGrade(setId) }));
@@ -81,18 +69,22 @@ export function planShow(form: Form<NewShow>, place: Place, origin: Origin): Sho
   addPhases(form, terms, { openMs, presaleMs: form.time("presale", place.timeZone), presaleGrades });
   for (const [index, row] of form.rows("allotments").entries())
     terms.allotments[index].grades.push(...addCode(row.text("code"), row.pathOf("code"), `seats-${index + 1}`));
+  const promos = form.rows("promos").map((row, index) => readPromo(row, `${id}-promo-${index + 1}`, place.currency));
+  const codes = stateCodes(accesses, promos);
 
-  const dates = starts.map(({ local, ms }) => ({
-    ...terms,
-    name: `performances/${nameDate(id, local)}`,
-    startTime: timestampFromMs(ms),
-  }));
-  const names = dates.map(date => date.name);
-  const promos = form
-    .rows("promos")
-    .map((row, index) => readPromo(row, `${id}-promo-${index + 1}`, names, place.currency));
+  const dates = starts.map(({ ms }) => ({ isIdDerived: true, startTime: timestampFromMs(ms) }));
+  return makePlan(
+    { show: { show: readShow(form, id) }, groups: [{ terms, dates }], ...codes.wanted },
+    {
+      locate: finding => (finding.field === "start_time" ? starts[findPosition(finding)]?.path : codes.locate(finding)),
+      reword: finding => rewordTerms(finding, terms) || codes.reword(finding),
+    },
+  );
+}
+
+function readShow(form: Form<NewShow>, id: string): Show {
   const minutes = form.integer("minutes");
-  const show = create(ShowSchema, {
+  return create(ShowSchema, {
     name: `shows/${id}`,
     title: form.text("name"),
     description: form.text("description"),
@@ -100,9 +92,23 @@ export function planShow(form: Form<NewShow>, place: Place, origin: Origin): Sho
     artist: form.text("artist"),
     genre: form.text("genre"),
     runningTime: minutes === null ? undefined : durationFromMs(minutes * MINUTE_MS),
-    dates: names.map(performance => ({ performance })),
   });
-  return { origin, show, starts, dates, promos, accesses };
+}
+
+/** A typed id is the only one. One that is derived from the title gets a number if it is taken. */
+export async function chooseShowId(form: Form<NewShow>, organiser: string): Promise<string> {
+  if (form.values.unfinished) return form.values.unfinished;
+  const typed = form.text("id");
+  const id = addOrganiser(typed || suggestId(form.text("name"), createFallbackId("show")), organiser);
+  const isFree = async (each: string): Promise<boolean> =>
+    !!(await unless(
+      api.shows.validateShow({ show: { name: `shows/${each}`, title: each }, isNew: true }),
+      "SHOW_EXISTS",
+    ));
+  if (!typed) return findFreeId(id, isFree);
+  if (!/^[a-z]([a-z0-9-]*[a-z0-9])?$/.test(id) || id.length > WHOLE_ID_CHARS_MAX)
+    form.refuse("id", words.noId(WHOLE_ID_CHARS_MAX - id.length + typed.length));
+  return (await isFree(id)) ? id : form.refuse("id", words.idTaken);
 }
 
 function addPhases(

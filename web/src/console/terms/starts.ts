@@ -24,7 +24,7 @@ export const BLANK_DATE: DateRow = {
   weekdays: Object.fromEntries(WEEKDAYS.map(weekday => [weekday, true])),
 };
 
-export interface Start {
+interface Start {
   /** As the hall's clocks show it. */
   local: string;
   ms: number;

@@ -10,6 +10,8 @@ export interface Stored {
   /** A value that is typed again counts too, because some dates may have another. */
   touched: string[][];
   overwrites: boolean;
+  /** What a new start means for buyers; empty until the manager has said it. */
+  move: "" | "correction" | "postponement";
 }
 
 export interface Editing {
@@ -20,7 +22,7 @@ export interface Editing {
 }
 
 export function useEdits(key: string, shown: Terms): Editing {
-  const stored = useForm<Stored>(key, { seen: {}, typed: {}, touched: [], overwrites: false }, "browser");
+  const stored = useForm<Stored>(key, { seen: {}, typed: {}, touched: [], overwrites: false, move: "" }, "browser");
   const { typed, touched } = stored.values;
   const [seen, values] = [
     { ...shown, ...stored.values.seen },

@@ -27,7 +27,8 @@ export interface TypeRow {
   name: string;
   prices: Prices;
   grades: string;
-  isCounterOnly: boolean;
+  /** Empty leaves it to the node, which keeps a free type for the box office. */
+  soldAt: "" | "everywhere" | "counter";
   waivesFee: boolean;
 }
 
@@ -51,9 +52,18 @@ export interface AllotmentRow {
   code: string;
 }
 
+export interface NoteRow {
+  key: string;
+  /** The text for buyers. */
+  name: string;
+  seats: string;
+}
+
 export const BLANK_TERMS = {
   name: "",
   start: "",
+  /** The time of day of the start, which the form of a run changes. */
+  time: "",
   prices: {} as Prices,
   fee: "",
   taxName: "",
@@ -61,11 +71,14 @@ export const BLANK_TERMS = {
   types: [] as TypeRow[],
   phases: [] as PhaseRow[],
   allotments: [] as AllotmentRow[],
+  notes: [] as NoteRow[],
   refunds: BLANK_REFUNDS as Refunds,
   hasTransfer: false,
   transferHours: "2",
   hasResale: false,
   resaleHours: "2",
+  /** Whether returned seats have a draw or a delay. The node turns them on with resale. */
+  hasReturnRules: false,
   exchanges: "",
   seatsPerOrder: "",
   seatsPerBuyer: "",
@@ -90,13 +103,17 @@ export const showTax = (rate: TaxRate | undefined): Pick<Terms, "taxName" | "tax
 const showSpan = (span: Duration | undefined, unitMs: number): string =>
   span ? String(Number((toMs(span) / unitMs).toFixed(3))) : "";
 
-export function showTerms(date: Performance, place: Place): Terms {
+/** Without a hall, seats have no text. */
+export function showTerms(date: Performance, place: Pick<Place, "timeZone" | "currency"> & Partial<Place>): Terms {
   const { limits, phases, transferPolicy, resalePolicy } = date;
+  const start = date.startTime ? toLocal(toMs(date.startTime), place.timeZone) : "";
+  const nameSeats = (seats: number[]): string => (place.hall ? showSeats(seats, place.hall) : "");
   const showPrices = (prices: Price[]): Prices =>
     Object.fromEntries(prices.map(price => [price.category, formatAmount(price.amountMinor, place.currency)]));
   return {
     name: date.displayName,
-    start: date.startTime ? toLocal(toMs(date.startTime), place.timeZone) : "",
+    start,
+    time: start.slice(11),
     prices: showPrices(date.prices),
     fee: date.bookingFeeMinor ? formatAmount(date.bookingFeeMinor, place.currency) : "",
     ...showTax(findTaxRate(date)),
@@ -105,7 +122,7 @@ export function showTerms(date: Performance, place: Place): Terms {
       name: type.name,
       prices: showPrices(type.prices),
       grades: type.grades.join(", "),
-      isCounterOnly: type.boxOfficeOnly,
+      soldAt: type.boxOfficeOnly ? "counter" : "everywhere",
       waivesFee: type.waivesBookingFee,
     })),
     phases: phases.map((phase, index) => ({
@@ -119,16 +136,22 @@ export function showTerms(date: Performance, place: Place): Terms {
     allotments: date.allotments.map((allotment, index) => ({
       key: allotment.id,
       name: allotment.displayName || allotment.id,
-      seats: showSeats(allotment.seats, place.hall),
+      seats: nameSeats(allotment.seats),
       release: showMoment(date, `allotments[${index}].release_time`, allotment.releaseTime, place.timeZone),
       grades: allotment.grades.join(", "),
       code: "",
+    })),
+    notes: date.seatNotes.map(({ text, seats }, index) => ({
+      key: `${index} ${text}`,
+      name: text,
+      seats: nameSeats(seats),
     })),
     refunds: showRefunds(date, place.currency, place.timeZone),
     hasTransfer: !!transferPolicy,
     transferHours: transferPolicy ? showSpan(transferPolicy.closeBeforeStart, HOUR_MS) : BLANK_TERMS.transferHours,
     hasResale: !!resalePolicy,
     resaleHours: resalePolicy ? showSpan(resalePolicy.closeBeforeStart, HOUR_MS) : BLANK_TERMS.resaleHours,
+    hasReturnRules: !!date.returnPolicy,
     exchanges: String(date.exchangesMax || ""),
     seatsPerOrder: String(limits?.seatsPerHoldMax ?? ""),
     seatsPerBuyer: String(limits?.seatsPerBuyerMax ?? ""),

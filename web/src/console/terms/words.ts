@@ -1,14 +1,13 @@
 // The words of the pages that create a show and edit its terms.
 
+import { words as shared } from "../apply/words";
 import { t } from "../text/language";
-import { words as shared } from "../text/words";
 
-const dates = (count: number): string => t(count === 1 ? "1 date" : `${count} dates`, `${count}회차`);
+const dates = shared.countDates;
 
 export const words = {
   ...shared,
   title: t("Title", "제목"),
-  hall: t("Hall", "공연장"),
   description: t("Description (optional)", "소개(선택)"),
   poster: t("Poster (optional)", "포스터(선택)"),
   aboutShow: t("More about the show", "작품 추가 정보"),
@@ -19,7 +18,6 @@ export const words = {
     ),
   idTaken: t("This ID is taken. Choose another.", "이미 사용된 ID입니다. 다른 ID를 입력하세요."),
 
-  countDates: dates,
   lastDay: t("Repeat until (optional)", "반복 종료일(선택)"),
   weekdays: t("On these days", "반복 요일"),
   addDate: t("Add a date", "회차 추가"),
@@ -31,11 +29,6 @@ export const words = {
   tooManyDates: (most: number): string =>
     t(`A show can have at most ${dates(most)}.`, `한 작품은 최대 ${dates(most)}까지 가능합니다.`),
   dateTwice: (start: string): string => t(`${start} is listed twice.`, `${start} 회차가 두 번 입력되었습니다.`),
-  dateExists: (start: string): string =>
-    t(
-      `A date with this title exists already in this hall: ${start}.`,
-      `이 공연장에 같은 제목의 회차가 이미 있습니다: ${start}`,
-    ),
   notAfterOpening: t("Choose a time in the future, after the sale opens.", "티켓 오픈 이후의 미래 시각을 선택하세요."),
 
   prices: t("Prices", "가격"),
@@ -49,7 +42,12 @@ export const words = {
   ),
   addType: t("Add a ticket type", "권종 추가"),
   grades: t("Only for member grades", "회원 등급 제한"),
-  counterOnly: t("Box office only", "현장 판매 전용"),
+  soldAt: t("Where it is sold", "판매처"),
+  salePlaces: {
+    "": t("If free, box office only", "무료면 현장 전용"),
+    everywhere: t("Online and at the box office", "온라인과 현장"),
+    counter: t("Box office only", "현장 판매 전용"),
+  } as Record<string, string>,
   typeWithoutPrice: t("Enter a price for at least one category.", "좌석 등급 하나 이상에 가격을 입력하세요."),
 
   sale: t("Sale", "판매"),
@@ -125,25 +123,30 @@ export const words = {
   noSuchSeats: (name: string): string =>
     t(`The hall has no seats named “${name}”.`, `‘${name}’ 좌석이 공연장에 없습니다.`),
   seatTwice: (seat: string): string => t(`${seat} is in two allotments.`, `${seat} 좌석이 두 할당분에 있습니다.`),
-  usedByBallot: (ballot: string): string =>
-    t(
-      `The ballot “${ballot}” uses this allotment. Until it is finished or cancelled, you cannot remove the allotment or its seats, or add a release time or a grade.`,
-      `‘${ballot}’ 추첨이 이 할당분을 사용합니다. 추첨이 끝나거나 취소되기 전에는 할당분이나 좌석을 삭제하거나, 일반 전환 시각이나 회원 등급을 추가할 수 없습니다.`,
-    ),
   goOnSale: (allotment: string, seats: string): string =>
     t(
       `These seats of “${allotment}” go on public sale: ${seats}.`,
       `‘${allotment}’의 다음 좌석이 일반 판매됩니다: ${seats}`,
     ),
   released: t("Already released", "이미 일반 전환됨"),
-  releasedFor: (list: string): string =>
-    t(`Already released for these dates: ${list}`, `이미 일반 전환된 회차: ${list}`),
   releasedForGood: (allotment: string): string =>
     t(
       `“${allotment}” is already released, so its seats stay on public sale. To set seats aside, remove it and add a new allotment.`,
       `‘${allotment}’ 할당분은 이미 일반 전환되어 좌석이 계속 일반 판매됩니다. 좌석을 따로 두려면 이 할당분을 삭제하고 새로 추가하세요.`,
     ),
-  codeTaken: t("This code is in use. Choose another.", "이미 사용 중인 코드입니다. 다른 코드를 입력하세요."),
+  releasedSomewhere: (allotment: string): string =>
+    t(
+      `On a date where “${allotment}” is already released, its seats stay on public sale.`,
+      `‘${allotment}’ 할당분이 이미 일반 전환된 회차에서는 좌석이 계속 일반 판매됩니다.`,
+    ),
+  notes: t("Seat notes", "좌석 안내"),
+  note: t("Note", "안내 문구"),
+  notesHint: (seat: string): string =>
+    t(
+      `Buyers read a note, such as “Restricted view”, before they pay, and on the ticket. Name seats as “${seat}”.`,
+      `‘시야 제한’ 같은 안내 문구가 결제 전과 티켓에 표시됩니다. 좌석은 ‘${seat}’처럼 입력하세요.`,
+    ),
+  addNote: t("Add a seat note", "좌석 안내 추가"),
   promoCodes: t("Promo codes", "할인 코드"),
 
   afterPurchase: t("Refunds, transfer and resale", "환불, 선물, 재판매"),
@@ -182,9 +185,10 @@ export const words = {
     "With resale, the waitlist is a draw, and every seat that comes back is unavailable for 1 to 10 minutes, also at the box office. A sale file can set other rules.",
     "재판매를 허용하면 예매 대기가 추첨 방식이 되고, 반환된 모든 좌석은 1~10분 동안 매표소에서도 판매할 수 없습니다. 판매 파일에서 다르게 설정할 수 있습니다.",
   ),
+  hasReturnRules: t("Returned seats have a delay or a draw", "반환 좌석에 대기 시간 또는 추첨 적용"),
   exchanges: t("Seat exchanges for each order", "주문당 좌석 변경 횟수"),
 
-  limits: t("Limits, waitlist and sign-in", "구매 한도, 예매 대기, 로그인"),
+  limits: t("Limits and waitlist", "구매 한도, 예매 대기"),
   limitsHint: t("An empty limit has its usual value.", "비워 둔 한도에는 기본값이 적용됩니다."),
   seatsPerOrder: t("Most seats in one order", "주문당 최대 좌석 수"),
   seatsPerBuyer: t("Most seats for one buyer", "1인당 최대 좌석 수"),
@@ -200,42 +204,32 @@ export const words = {
     ),
   offerHours: t("Hours for an early waitlist offer", "공연이 멀 때의 대기자 결제 기한(시간)"),
   offerHint: t("Offers get shorter as the start comes near.", "공연이 가까워지면 기한이 짧아집니다."),
-  needsSignIn: t("Buyers must sign in", "로그인한 구매자만 예매"),
   noSpan: t("Enter a number, such as 2 or 1.5.", "숫자를 입력하세요. 예: 2, 1.5"),
 
   create: t("Create and put on sale", "만들고 판매 시작"),
   saveDraft: t("Save as draft", "초안으로 저장"),
   download: t("Download as a sale file", "판매 파일로 내려받기"),
   putOnSale: t("Put on sale", "판매 시작"),
-  askSale: (title: string, count: number, hall: string): string =>
-    t(
-      `Put “${title}” on sale, with ${dates(count)} in ${hall}?`,
-      `${hall}의 ‘${title}’ ${dates(count)}를 판매하시겠습니까?`,
-    ),
-  atOnce: t("At once", "즉시"),
-  draftExists: t(
-    "A draft with this title, hall and time exists already.",
-    "제목, 공연장, 일시가 같은 초안이 이미 있습니다.",
-  ),
   unfinished: t(
-    "This show is only partly created. Finish it with the buttons at the end of the form: no date is created twice. To change an entry, undo the creation first.",
-    "이 공연은 일부만 만들어졌습니다. 양식 끝의 버튼으로 마저 만드세요. 회차가 중복되지 않습니다. 내용을 바꾸려면 먼저 등록을 되돌리세요.",
+    "This show is only partly created, and not on sale. Finish it with the buttons at the end of the form.",
+    "이 공연은 일부만 만들어져 판매되지 않습니다. 양식 끝의 버튼으로 마저 만드세요.",
   ),
-  undo: t("Undo the creation", "등록 되돌리기"),
-  askUndo: t(
-    "Delete the drafts of this show? Your entries stay. If a date is on sale already, nothing is deleted, and the show's page opens.",
-    "이 공연의 초안을 삭제하시겠습니까? 입력한 내용은 유지됩니다. 이미 판매 중인 회차가 있으면 삭제하지 않고 작품 페이지를 엽니다.",
-  ),
-  deleteDrafts: t("Delete the drafts", "초안 삭제"),
-  progress: t("Progress", "진행 상황"),
   unsaved: t("This form has entries that are not saved.", "저장하지 않은 입력 내용이 있습니다."),
   discard: t("Discard them", "입력 내용 버리기"),
 
   editOne: t("Edit this date", "이 회차 수정"),
   name: t("Name", "공연명"),
-  startHint: t(
-    "To move a date that has buyers, use Postpone instead.",
-    "구매자가 있는 공연의 일시는 ‘공연 연기’로 변경하세요.",
+  time: t("Time of day", "공연 시각"),
+  timeHint: t("Each date keeps its day.", "날짜는 바뀌지 않습니다."),
+  move: t("For buyers, the new start is", "구매자에게 새 일시는"),
+  moves: {
+    "": t("Choose if there are buyers", "구매자가 있으면 선택"),
+    correction: t("A correction: refund terms stay", "정정: 환불 조건 유지"),
+    postponement: t("A postponement: full refunds", "연기: 전액 환불 가능"),
+  },
+  chooseMove: t(
+    "Tickets are sold already. Choose whether the new start corrects a mistake or is a postponement.",
+    "이미 판매된 티켓이 있습니다. 단순 정정인지 공연 연기인지 선택하세요.",
   ),
   editHint: (timeZone: string, currency: string): string =>
     t(
@@ -249,10 +243,7 @@ export const words = {
     "회차는 공연장과 통화별로 따로 수정합니다.",
   ),
   review: t("Review changes", "변경 내용 확인"),
-  untouched: t("You have changed nothing.", "변경한 내용이 없습니다."),
-  changes: t("Changes", "변경 내용"),
-  nothingChanges: t("No date will change.", "변경되는 회차가 없습니다."),
-  followStart: t("Times that follow the start move with it.", "공연 일시에 연동된 시각도 함께 옮겨집니다."),
+  nothingTaken: t("No date will change.", "변경되는 회차가 없습니다."),
   kept: t("Not changed", "변경하지 않는 항목"),
   keptHint: t(
     "These dates have another value than the form showed: they have terms of their own, or another person has changed them. To change them too, go back and tick “Also overwrite other values”.",
@@ -260,10 +251,6 @@ export const words = {
   ),
   overwrite: t("Also overwrite other values", "다른 값도 덮어쓰기"),
   andMore: (count: number): string => t(`and ${count} more`, `외 ${count}회차`),
-  changedMeanwhile: t(
-    "Another person has changed a date since your review, so not all dates are saved. Your entries are kept: review the changes again.",
-    "확인하는 사이 다른 사용자가 회차를 변경해 일부 회차가 저장되지 않았습니다. 입력한 내용은 유지됩니다. 변경 내용을 다시 확인하세요.",
-  ),
   notSaved: t(
     "An entry is not saved, because every date now has another value. It is still in the form. All other changes are saved.",
     "모든 회차의 값이 달라져 저장하지 않은 항목이 있습니다. 입력한 내용은 양식에 남아 있으며, 나머지 변경 사항은 저장했습니다.",

@@ -1,7 +1,7 @@
 // Writes the form's values into a date. What the form does not show, or shows rounded and nobody has touched, stays as it was.
 
-import { clone, create, equals } from "@bufbuild/protobuf";
-import { type Duration, durationFromMs, type Timestamp } from "@bufbuild/protobuf/wkt";
+import { clone, create } from "@bufbuild/protobuf";
+import { type Duration, durationFromMs, type Timestamp, timestampFromMs } from "@bufbuild/protobuf/wkt";
 import {
   AllotmentSchema,
   LimitsSchema,
@@ -10,13 +10,14 @@ import {
   type Price,
   PriceSchema,
   ResalePolicySchema,
-  ReturnPolicySchema,
   SalePhase_Kind,
   SalePhaseSchema,
+  SeatNoteSchema,
   TicketTypeSchema,
   TransferPolicySchema,
 } from "../../../api/earlybird/v1/catalog_pb.js";
 import { TaxRateSchema } from "../../../api/earlybird/v1/tax_pb.js";
+import { fromLocal } from "../../time";
 import { suggestId } from "../api/ids";
 import type { Form, NameOf } from "../ui/form";
 import { isSame } from "./edits";
@@ -25,9 +26,6 @@ import { REFUND_CLOSE, writeRefunds } from "./refunds";
 import { readSeats } from "./seat-text";
 import { findTaxRate, type Place, type Prices, type Terms } from "./values";
 import { words } from "./words";
-
-/** The delay and the draw keep a seller from passing a seat to a partner. They come and go with resale, unless a date has others. */
-const RESALE_RETURNS = { restMin: { seconds: 60n }, restMax: { seconds: 600n }, draw: true };
 
 interface Writing {
   form: Form<Terms>;
@@ -46,12 +44,14 @@ export function writeTerms(form: Form<Terms>, shown: Partial<Terms>, before: Per
   const writing = { form, shown, before, place, date, isTouched };
   if (isTouched("name")) date.displayName = form.text("name");
   if (isTouched("start")) date.startTime = form.timestamp("start", place.timeZone);
+  if (isTouched("time")) writeTimeOfDay(writing);
   if (isTouched("prices")) date.prices = readPrices(form.group("prices"), place);
   if (isTouched("fee")) date.bookingFeeMinor = form.amount("fee", place.currency) ?? 0n;
   if (isTouched("types")) writeTypes(writing);
   if (isTouched("tax", "taxName")) writeTax(writing);
   if (isTouched("phases")) writePhases(writing);
   if (isTouched("allotments")) writeAllotments(writing);
+  if (isTouched("notes")) writeNotes(writing);
   if (isTouched("refunds")) {
     dropRules(date, REFUND_CLOSE);
     date.refundPolicy = writeRefunds(form.group("refunds"), date, place.currency, place.timeZone);
@@ -97,17 +97,28 @@ function keepRule({ before, date }: Writing, from: string, field: string): boole
   return !!rule;
 }
 
+/** A date without a start has no day for the time, and stays as it is. */
+function writeTimeOfDay({ form, shown, place: { timeZone }, date }: Writing): void {
+  if (!shown.start) return;
+  const local = `${shown.start.slice(0, 10)}T${form.text("time") || form.refuse("time", words.required)}`;
+  const ms = fromLocal(local, timeZone) ?? form.refuse("time", words.noSuchTime(local.replace("T", " "), timeZone));
+  date.startTime = timestampFromMs(ms);
+}
+
 function writeTypes({ form, shown, before, place, date }: Writing): void {
   date.ticketTypes = form.rows("types").map(row => {
     const prices = readPrices(row.group("prices"), place);
     if (!prices.length) row.group("prices").refuse(place.venue.categories[0], words.typeWithoutPrice);
+    const old = before.ticketTypes[findOrigin(shown.types, row.values.key)];
+    const { soldAt } = row.values;
+    const isAsBefore = !soldAt || (!!old && !!old.boxOfficeOnly === (soldAt === "counter"));
     return create(TicketTypeSchema, {
       name: row.text("name"),
       prices,
       grades: readGrades(row.text("grades")),
-      boxOfficeOnly: row.values.isCounterOnly,
+      boxOfficeOnly: isAsBefore ? old?.boxOfficeOnly : soldAt === "counter",
       waivesBookingFee: row.values.waivesFee,
-      taxRate: before.ticketTypes[findOrigin(shown.types, row.values.key)]?.taxRate,
+      taxRate: old?.taxRate,
     });
   });
 }
@@ -185,6 +196,12 @@ function writeAllotments(writing: Writing): void {
   });
 }
 
+function writeNotes({ form, place, date }: Writing): void {
+  date.seatNotes = form
+    .rows("notes")
+    .map(row => create(SeatNoteSchema, { text: row.text("name"), seats: readSeats(row, place.hall) }));
+}
+
 function writeHandovers({ form, date, isTouched }: Writing): void {
   const { hasTransfer, hasResale } = form.values;
   if (isTouched("hasTransfer", "transferHours"))
@@ -198,9 +215,7 @@ function writeHandovers({ form, date, isTouched }: Writing): void {
           closeBeforeStart: readSpan(form, "resaleHours", HOUR_MS),
         }
       : undefined;
-  const returns = create(ReturnPolicySchema, RESALE_RETURNS);
-  if (isTouched("hasResale") && equals(ReturnPolicySchema, date.returnPolicy ?? returns, returns))
-    date.returnPolicy = hasResale ? returns : undefined;
+  if (isTouched("hasReturnRules") && !form.values.hasReturnRules) date.returnPolicy = undefined;
   date.exchangesMax = form.integer("exchanges") ?? 0;
 }
 

@@ -48,6 +48,7 @@ export const words = {
   close: t("Close", "닫기"),
   save: t("Save", "저장"),
   saved: t("Saved.", "저장했습니다."),
+  untouched: t("You have changed nothing.", "변경한 내용이 없습니다."),
   more: t("Show more", "더 보기"),
   removeRow: t("Remove this line", "이 줄 삭제"),
   loading: t("Loading…", "불러오는 중…"),
@@ -100,6 +101,7 @@ export const words = {
   timeZone: t("Time zone", "시간대"),
   timesIn: (timeZone: string): string => t(`Times are in ${timeZone}.`, `시각은 ${timeZone} 기준입니다.`),
   id: t("ID in addresses (optional)", "주소에 쓸 ID(선택)"),
+  noFreeId: t("Too many have this name. Choose another.", "같은 이름이 너무 많습니다. 다른 이름을 입력하세요."),
   why: t("Reason (visible to buyers)", "사유(구매자에게 표시)"),
 
   show: t("Show", "작품"),
@@ -116,6 +118,11 @@ export const words = {
   capacity: t("Capacity", "정원"),
   allotments: t("Allotments", "할당 좌석"),
   room: t("Waiting room", "대기실"),
+  needsSignIn: t("Buyers must sign in", "로그인한 구매자만 예매"),
+  signInHint: t(
+    "One person then counts once in a queue or a ballot. The shop needs sign-in turned on, or it cannot sell the date.",
+    "대기열과 추첨에 한 사람이 한 번만 참여합니다. 예매 사이트에서 로그인을 켜야 판매할 수 있습니다.",
+  ),
   presale: t("Presale", "선예매"),
   soldOut: t("Sold out", "매진"),
   saleClosed: t("Sales closed", "판매 종료"),

@@ -8,7 +8,7 @@ import { refreshReads } from "../api/queries";
 import { readToken } from "../api/token";
 import { words } from "../text/words";
 import { Button, type ButtonKind } from "./button";
-import { FieldErrorContext, type FieldErrors, findInvalid, findRefused, focusError } from "./field-errors";
+import { FieldErrorContext, type FieldErrors, findInvalid, focusError, placeRefusal } from "./field-errors";
 import type { Draft } from "./form";
 import { Alert } from "./notices";
 
@@ -45,6 +45,8 @@ export interface ActionProps<Plan, Result> {
   disabled?: boolean;
   /** Further buttons beside the main one. */
   extra?: ComponentChildren;
+  /** Stands below the buttons while `run` is under way. */
+  progress?: ComponentChildren;
 }
 
 type Step =
@@ -68,10 +70,8 @@ export function Action<Plan = undefined, Result = unknown>(props: ActionProps<Pl
     setStep(next);
   };
 
-  const refuse = (error: unknown, problem: Problem): void => {
-    const path = root.current && findRefused(root.current, error, problem);
-    show(path ? { is: "idle", errors: { [path]: problem.message } } : { is: "idle", message: problem.message });
-  };
+  const refuse = (error: unknown, problem: Problem): void =>
+    show({ is: "idle", ...placeRefusal(root.current, error, problem) });
 
   async function finish(result: Result): Promise<void> {
     if (!props.isRead) {
@@ -211,6 +211,7 @@ export function Action<Plan = undefined, Result = unknown>(props: ActionProps<Pl
   const isClosed = !!opener && !isOpen;
   const isWide =
     (hasFields && !isClosed) ||
+    !!props.progress ||
     step.is === "asking" ||
     step.is === "unknown" ||
     (step.is === "idle" && !!(step.message || step.result));
@@ -244,6 +245,7 @@ export function Action<Plan = undefined, Result = unknown>(props: ActionProps<Pl
         </form>
       )}
       {!isClosed && !hasFields && controls}
+      {step.is === "busy" && props.progress}
       {step.is === "idle" && step.result && (
         <div class="result" role="status">
           {step.result}

@@ -3,7 +3,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import type { Performance } from "../../../api/earlybird/v1/catalog_pb.js";
 import { caller } from "../api/caller";
-import { type ShowingDate, useDate, useShowOf } from "../api/queries";
+import { type ShowingDate, useDate } from "../api/queries";
 import { day } from "../text/format";
 import { words } from "../text/words";
 import { Loaded } from "./loaded";
@@ -36,15 +36,13 @@ interface Props {
   children: (date: ShowingDate) => ComponentChildren;
 }
 
-function ShowLink({ performance }: { performance: Performance }): JSX.Element | null {
-  const { data: show } = useShowOf(performance);
-  return show ? (
+const ShowLink = ({ performance: { shows } }: { performance: Performance }): JSX.Element | null =>
+  shows.length ? (
     <>
       {" "}
-      · <a href={`#/${show.name}`}>{words.allDates}</a>
+      · <a href={`#/${shows[0]}`}>{words.allDates}</a>
     </>
   ) : null;
-}
 
 export function DatePage({ id, tab, width, children }: Props): JSX.Element {
   const query = useDate(`performances/${id}`);

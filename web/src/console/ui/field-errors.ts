@@ -1,7 +1,7 @@
 // Finds the fields that a refusal belongs to.
 
 import { createContext } from "preact";
-import { type Problem, Refusal } from "../api/problem";
+import { type Problem, Refusal, type Violation, Violations } from "../api/problem";
 import { words } from "../text/words";
 
 /** Messages by the path of their field. */
@@ -25,16 +25,32 @@ export function findInvalid(scope: Element): FieldErrors {
   );
 }
 
-/** The path of the field that answers for a refusal most closely; empty for none. */
-export function findRefused(scope: Element, error: unknown, { field, reason }: Problem): string {
-  const fields = listFields(scope);
-  if (error instanceof Refusal) return fields.some(each => each.dataset.path === error.path) ? error.path : "";
+/** The path of the field that answers for a violation most closely; empty for none. */
+function findRefused(fields: HTMLInputElement[], { path, field, reason }: Violation): string {
+  if (fields.some(each => each.dataset.path === path)) return path;
   const matches = fields.flatMap(({ dataset }) =>
-    (dataset.refusals?.split(" ") ?? [])
+    (dataset.refusals?.split(" ").filter(Boolean) ?? [])
       .filter(name => name === reason || name === field || field.startsWith(`${name}.`) || field.startsWith(`${name}[`))
       .map(name => ({ name, path: dataset.path })),
   );
   return matches.sort((a, b) => b.name.length - a.name.length)[0]?.path ?? "";
+}
+
+/** Puts each cause of a refusal at its field. `message` has those without a field. */
+export function placeRefusal(
+  scope: Element | null,
+  error: unknown,
+  problem: Problem,
+): { errors?: FieldErrors; message: string } {
+  const fields = scope ? listFields(scope) : [];
+  const path = error instanceof Refusal ? error.path : "";
+  const [errors, others] = [{} as FieldErrors, new Set<string>()];
+  for (const violation of error instanceof Violations ? error.list : [{ ...problem, path }]) {
+    const refused = findRefused(fields, violation);
+    if (refused) errors[refused] ??= violation.message;
+    else others.add(violation.message);
+  }
+  return { errors: Object.keys(errors).length ? errors : undefined, message: [...others].join(" ") };
 }
 
 /** Unfolds and focuses the first field with an error. */

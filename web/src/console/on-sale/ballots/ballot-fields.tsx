@@ -5,10 +5,8 @@ import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { JSX } from "preact";
 import type { Ballot, BallotSchema } from "../../../../api/earlybird/v1/ballots_pb.js";
 import { toMs } from "../../../time";
-import { type ShowingDate, startOf } from "../../api/queries";
 import { HOUR_MS } from "../../terms/moments";
 import { readGrades } from "../../terms/write-terms";
-import { nameStart } from "../../ui/date-page";
 import { Field, LineField, TimeField } from "../../ui/fields";
 import { bindFields, type Form } from "../../ui/form";
 import { writeTime } from "../settings";
@@ -52,18 +50,6 @@ export const readSettings = (form: Form<Values>, timeZone: string): MessageInitS
   rounds: form.integer("rounds") ?? 0,
 });
 
-/** The node accepts a ballot that is drawn when its dates are over. */
-export function checkBeforeDates(form: Form<Values>, timeZone: string, dates: ShowingDate[]): void {
-  const first = dates
-    .filter(date => date.performance.startTime && !date.performance.cancellation)
-    .sort((a, b) => startOf(a) - startOf(b))
-    .at(0);
-  for (const field of ["closeTime", "drawTime"] as const) {
-    if (first && (form.time(field, timeZone) ?? 0) >= startOf(first))
-      form.refuse(field, words.afterStart(nameStart(first)));
-  }
-}
-
 interface Props {
   form: Form<Values>;
   timeZone: string;
@@ -77,7 +63,7 @@ export function BallotFields({ form, timeZone, isOpen }: Props): JSX.Element {
   return (
     <>
       <div class="fields">
-        <LineField {...bind("displayName", "BALLOT_EXISTS")} label={words.name} hint={words.nameHint} required />
+        <LineField {...bind("displayName")} label={words.name} hint={words.nameHint} required />
         <TimeField {...bind("openTime")} label={words.opens} hint={words.opensHint} disabled={isOpen} />
         <TimeField {...bind("closeTime")} label={words.closes} required />
         <TimeField {...bind("drawTime")} label={words.draw} hint={words.drawHint} />

@@ -17,10 +17,13 @@ import { api } from "../../api/client";
 import { toSentence, unless } from "../../api/problem";
 import { readDate } from "../../api/queries";
 import { useRead } from "../../api/reads";
+import { ApplyAction } from "../../apply/apply-action";
+import { makePlan, type Plan, state } from "../../apply/plan";
 import type { PageProps } from "../../frame/route";
 import { BROWSER_ZONE, clock, count, shorten } from "../../text/format";
 import { language } from "../../text/language";
 import { Action } from "../../ui/action";
+import { LinkButton } from "../../ui/button";
 import { download } from "../../ui/download";
 import { useForm } from "../../ui/form";
 import { Loaded } from "../../ui/loaded";
@@ -29,7 +32,7 @@ import { Figure, Page, Section } from "../../ui/page";
 import { type Column, Table } from "../../ui/table";
 import { DateLink, useDatesByName } from "../date-link";
 import { listChanged } from "../settings";
-import { BallotFields, checkBeforeDates, readSettings, writeSettings } from "./ballot-fields";
+import { BallotFields, readSettings, writeSettings } from "./ballot-fields";
 import { words } from "./words";
 
 interface Props {
@@ -94,36 +97,31 @@ function Figures({ status: { options, rounds, groups, groupsTogether } }: Props)
   );
 }
 
-function Settings({ ballot, status: { state }, timeZone }: Props): JSX.Element {
+function Settings({ ballot, status, timeZone }: Props): JSX.Element {
   const { name, displayName, grades, seatsMax, choicesMax, payWithin } = ballot;
   const stored = writeSettings(ballot, timeZone);
   const form = useForm(`edit ${name}`, stored);
-  async function save(): Promise<void> {
-    const paths = listChanged(form, stored);
-    const dates = await Promise.all(ballot.performances.map(each => unless(readDate(each), "PERFORMANCE_NOT_FOUND")));
-    checkBeforeDates(
-      form,
-      timeZone,
-      dates.filter(date => date !== null),
-    );
-    if (paths.length)
-      await api.ballots.updateBallot({ name, ballot: readSettings(form, timeZone), updateMask: { paths } });
-  }
+  const plan = (): Promise<Plan> => {
+    const stated = state(...listChanged(form, stored));
+    const wanted = stated.paths.length ? readSettings(form, timeZone) : {};
+    return makePlan({ ballots: [{ ballot: { ...wanted, name }, stated }] }, { timeZone });
+  };
   return (
     <Section title={words.settings}>
       <p>
         {words.openTo(grades)} {words.limits(seatsMax, choicesMax, formatSpan(toMs(payWithin) / 1000, language))}
       </p>
+      {status.state === State.CANCELLED && <p>{words.seatsStayAside}</p>}
       <p class="hint">{words.id(shorten(name))}</p>
-      {(state === State.SCHEDULED || state === State.OPEN) && (
+      {(status.state === State.SCHEDULED || status.state === State.OPEN) && (
         <div class="acts">
-          <Action opener={words.edit} label={words.save} form={form} run={save}>
-            <BallotFields form={form} timeZone={timeZone} isOpen={state === State.OPEN} />
-          </Action>
+          <ApplyAction opener={words.edit} label={words.save} form={form} plan={plan} confirm={() => null}>
+            <BallotFields form={form} timeZone={timeZone} isOpen={status.state === State.OPEN} />
+          </ApplyAction>
           <Action
             label={words.cancel}
             kind="danger"
-            confirm={words.askCancel(displayName)}
+            confirm={`${words.askCancel(displayName)} ${words.seatsStayAside}`}
             confirmLabel={words.cancelNow}
             run={() => api.ballots.cancelBallot({ name })}
           />
@@ -153,6 +151,7 @@ export function BallotPage({ params }: PageProps): JSX.Element {
   const query = useRead(readBallot, name);
   const tools = (
     <>
+      {query.data?.status.shopUrl && <LinkButton href={query.data.status.shopUrl}>{words.inShop}</LinkButton>}
       {query.data?.status.listDigest && <Action label={words.record} isRead run={() => saveRecord(name)} />}
       <Action label={words.refresh} isRead run={() => query.refetch()} />
     </>

@@ -1,17 +1,20 @@
 // Creates a ballot for an allotment of upcoming dates.
 
 import type { JSX } from "preact";
-import type { Ballot } from "../../../../api/earlybird/v1/ballots_pb.js";
 import type { Allotment } from "../../../../api/earlybird/v1/catalog_pb.js";
 import { api } from "../../api/client";
-import { addOrganiser, findOrganiser, suggestId } from "../../api/ids";
+import { addOrganiser, createFallbackId, findOrganiser, suggestId } from "../../api/ids";
+import { unless } from "../../api/problem";
 import type { ShowingDate } from "../../api/queries";
-import { Action } from "../../ui/action";
+import { ApplyAction } from "../../apply/apply-action";
+import { groupWith } from "../../apply/groups";
+import { makePlan, type Plan } from "../../apply/plan";
+import { SignInField } from "../../terms/phase-fields";
 import { nameShowing } from "../../ui/date-page";
 import { Choice, Tick } from "../../ui/fields";
 import { useForm } from "../../ui/form";
-import { createNumbered, openFrom } from "../settings";
-import { BallotFields, BLANK, checkBeforeDates, readSettings } from "./ballot-fields";
+import { chooseName, openFrom } from "../settings";
+import { BallotFields, BLANK, readSettings } from "./ballot-fields";
 import { words } from "./words";
 
 const listAllotments = ({ performance }: ShowingDate): Allotment[] =>
@@ -23,6 +26,8 @@ export function NewBallot({ upcoming }: { upcoming: ShowingDate[] }): JSX.Elemen
     allotment: [...allotments.keys()][0] ?? "",
     dates: {} as Record<string, boolean>,
     settings: BLANK,
+    needsSignIn: true,
+    triedName: "",
   });
   if (!allotments.size) return <p class="hint">{words.noAllotments}</p>;
   const { allotment } = form.values;
@@ -31,32 +36,32 @@ export function NewBallot({ upcoming }: { upcoming: ShowingDate[] }): JSX.Elemen
   const chosen = dates.filter(date => ticks.values[date.performance.name]);
   const { timeZone } = chosen[0] ?? dates[0] ?? upcoming[0];
 
-  function create(requestId: string): Promise<Ballot> {
-    const performances = chosen.map(date => date.performance.name);
+  async function plan(): Promise<Plan> {
+    const performances = chosen.map(date => date.performance);
     if (!performances.length) ticks.refuse(dates[0].performance.name, words.noDates);
-    checkBeforeDates(settings, timeZone, chosen);
-    const ballot = { ...readSettings(settings, timeZone), performances, allotment };
-    const id = addOrganiser(
-      suggestId(settings.text("displayName"), `ballot-${requestId.slice(0, 6)}`),
-      findOrganiser(performances[0]),
+    const ballot = { ...readSettings(settings, timeZone), allotment };
+    const id = suggestId(settings.text("displayName"), createFallbackId("ballot"));
+    const name = await chooseName(form, ["ballots", addOrganiser(id, findOrganiser(performances[0].name))], name =>
+      unless(api.ballots.getBallot({ name }), "BALLOT_NOT_FOUND"),
     );
-    return createNumbered(`ballots/${id}`, "BALLOT_EXISTS", name => api.ballots.createBallot({ name, ballot }));
+    const groups = groupWith(performances, { signInRequired: form.values.needsSignIn }, "sign_in_required");
+    return makePlan({ ballots: [{ ballot: { ...ballot, name } }], groups }, { timeZone });
   }
 
   return (
-    <Action
+    <ApplyAction
       opener={words.create}
       label={words.createNow}
       form={form}
-      run={create}
-      onDone={ballot => openFrom("/ballots", `/${ballot.name}`)}
+      plan={plan}
+      onDone={({ request }) => openFrom("/ballots", `/${request.ballots[0].ballot?.name}`)}
     >
       <div class="fields">
         <Choice
           form={form}
           name="allotment"
           label={words.allotment}
-          refusals="ballot.allotment"
+          refusals="ballot.allotment BALLOT_ALLOTMENT"
           options={[...allotments]}
           required
         />
@@ -76,6 +81,7 @@ export function NewBallot({ upcoming }: { upcoming: ShowingDate[] }): JSX.Elemen
         </div>
       </fieldset>
       <BallotFields form={settings} timeZone={timeZone} />
-    </Action>
+      <SignInField form={form} />
+    </ApplyAction>
   );
 }

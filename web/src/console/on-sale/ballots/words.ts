@@ -49,6 +49,11 @@ export const words = {
       `Cancel ${name}? No draw takes place, and its applicants get a mail.`,
       `${name} 추첨을 취소할까요? 추첨은 진행되지 않으며 응모자에게 메일이 발송됩니다.`,
     ),
+  seatsStayAside: t(
+    "The ballot's seats stay set aside. To sell them, release or remove their allotment.",
+    "추첨 좌석은 계속 할당된 상태로 남습니다. 판매하려면 할당분을 일반 전환하거나 삭제하세요.",
+  ),
+  inShop: t("Open in the shop", "예매 사이트에서 보기"),
   cancelNow: t("Cancel for good", "취소 확정"),
 
   create: t("New ballot", "새 추첨"),
@@ -59,8 +64,6 @@ export const words = {
     "A ballot sells an allotment without a release time, and no coming date has one. Edit a show to add one.",
     "추첨에는 해제 시각이 없는 할당 좌석이 필요하지만, 예정된 회차에 그런 좌석이 없습니다. 작품을 수정해 추가하세요.",
   ),
-  afterStart: (start: string): string =>
-    t(`Choose a time before the first date, ${start}.`, `첫 회차(${start})보다 이른 시각을 선택하세요.`),
   drawHint: t("Empty for right after the close.", "비우면 마감 직후에 추첨합니다."),
   seatsMax: t("Seats per application", "1인 최대 매수"),
   choicesMax: t("Choices per application", "최대 지망 수"),

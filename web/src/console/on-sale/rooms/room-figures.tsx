@@ -8,8 +8,9 @@ import {
   type WaitingRoomStatus,
 } from "../../../../api/earlybird/v1/waiting_rooms_pb.js";
 import { formatSpan } from "../../../element/words";
+import { groupBy } from "../../groups";
 import { type Strip, Strips, toCountStrip } from "../../live/strips";
-import { count, day } from "../../text/format";
+import { clock, count, joinFacts } from "../../text/format";
 import { language } from "../../text/language";
 import { Figure } from "../../ui/page";
 import { Table } from "../../ui/table";
@@ -40,45 +41,48 @@ function Forecast({ status }: { status: WaitingRoomStatus }): JSX.Element {
   );
 }
 
-/** The total, and below it each category. */
-const Seats = ({ date: { categories }, state }: { date: WaitingRoomDate; state: "free" | "held" }): JSX.Element => (
-  <>
-    {count(categories.reduce((sum, category) => sum + category[state], 0))}
-    {categories.length > 1 &&
-      categories.map(each => (
-        <small key={each.category}>
-          {each.category} {count(each[state])}
-        </small>
-      ))}
-  </>
-);
+const countSeats = (categories: WaitingRoomDate["categories"], state: "free" | "held"): string =>
+  count(categories.reduce((sum, category) => sum + category[state], 0));
 
-const Dates = ({ dates, timeZone }: { dates: WaitingRoomDate[]; timeZone: string }): JSX.Element => (
-  <div class="stack">
-    <Table
-      label={words.dates}
-      rows={dates}
-      keyOf={date => date.performance}
-      columns={[
-        {
-          head: words.date,
-          cell: date => (
-            <>
-              <a href={`#/${date.performance}`}>{date.displayName}</a>{" "}
-              <small>{day(date.startTime, date.timeZone || timeZone)}</small>
-            </>
-          ),
-        },
-        { head: words.state, cell: date => nameState(date.state) },
-        { head: words.ready, cell: date => count(date.ready), isNumber: true },
-        { head: words.choosing, cell: date => count(date.choosing), isNumber: true },
-        { head: words.free, cell: date => <Seats date={date} state="free" />, isNumber: true },
-        { head: words.held, cell: date => <Seats date={date} state="held" />, isNumber: true },
-      ]}
-    />
-    <p class="hint">{words.datesNote}</p>
-  </div>
-);
+/** One line for each date. A title that all dates share, and the categories, are said once. */
+function Dates({ dates, timeZone }: { dates: WaitingRoomDate[]; timeZone: string }): JSX.Element {
+  const [{ displayName: usualTitle }] = dates;
+  const categories = groupBy(
+    dates.flatMap(date => date.categories),
+    each => each.category,
+  );
+  const counts = categories.map(same => `${same[0].category} ${countSeats(same, "free")}`);
+  return (
+    <div class="stack">
+      <h2>{usualTitle}</h2>
+      <Table
+        label={words.dates}
+        rows={dates}
+        keyOf={date => date.performance}
+        columns={[
+          {
+            head: words.date,
+            cell: ({ performance, displayName, startTime, timeZone: ownZone }) => (
+              <a href={`#/${performance}`}>
+                {joinFacts([
+                  clock(startTime, ownZone || timeZone) || words.noStart,
+                  displayName !== usualTitle && displayName,
+                ])}
+              </a>
+            ),
+          },
+          { head: words.state, cell: date => nameState(date.state) },
+          { head: words.ready, cell: date => count(date.ready), isNumber: true },
+          { head: words.choosing, cell: date => count(date.choosing), isNumber: true },
+          { head: words.free, cell: date => countSeats(date.categories, "free"), isNumber: true },
+          { head: words.held, cell: date => countSeats(date.categories, "held"), isNumber: true },
+        ]}
+      />
+      {counts.length > 1 && <p>{words.byCategory(joinFacts(counts))}</p>}
+      <p class="hint">{words.datesNote}</p>
+    </div>
+  );
+}
 
 function listStrips(status: WaitingRoomStatus): Strip[] {
   return [

@@ -7,17 +7,28 @@ import type { WaitingRoom, WaitingRoomSchema } from "../../../../api/earlybird/v
 import { toMs } from "../../../time";
 import { caller } from "../../api/caller";
 import { api } from "../../api/client";
-import { addOrganiser, findOrganiser, suggestId } from "../../api/ids";
-import { useDates, useTimeZones } from "../../api/queries";
+import { addOrganiser, createFallbackId, findOrganiser, suggestId } from "../../api/ids";
+import { unless } from "../../api/problem";
+import { type ShowingDate, useDates, useTimeZones } from "../../api/queries";
+import { ApplyAction } from "../../apply/apply-action";
+import { groupWith } from "../../apply/groups";
+import { makePlan, type Plan } from "../../apply/plan";
+import { groupBy } from "../../groups";
+import { isComing, nameSpan } from "../../shows/run";
 import { MINUTE_MS } from "../../terms/moments";
+import { SignInField } from "../../terms/phase-fields";
 import { readGrades } from "../../terms/write-terms";
 import { Action } from "../../ui/action";
 import { Choice, Field, LineField, type Option, TimeField } from "../../ui/fields";
 import { bindFields, type Form, useForm } from "../../ui/form";
-import { createNumbered, listChanged, openFrom, writeTime } from "../settings";
+import { Loaded } from "../../ui/loaded";
+import { chooseName, listChanged, openFrom, writeTime } from "../settings";
 import { words } from "./words";
 
 const BLANK = { displayName: "", openTime: "", drawTime: "", grades: "", admissionTtl: "10", organiser: "" };
+
+/** No resource has this name. */
+const NO_RUN = "none";
 
 type Values = typeof BLANK;
 type Settings = MessageInitShape<typeof WaitingRoomSchema>;
@@ -47,12 +58,7 @@ function RoomFields({ form, timeZone, organisers }: FieldsProps): JSX.Element {
   return (
     <>
       <div class="fields">
-        <LineField
-          {...bind("displayName", "WAITING_ROOM_EXISTS")}
-          label={words.name}
-          hint={words.nameHint}
-          required={!!organisers}
-        />
+        <LineField {...bind("displayName")} label={words.name} hint={words.nameHint} required={!!organisers} />
         {!!organisers?.length && (
           <Choice
             form={form}
@@ -63,7 +69,7 @@ function RoomFields({ form, timeZone, organisers }: FieldsProps): JSX.Element {
           />
         )}
         <TimeField {...bind("openTime")} label={words.opens} hint={words.opensHint} />
-        <TimeField {...bind("drawTime")} label={words.draw} hint={words.drawHint} />
+        <TimeField {...bind("drawTime")} label={words.draw} hint={organisers ? words.usualDraw : words.drawHint} />
         <Field {...bind("grades")} label={words.grades} hint={words.gradesHint} />
         <Field
           {...bind("admissionTtl")}
@@ -80,33 +86,66 @@ function RoomFields({ form, timeZone, organisers }: FieldsProps): JSX.Element {
   );
 }
 
-export function NewRoom(): JSX.Element | null {
-  const form = useForm("new room", BLANK);
-  const [timeZone] = useTimeZones();
-  const { data: dates = [] } = useDates(0);
-  if (!timeZone) return null;
-  const organisers = [...new Set(dates.map(date => findOrganiser(date.performance.name)))].filter(Boolean).sort();
-  const create = (requestId: string): Promise<WaitingRoom> => {
-    const waitingRoom = readSettings(form, timeZone);
-    const id = addOrganiser(
-      suggestId(form.text("displayName"), `room-${requestId.slice(0, 6)}`),
-      caller.organiser || form.text("organiser"),
+/** The name of the show, or that of a date without one. */
+const nameRun = ({ performance }: ShowingDate): string => performance.shows[0] ?? performance.name;
+
+const listRuns = (dates: ShowingDate[]): Map<string, ShowingDate[]> =>
+  new Map(groupBy(dates.filter(isComing), nameRun).map(run => [nameRun(run[0]), run]));
+
+function NewRoomForm({ upcoming, usualZone }: { upcoming: ShowingDate[]; usualZone: string }): JSX.Element {
+  const form = useForm("new room", { settings: BLANK, run: "", needsSignIn: true, triedName: "" });
+  const [settings, runs] = [form.group("settings"), listRuns(upcoming)];
+  const dates = runs.get(form.values.run) ?? [];
+  const timeZone = dates[0]?.timeZone ?? usualZone;
+  const organisers = [...new Set(upcoming.map(date => findOrganiser(date.performance.name)))].filter(Boolean).sort();
+  const options = [...runs].map(([name, run]): Option => [name, `${run[0].performance.displayName}, ${nameSpan(run)}`]);
+
+  async function plan(): Promise<Plan> {
+    const waitingRoom = readSettings(settings, timeZone);
+    const organiser = dates.length ? findOrganiser(form.values.run) : caller.organiser || settings.text("organiser");
+    const id = addOrganiser(suggestId(settings.text("displayName"), createFallbackId("room")), organiser);
+    const name = await chooseName(form, ["waitingRooms", id], name =>
+      unless(api.waitingRooms.getWaitingRoom({ name }), "WAITING_ROOM_NOT_FOUND"),
     );
-    return createNumbered(`waitingRooms/${id}`, "WAITING_ROOM_EXISTS", name =>
-      api.waitingRooms.createWaitingRoom({ name, waitingRoom }),
-    );
-  };
+    const performances = dates.map(date => date.performance);
+    const groups = groupWith(performances, { signInRequired: form.values.needsSignIn }, "sign_in_required");
+    for (const group of groups) group.waitingRoom = name;
+    return makePlan({ rooms: [{ waitingRoom: { ...waitingRoom, name } }], groups }, { timeZone });
+  }
+
   return (
-    <Action
+    <ApplyAction
       opener={words.create}
       label={words.createNow}
       form={form}
-      run={create}
-      onDone={room => openFrom("/waitingRooms", `/${room.name}`)}
+      plan={plan}
+      onDone={({ request }) => openFrom("/waitingRooms", `/${request.rooms[0].waitingRoom?.name}`)}
     >
-      <RoomFields form={form} timeZone={timeZone} organisers={caller.isOperator ? organisers : []} />
-    </Action>
+      {runs.size > 0 && (
+        <div class="fields">
+          <Choice
+            form={form}
+            name="run"
+            label={words.show}
+            hint={words.runHint}
+            options={[["", ""], ...options, [NO_RUN, words.noRun]]}
+            required
+          />
+        </div>
+      )}
+      <RoomFields
+        form={settings}
+        timeZone={timeZone}
+        organisers={caller.isOperator && !dates.length ? organisers : []}
+      />
+      {dates.length > 0 && <SignInField form={form} />}
+    </ApplyAction>
   );
+}
+
+export function NewRoom(): JSX.Element | null {
+  const [[usualZone], query] = [useTimeZones(), useDates(0)];
+  return usualZone ? <Loaded query={query}>{upcoming => <NewRoomForm {...{ upcoming, usualZone }} />}</Loaded> : null;
 }
 
 export function EditRoom({ room, timeZone }: { room: WaitingRoom; timeZone: string }): JSX.Element {

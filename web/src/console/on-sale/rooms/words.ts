@@ -53,6 +53,7 @@ export const words = {
   choosing: t("Choosing", "좌석 선택 중"),
   free: t("Available", "잔여"),
   held: t("Held", "선점"),
+  byCategory: (counts: string): string => t(`Available by category: ${counts}`, `등급별 잔여석: ${counts}`),
   datesNote: t(
     "Ready buyers were called and wait for admission. Choosing buyers were just admitted and hold nothing yet.",
     "입장 대기는 호출을 받고 입장을 기다리는 인원, 좌석 선택 중은 방금 입장해 아직 좌석을 선점하지 않은 인원입니다.",
@@ -128,6 +129,12 @@ export const words = {
   organiserHint: t("Only its dates can use the room.", "이 주최사의 회차만 대기실을 사용할 수 있습니다."),
   house: t("The house", "공연장 자체"),
   drawHint: t("Empty for no draw.", "비우면 추첨하지 않습니다."),
+  usualDraw: t("Empty for when the show's sale opens.", "비우면 티켓 오픈 때 추첨합니다."),
+  runHint: t(
+    "Each sale phase of its coming dates gets the room.",
+    "예정된 회차의 모든 판매 단계에 대기실이 적용됩니다.",
+  ),
+  noRun: t("None yet", "나중에 지정"),
   admissionMinutes: t("Minutes that an admission lasts", "입장 유효 시간(분)"),
   opensAt: (time: string): string => t(`Buyers can enter from ${time}.`, `${time}부터 대기 등록을 받습니다.`),
   lasts: (span: string): string => t(`An admission lasts ${span}.`, `입장은 ${span} 동안 유효합니다.`),

@@ -1,4 +1,4 @@
-// Calls for many dates, a few at a time.
+// Calls for many items, a few at a time.
 
 /** A browser opens six connections to a node. */
 const CALLS_MAX = 6;
