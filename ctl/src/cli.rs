@@ -1,5 +1,6 @@
 //! The command line.
 
+mod apply;
 mod ballots;
 mod box_office;
 mod codes;
@@ -10,6 +11,7 @@ mod door;
 mod keys;
 mod mail;
 mod postpone;
+mod report;
 mod seller;
 mod staff;
 mod tickets;
@@ -25,6 +27,7 @@ use clap::{ArgGroup, Args, CommandFactory as _, FromArgMatches as _, Parser, Sub
 use clap_complete::Shell;
 use earlybird_proto::v1::Seat;
 
+pub(crate) use self::apply::ApplyTerms;
 pub(crate) use self::ballots::{BallotCheck, BallotsCommand};
 pub(crate) use self::box_office::{
     CampaignTerms, CouponsCommand, JobsCommand, OrderFilter, Recipients, RefundTerms, RowLimit, Waiting,
@@ -39,6 +42,7 @@ pub(crate) use self::door::{AtDoor, DoorCommand, PairingTerms, ScanChoice, ScanF
 pub(crate) use self::keys::KeysCommand;
 pub(crate) use self::mail::MailCommand;
 pub(crate) use self::postpone::PostponeTerms;
+pub(crate) use self::report::{ReportKey, ReportTerms};
 pub(crate) use self::seller::SellerFields;
 pub(crate) use self::staff::StaffCommand;
 pub(crate) use self::tickets::TicketsCommand;
@@ -210,15 +214,8 @@ pub(crate) enum Command {
         #[arg(long, requires = "live", value_parser = ["stripe", "toss"])]
         provider: Option<String>,
     },
-    /// Creates or updates a venue, its performances and their show from a sale file; shows the changes first
-    Apply {
-        /// Sale file, such as the sale.toml that init writes
-        #[arg(value_hint = ValueHint::FilePath)]
-        file: PathBuf,
-        /// Validates the file and shows the changes without applying them
-        #[arg(long)]
-        dry_run: bool,
-    },
+    /// Creates or updates a venue, its performances and their show from sale files; shows the changes first
+    Apply(ApplyTerms),
     /// Checks a seating plan or seat list without a node: prints its counts, its front and warnings
     CheckPlan {
         #[command(flatten)]
@@ -303,28 +300,7 @@ pub(crate) enum Command {
         subject: HistorySubject,
     },
     /// Reports sales, refunds and net revenue, and checks them against the journals and the payment provider
-    Report {
-        /// Performance or show, such as swan-lake [default: all]
-        #[arg(value_name = "PERFORMANCE|SHOW", value_parser = names::performance_or_show)]
-        target: Option<String>,
-        #[command(flatten)]
-        period: Period,
-        /// Skips the checks against the journals and the payment provider
-        #[arg(long)]
-        quick: bool,
-        /// Prints CSV; the results of the checks go to standard error
-        #[arg(long, conflicts_with = "output")]
-        csv: bool,
-        /// Prints amounts in minor units, such as 2550 for USD 25.50, and CSV without a byte order mark
-        #[arg(long)]
-        minor_units: bool,
-        /// Gives each sales channel and allotment its own line in the CSV
-        #[arg(long, requires = "csv")]
-        by_channel: bool,
-        /// Prints the sales and refunds of each tax rate as the CSV
-        #[arg(long, requires = "csv", conflicts_with = "by_channel")]
-        by_tax_rate: bool,
-    },
+    Report(ReportTerms),
     /// Adds up the takings of today, a day or a month by cashier and channel, over all performances
     CashUp {
         #[command(flatten)]
@@ -333,11 +309,15 @@ pub(crate) enum Command {
         #[arg(long, conflicts_with = "output")]
         csv: bool,
     },
-    /// Prints the settlement sheet of a performance or show: tickets by type and price, refunds, fees, tax and attendance
+    /// Prints the settlement sheet of a performance, show or month: tickets, refunds, fees, tax and attendance
     Settlement {
-        /// Performance or show, such as swan-lake
+        /// Performance or show, such as swan-lake [default with --month: all]
         #[arg(value_name = "PERFORMANCE|SHOW", value_parser = names::performance_or_show)]
-        target: String,
+        #[arg(required_unless_present = "month")]
+        target: Option<String>,
+        /// Only performances that start in this month at their venue, such as 2026-12
+        #[arg(long)]
+        month: Option<String>,
         /// Prints the tickets as CSV; `report --csv --by-tax-rate` has the tax
         #[arg(long, conflicts_with = "output")]
         csv: bool,
@@ -483,7 +463,7 @@ impl Command {
             | Self::Block { target: name, .. }
             | Self::Unblock { target: name, .. }
             | Self::Cancel { target: name, .. }
-            | Self::Report { target: Some(name), .. }
+            | Self::Report(ReportTerms { target: Some(name), .. })
             | Self::Orders(OrderFilter { target: Some(name), .. })
             | Self::Refund(RefundTerms { order: name, .. })
             | Self::Coupons(CouponsCommand::Issue(Recipients { campaign: name, .. }))

@@ -18,18 +18,17 @@ pub(crate) fn can_ask(manner: Manner) -> Result<(), Failure> {
 /// Asks whether to do this, unless the person has said so already.
 pub(crate) fn confirm(manner: Manner, what: &str) -> Result<(), Failure> {
     can_ask(manner)?;
-    if manner.yes {
-        return Ok(());
-    }
+    if manner.yes || ask(what)? { Ok(()) } else { Err(Failure::failed("nothing was done")) }
+}
+
+/// Asks a question that `--yes` does not answer. The caller has checked that a person is there.
+pub(crate) fn ask(what: &str) -> Result<bool, Failure> {
     // On the error stream: what is printed on the other one may be a program's to read.
     let mut prompt = stderr();
     write!(prompt, "{} [y/N] ", escape_lines(what)).and_then(|()| prompt.flush()).map_err(Failure::failed)?;
     let mut answer = String::new();
     stdin().read_line(&mut answer).map_err(Failure::failed)?;
-    if matches!(answer.trim().to_ascii_lowercase().as_str(), "y" | "yes") {
-        return Ok(());
-    }
-    Err(Failure::failed("nothing was done"))
+    Ok(matches!(answer.trim().to_ascii_lowercase().as_str(), "y" | "yes"))
 }
 
 /// Prints warnings. If there are any, a person at a terminal must confirm, but a script goes on.

@@ -1,232 +1,181 @@
-//! `apply`.
+//! `apply`. It describes what each file wants, and the node's `ApplyShow` checks it, plans it and makes the changes.
 //!
 //! ```text
-//! file ──► compare with what there is, and validate ──► ask ──► the venue ──► waiting rooms ──► performances ──► their show ──► codes, campaigns, ballots
+//! files ──► request.rs ──► the node's plan ──► errors with their lines (findings.rs): nothing changes
+//!                                 └──► differences.rs ──► ask ──► import, upload, start the job (submit.rs)
 //! ```
-//!
-//! Nothing is changed unless the whole file is valid. What exists is not created again, so an interrupted run continues the next time.
 
-mod allotments;
-mod ballot;
-mod campaign;
-mod code_set;
-mod dates;
-mod past_times;
-mod performance;
-mod phase_rooms;
-mod scope;
+mod call;
+mod check;
+mod collisions;
+mod date_differences;
+mod differences;
+mod findings;
+mod moves;
+mod request;
+mod review;
+mod seat_lists;
 mod seating_plan;
-mod show;
-mod sign_in;
-mod spelling;
 mod standing_areas;
-mod steps;
+mod submit;
 mod summary;
-mod terms;
 mod venue;
-mod waiting_room;
 
-use std::collections::HashMap;
 use std::path::Path;
 
-use earlybird_proto::v1::Campaign;
+use earlybird_proto::Reason;
 
-use self::ballot::{WantedBallot, compare_ballot, put_ballot};
-use self::campaign::{WantedCampaign, compare_campaign, put_campaign, validate_campaign};
-use self::code_set::{WantedCodes, compare_codes, put_codes};
-use self::dates::{keep_dropped_dates, warn_of_dropped_dates};
-use self::performance::{HostVenues, WantedPerformance, compare_performance, put_performance};
-use self::phase_rooms::check_named_rooms;
-use self::show::{WantedShow, compare_show, put_show};
-use self::sign_in::{SIGN_IN_KEY, check_sign_in};
-use self::steps::{Review, Wanted};
-use self::summary::Summary;
-use self::venue::{WantedVenue, compare_venue, put_venue};
-use self::waiting_room::{WantedRoom, compare_room, put_room};
-use crate::cli::{Connection, Manner};
+use self::call::lacks_admin_role;
+use self::check::{CheckedFile, Checker};
+use self::collisions::refuse_collisions;
+use self::differences::{Form, list_changes};
+use self::review::Review;
+use self::submit::submit;
+use self::summary::summarise;
+use self::venue::find_default_zone;
+use crate::cli::{ApplyTerms, Connection, Manner};
 use crate::confirm::{can_ask, confirm};
 use crate::connect::Node;
 use crate::failure::Failure;
-use crate::output::Shown as _;
-use crate::rows::Changes;
-use crate::sale_file::{FieldChange, SaleFile, write_line};
+use crate::output::{Output, Shown as _, escape_lines};
+use crate::sale_file::{SaleFile, write_line};
 
-/// Everything in a file, compared with what there is.
-struct WantedSale<'f> {
-    venue: WantedVenue<'f>,
-    rooms: Vec<WantedRoom<'f>>,
-    performances: Vec<WantedPerformance<'f>>,
-    show: Option<WantedShow<'f>>,
-    code_sets: Vec<WantedCodes<'f>>,
-    campaigns: Vec<WantedCampaign<'f>>,
-    ballots: Vec<WantedBallot<'f>>,
-    /// The changes as people read them, by the name of each resource that has amounts or relative times.
-    readable: HashMap<String, Vec<FieldChange>>,
-}
+/// How often a file is planned again because other callers have changed its resources.
+const REPLANS_MAX: usize = 5;
 
 pub(crate) async fn apply(
     connection: &Connection,
     manner: Manner,
-    path: &Path,
-    is_dry_run: bool,
+    terms: &ApplyTerms,
 ) -> Result<(), Failure> {
-    let file = SaleFile::read(path)?;
-    if !is_dry_run && file.faults.is_empty() {
+    let mut files =
+        terms.files.iter().map(|path| SaleFile::read(path, None)).collect::<Result<Vec<_>, _>>()?;
+    if !terms.dry_run && files.iter().all(|file| file.faults.is_empty()) {
         can_ask(manner)?;
     }
-    let (on, sale) = check_file(connection, &file).await?;
-    let (changes, summary) = list_changes(&sale);
-    if !is_dry_run && !changes.is_empty() {
-        if !manner.yes {
-            eprintln!("{}", changes.text());
+    let on = match connect(connection, terms, &mut files).await {
+        Ok(on) => on,
+        Err(failure) => return Err(explain_failure(&files, Review::begin(&files), failure)),
+    };
+    let checker = Checker { on: &on, terms, is_interactive: !manner.yes && can_ask(manner).is_ok() };
+    let Some(mut checked) = check_files(&checker, &files).await? else { return Ok(()) };
+    if !terms.dry_run {
+        confirm_changes(manner, &checked)?;
+        for (index, file) in checked.iter_mut().enumerate() {
+            let applied = apply_file(&checker, manner, file, index > 0).await;
+            if applied.is_err() && index > 0 {
+                let done: Vec<String> = terms.files[..index].iter().map(|path| name_file(path)).collect();
+                eprintln!("Applied so far: {}.", done.join(", "));
+            }
+            applied?;
         }
-        confirm(manner, "Make these changes?")?;
-        put_sale(&on, sale).await?;
     }
-    manner.output.print(&changes)?;
-    // On the error stream: programs read the other one.
-    eprintln!("{}", summary.describe(is_dry_run));
+    let form = if manner.output == Output::Json { Form::Literal } else { Form::Readable };
+    manner.output.print(&list_changes(&checked, form)?)?;
+    for (file, path) in checked.iter().zip(&terms.files) {
+        let prefix = if checked.len() > 1 { name_file(path) + ": " } else { String::new() };
+        // On the error stream: programs read the other one.
+        eprintln!("{prefix}{}", summarise(file, terms.dry_run));
+    }
     Ok(())
 }
 
-/// Fails with all errors of the file. A node also checks a file that has errors already, so that one run lists both kinds.
-async fn check_file<'f>(
+/// Connects, and reads each file that names no time zone again with the node's default.
+async fn connect(
     connection: &Connection,
-    file: &'f SaleFile,
-) -> Result<(Node, WantedSale<'f>), Failure> {
-    let mut review = Review { faults: file.faults.clone(), notes: Vec::new(), can_validate: true };
-    let compared = async {
-        let on = Node::connect(connection).await?;
-        let sale = compare_sale(&on, file, &mut review).await?;
-        Ok::<_, Failure>((on, sale))
-    };
-    let compared = compared.await;
-    for note in &review.notes {
-        eprintln!("{}", write_line(note));
+    terms: &ApplyTerms,
+    files: &mut [SaleFile],
+) -> Result<Node, Failure> {
+    let on = Node::connect(connection).await?;
+    for (file, path) in files.iter_mut().zip(&terms.files).filter(|(file, _)| file.lacks_zone) {
+        *file = SaleFile::read(path, find_default_zone(&on, file).await?.as_deref())?;
     }
+    Ok(on)
+}
+
+/// Fails with all errors of all files. The node also checks a file that has errors already, so that one run lists both
+/// kinds. None if this is a dry run, and the token may not ask for a plan.
+async fn check_files<'f>(
+    checker: &Checker<'_>,
+    files: &'f [SaleFile],
+) -> Result<Option<Vec<CheckedFile<'f>>>, Failure> {
+    let (mut review, mut checked) = (Review::begin(files), Vec::new());
+    for file in files {
+        match checker.check_file(file, &checked, &mut review).await {
+            Ok(file) => checked.push(file),
+            Err(Failure::Refused(Reason::PermissionDenied, _))
+                if checker.terms.dry_run
+                    && review.faults.is_empty()
+                    && lacks_admin_role(checker.on).await =>
+            {
+                eprintln!(
+                    "warning: the node has neither checked nor compared the file: the token lacks the role admin"
+                );
+                return Ok(None);
+            }
+            Err(failure) => return Err(explain_failure(files, review, failure)),
+        }
+    }
+    refuse_collisions(&checked, &mut review);
+    review.print_notes();
+    if review.faults.is_empty() { Ok(Some(checked)) } else { Err(refuse(files, review)) }
+}
+
+/// The errors that are known already matter more than a failure to find further ones.
+fn explain_failure(files: &[SaleFile], review: Review, failure: Failure) -> Failure {
+    review.print_notes();
     if review.faults.is_empty() {
-        return compared;
+        return failure;
     }
-    if let Err(failure) = compared {
-        eprintln!("warning: the file may have more errors, which only a node can find: {failure}");
-    }
-    Err(if file.faults.is_empty() { Failure::failed(review.faults) } else { Failure::usage(review.faults) })
+    eprintln!("warning: the file may have more errors, which only a node can find: {failure}");
+    refuse(files, review)
 }
 
-async fn compare_sale<'f>(
-    on: &Node,
-    file: &'f SaleFile,
-    review: &mut Review,
-) -> Result<WantedSale<'f>, Failure> {
-    let mut venue = compare_venue(on, file, review).await?;
-    let mut hosts = HostVenues::new(&mut venue);
-    let (mut performances, mut readable) = (Vec::new(), HashMap::new());
-    for section in &file.performances {
-        let (performance, changes) = compare_performance(on, section, &mut hosts, review).await?;
-        readable.insert(performance.name.clone(), changes);
-        performances.push(performance);
-    }
-    let mut rooms = Vec::new();
-    for section in &file.waiting_rooms {
-        rooms.push(compare_room(on, section, &performances, review).await?);
-    }
-    check_named_rooms(on, &performances, &rooms, review).await?;
-    let show = match &file.show {
-        Some(section) => Some(compare_show(on, section, &performances, review).await?),
-        None => None,
-    };
-    warn_of_dropped_dates(on, &performances, show.as_ref(), review).await?;
-    let (mut code_sets, mut campaigns) = (Vec::new(), Vec::new());
-    for section in &file.code_sets {
-        code_sets.push(compare_codes(on, file, section, &code_sets, review).await?);
-    }
-    for section in &file.campaigns {
-        let mut campaign = compare_campaign(on, file, section, review).await?;
-        // The amounts of an existing campaign never change.
-        if !campaign.exists {
-            readable.insert(
-                campaign.name.clone(),
-                section.compare_readably(&Campaign::default(), &campaign.wanted)?,
-            );
-        } else if let Some(show) = &show {
-            keep_dropped_dates(&mut campaign, &performances, &show.wanted);
-        }
-        validate_campaign(on, &campaign, &campaigns, review).await?;
-        campaigns.push(campaign);
-    }
-    let mut ballots = Vec::new();
-    for section in &file.ballots {
-        ballots.push(compare_ballot(on, (file, section), &performances, review).await?);
-    }
-    check_sign_in(on, &performances, &ballots, review).await?;
-    Ok(WantedSale { venue, rooms, performances, show, code_sets, campaigns, ballots, readable })
+fn refuse(files: &[SaleFile], review: Review) -> Failure {
+    let is_text_valid = files.iter().all(|file| file.faults.is_empty());
+    if is_text_valid { Failure::failed(review.faults) } else { Failure::usage(review.faults) }
 }
 
-fn list_changes(sale: &WantedSale<'_>) -> (Changes, Summary) {
-    fn outline<'w, T>(resource: &'w Wanted<'_, T>) -> (&'w String, bool, &'w Vec<FieldChange>) {
-        (&resource.name, resource.exists, &resource.changes)
+fn confirm_changes(manner: Manner, checked: &[CheckedFile<'_>]) -> Result<(), Failure> {
+    if manner.yes || checked.iter().all(|file| file.plan.changes.is_empty()) {
+        return Ok(());
     }
-    let resources = std::iter::once(outline(&sale.venue.venue))
-        .chain(sale.rooms.iter().map(outline))
-        .chain(sale.performances.iter().map(outline))
-        .chain(sale.show.iter().map(outline))
-        .chain(sale.code_sets.iter().map(outline))
-        .chain(sale.campaigns.iter().map(outline))
-        .chain(sale.ballots.iter().map(outline));
-    let (mut changes, mut summary) = (Changes::default(), Summary::default());
-    for (name, exists, literal) in resources {
-        changes.add(name, literal, sale.readable.get(name).unwrap_or(literal));
-        summary.count(name, exists, !literal.is_empty());
-    }
-    (changes, summary)
+    eprintln!("{}", escape_lines(&list_changes(checked, Form::Readable)?.text()));
+    confirm(manner, "Make these changes?")
 }
 
-async fn put_sale(on: &Node, mut sale: WantedSale<'_>) -> Result<(), Failure> {
-    // A date can join a waiting room only after the room's other dates have changed their sign-in.
-    sale.performances.sort_by_key(|date| {
-        let changes = |field| date.changes.iter().any(|change| change.outer_field() == field);
-        if date.exists && changes(SIGN_IN_KEY) { u8::from(changes("phases")) } else { u8::MAX }
-    });
-    let mut done = Vec::new();
-    let made = async {
-        let name = sale.venue.venue.name.clone();
-        put_venue(on, sale.venue).await?;
-        done.push(name);
-        for room in sale.rooms {
-            let name = room.name.clone();
-            put_room(on, room).await?;
-            done.push(name);
+/// Makes the confirmed changes. If the plan is no longer the same, the new one is shown and confirmed first.
+async fn apply_file(
+    checker: &Checker<'_>,
+    manner: Manner,
+    file: &mut CheckedFile<'_>,
+    follows_another_file: bool,
+) -> Result<(), Failure> {
+    let mut replans = 0;
+    loop {
+        if follows_another_file || replans > 0 {
+            let (confirmed, mut review) = (file.plan.plan_etag.clone(), Review::default());
+            *file = checker.check_again(file, &mut review).await?;
+            if !review.faults.is_empty() {
+                return Err(Failure::failed(review.faults));
+            }
+            if file.plan.plan_etag != confirmed {
+                eprintln!("The node's data has changed since the file was checked, so it was planned again.");
+                review.print_notes();
+                confirm_changes(manner, std::slice::from_ref(file))?;
+            }
         }
-        for performance in sale.performances {
-            let name = performance.name.clone();
-            put_performance(on, performance).await?;
-            done.push(name);
+        match submit(checker.on, file).await {
+            Err(Failure::Refused(Reason::EtagMismatch | Reason::InvalidField, _))
+                if replans < REPLANS_MAX =>
+            {
+                replans += 1
+            }
+            submitted => return submitted,
         }
-        if let Some(show) = sale.show {
-            let name = show.name.clone();
-            put_show(on, show).await?;
-            done.push(name);
-        }
-        for set in sale.code_sets {
-            let name = set.name.clone();
-            put_codes(on, set).await?;
-            done.push(name);
-        }
-        for campaign in sale.campaigns {
-            let name = campaign.name.clone();
-            put_campaign(on, campaign).await?;
-            done.push(name);
-        }
-        for ballot in sale.ballots {
-            let name = ballot.name.clone();
-            put_ballot(on, ballot).await?;
-            done.push(name);
-        }
-        Ok(())
-    };
-    let made = made.await;
-    if made.is_err() && !done.is_empty() {
-        eprintln!("Applied so far: {}. Apply the file again for the rest.", done.join(", "));
     }
-    made
+}
+
+fn name_file(path: &Path) -> String {
+    write_line(&path.display().to_string())
 }

@@ -12,9 +12,6 @@ use super::pages::read_all;
 use crate::connect::Node;
 use crate::failure::Failure;
 
-/// The time zone of a venue that has none, and of venues that have several.
-pub(super) const FALLBACK_ZONE: &str = "Asia/Seoul";
-
 pub(super) async fn read_performance(on: &Node, name: &str) -> Result<Performance, Failure> {
     let request = GetPerformanceRequest { name: name.to_owned() };
     Ok(on.call(request).await?)
@@ -31,12 +28,26 @@ pub(super) async fn read_performances_from(
     read_all(on, ListPerformancesRequest { from_time, ..Default::default() }).await
 }
 
-/// The time zones of venues. Each venue is read once.
+/// The time zones of venues: a venue's own, or else its seller's. Each venue is read once.
 #[derive(Default)]
-pub(super) struct VenueZones(HashMap<String, TimeZone>);
+pub(super) struct VenueZones(HashMap<String, Option<TimeZone>>);
 
 impl VenueZones {
+    /// For times that are printed with their zone. Without a zone they are in UTC, as in mail.
     pub(super) async fn read(&mut self, on: &Node, venue: &str) -> Result<TimeZone, Failure> {
+        Ok(self.find(on, venue).await?.unwrap_or(TimeZone::UTC))
+    }
+
+    /// For times that a person types, whose zone must not be guessed.
+    pub(super) async fn require(&mut self, on: &Node, venue: &str) -> Result<TimeZone, Failure> {
+        self.find(on, venue).await?.ok_or_else(|| {
+            Failure::failed(format!(
+                "{venue} has no time zone, and neither has the seller; run `earlybirdctl seller --time-zone ZONE`"
+            ))
+        })
+    }
+
+    async fn find(&mut self, on: &Node, venue: &str) -> Result<Option<TimeZone>, Failure> {
         if let Some(zone) = self.0.get(venue) {
             return Ok(zone.clone());
         }
@@ -47,8 +58,7 @@ impl VenueZones {
         } else {
             Some(found.time_zone)
         };
-        let name = named.as_deref().unwrap_or(FALLBACK_ZONE);
-        let zone = TimeZone::get(name).map_err(Failure::failed)?;
+        let zone = named.as_deref().map(TimeZone::get).transpose().map_err(Failure::failed)?;
         self.0.insert(venue.to_owned(), zone.clone());
         Ok(zone)
     }

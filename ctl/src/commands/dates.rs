@@ -5,7 +5,7 @@ use earlybird_proto::v1::{CopyPerformanceRequest, Performance, UpdatePerformance
 use prost_types::{FieldMask, Timestamp};
 use uuid::Uuid;
 
-use super::catalog::{VenueZones, read_performance, read_performances};
+use super::catalog::{VenueZones, read_performance};
 use super::retry::{call_patiently_until_known, call_until_known};
 use super::target::Target;
 use crate::cli::{CopyTerms, Manner};
@@ -18,7 +18,7 @@ use crate::sale_file::read_time;
 
 pub(super) async fn copy(on: &Node, manner: Manner, terms: CopyTerms) -> Result<(), Failure> {
     let venue = read_performance(on, &terms.performance).await?.venue;
-    let zone = VenueZones::default().read(on, &venue).await?;
+    let zone = VenueZones::default().require(on, &venue).await?;
     let start = read_time(&terms.to, &zone).map_err(|cause| Failure::usage(format!("--to: {cause}")))?;
     let request = CopyPerformanceRequest {
         name: terms.performance,
@@ -27,14 +27,6 @@ pub(super) async fn copy(on: &Node, manner: Manner, terms: CopyTerms) -> Result<
         draft: terms.draft,
         request_id: Uuid::new_v4().to_string(),
     };
-    for other in read_performances(on).await? {
-        if other.venue == venue && other.start_time == request.start_time && other.cancellation.is_none() {
-            return Err(Failure::failed(format!(
-                "{} already sells this venue's seats for that time",
-                short(&other.name)
-            )));
-        }
-    }
     confirm(
         manner,
         &format!("Copy {} to {}?", short(&request.name), write_local(request.start_time, &zone)),
@@ -52,6 +44,7 @@ pub(super) async fn publish(on: &Node, manner: Manner, typed: &str) -> Result<()
                 performance: Some(Performance { name: name.to_owned(), ..Default::default() }),
                 update_mask: Some(FieldMask { paths: vec!["draft".to_owned()] }),
                 request_id: Uuid::new_v4().to_string(),
+                correction: false,
             };
             call_until_known(on, &request).await?;
         }

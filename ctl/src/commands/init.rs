@@ -59,7 +59,11 @@ pub(super) fn init(output: Output, folder: Option<&Path>, site: Option<LiveSite<
         sale_file: folder.join("sale.toml"),
         settings: names.into_iter().map(|name| folder.join(name)).collect(),
     };
-    let samples = [(&files.seating_plan, list_seats()), (&files.sale_file, fill_template(Timestamp::now()))];
+    // A live shop gets a seller with a time zone, and its server's own zone is often UTC. A trial has no seller.
+    let system_zone = TimeZone::system();
+    let zone = site.is_none().then(|| system_zone.iana_name().unwrap_or("UTC"));
+    let samples =
+        [(&files.seating_plan, list_seats()), (&files.sale_file, fill_template(Timestamp::now(), zone))];
     let contents: Vec<_> = samples.into_iter().chain(files.settings.iter().zip(settings)).collect();
     // All names are checked first, so that a refusal leaves no half of a sample behind.
     if let Some((path, _)) = contents.iter().find(|(path, _)| path.symlink_metadata().is_ok()) {
@@ -90,9 +94,13 @@ fn list_seats() -> String {
 }
 
 /// The sale opens a day before `now`, so it is open even on a node whose clock is behind.
-fn fill_template(now: Timestamp) -> String {
+/// Without a `zone`, the hall gets the seller's.
+fn fill_template(now: Timestamp, zone: Option<&str>) -> String {
     let today = now.to_zoned_datetime(TimeZone::UTC).date();
+    let zone_line = zone
+        .map_or_else(|| "# time_zone = \"Europe/Berlin\"".to_owned(), |zone| format!("time_zone = {zone:?}"));
     SALE_TEMPLATE
+        .replace("@TIME_ZONE@", &zone_line)
         .replace("@OPEN_DAY@", &today.saturating_sub(1.day()).to_string())
         .replace("@START_DAY@", &today.saturating_add(90.days()).to_string())
 }
@@ -112,7 +120,7 @@ mod tests {
 
     #[test]
     fn sample_dates_follow_the_clock() {
-        let sale = fill_template("2040-01-01T00:00:00Z".parse().unwrap());
+        let sale = fill_template("2040-01-01T00:00:00Z".parse().unwrap(), None);
         assert!(sale.contains("open_time = 2039-12-31 00:00"), "{sale}");
         assert!(sale.contains("start_time = 2040-03-31 19:30"), "{sale}");
     }

@@ -15,7 +15,9 @@ use crate::failure::Failure;
 use crate::output::{Listing, Output, progress};
 use crate::rows::{JobRow, describe_progress};
 
-const POLL_INTERVAL: Duration = Duration::from_millis(250);
+/// Most jobs are short, so the pause between two polls starts small, and grows by half each time.
+const POLL_INTERVAL_MIN: Duration = Duration::from_millis(10);
+const POLL_INTERVAL_MAX: Duration = Duration::from_millis(250);
 
 pub(super) async fn jobs(on: &Node, manner: Manner, command: JobsCommand) -> Result<(), Failure> {
     match command {
@@ -66,8 +68,13 @@ async fn print_when_ended(on: &Node, output: Output, name: &str) -> Result<(), F
 
 /// Shows a job's progress on the error stream until it ends: as a bar in a terminal, and otherwise as lines.
 pub(super) async fn follow(on: &Node, name: &str) -> Result<Job, Failure> {
+    watch_job(on, name, |line| eprintln!("{name}: {line}")).await
+}
+
+/// Waits until a job ends. A terminal shows a bar. `report` gets the last state, and without a terminal each new one.
+pub(super) async fn watch_job(on: &Node, name: &str, report: impl Fn(&str)) -> Result<Job, Failure> {
     let bar = progress(0, "{spinner} {msg} {wide_bar} {elapsed}  (Ctrl-C leaves the job running)");
-    let mut shown = String::new();
+    let (mut shown, mut interval) = (String::new(), POLL_INTERVAL_MIN);
     loop {
         let job = read_job(on, name).await.inspect_err(|_| bar.finish_and_clear())?;
         let line = escape_controls(&describe_progress(&job));
@@ -76,7 +83,7 @@ pub(super) async fn follow(on: &Node, name: &str) -> Result<Job, Failure> {
             bar.finish_and_clear();
         }
         if (has_ended || bar.is_hidden()) && line != shown {
-            eprintln!("{name}: {line}");
+            report(&line);
         }
         if has_ended {
             return Ok(job);
@@ -85,7 +92,8 @@ pub(super) async fn follow(on: &Node, name: &str) -> Result<Job, Failure> {
         bar.set_position(job.done);
         bar.set_message(line.clone());
         shown = line;
-        tokio::time::sleep(POLL_INTERVAL).await;
+        tokio::time::sleep(interval).await;
+        interval = (interval * 3 / 2).min(POLL_INTERVAL_MAX);
     }
 }
 

@@ -66,7 +66,6 @@ use crate::cli::{
 use crate::confirm::can_ask;
 use crate::connect::Node;
 use crate::failure::Failure;
-use crate::rows::{CsvLines, Units};
 
 /// Does what the command line says.
 pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
@@ -92,8 +91,8 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
         return verify_draw::verify_draw(manner.output, check);
     }
     // It lists the errors of its file even if no node answers.
-    if let Command::Apply { file, dry_run } = &command {
-        return apply::apply(&connection, manner, file, *dry_run).await;
+    if let Command::Apply(terms) = &command {
+        return apply::apply(&connection, manner, terms).await;
     }
     // Wrong usage is told before anything is sent.
     if disrupts(&command) {
@@ -135,7 +134,9 @@ async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), 
         Command::Publish { target } => dates::publish(on, manner, &target).await,
         Command::Seller(fields) => seller::seller(on, manner.output, *fields).await,
         Command::CashUp { period, csv } => sheets::cash_up(on, manner.output, period, csv).await,
-        Command::Settlement { target, csv } => sheets::settlement(on, manner.output, &target, csv).await,
+        Command::Settlement { target, month, csv } => {
+            sheets::settlement(on, manner.output, target, month, csv).await
+        }
         Command::Door(command) => door::door(on, manner, command).await,
         Command::Tickets(command) => tickets::tickets(on, manner, command).await,
         Command::Orders(filter) => orders::orders(on, manner.output, filter).await,
@@ -185,23 +186,13 @@ async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), 
             audit::audit(on, manner.output, target::expand(on, &targets).await?).await
         }
         Command::Calls { limit } => look::calls(on, manner.output, limit).await,
-        Command::Report { target, period, quick, csv, minor_units, by_channel, by_tax_rate } => {
-            let scope =
-                report::ReportScope { performances: target::expand(on, target.as_slice()).await?, period };
-            let units = if minor_units { Units::Minor } else { Units::Major };
-            let csv = csv.then_some(match (by_channel, by_tax_rate) {
-                (true, _) => CsvLines::ByChannel,
-                (_, true) => CsvLines::ByTaxRate,
-                _ => CsvLines::ByCategory,
-            });
-            report::report(on, manner.output, scope, quick, csv, units).await
-        }
+        Command::Report(terms) => report::report(on, manner.output, terms).await,
         Command::Differences { action: None, all } => differences::list(on, manner.output, all).await,
         Command::Differences { action: Some(DifferencesCommand::Close { payment_key, reason }), .. } => {
             differences::close(on, manner.output, payment_key, reason).await
         }
         // Done above: it checks its file before it connects.
-        Command::Apply { .. } | Command::Members(MembersCommand::Import(_)) => Ok(()),
+        Command::Apply(_) | Command::Members(MembersCommand::Import(_)) => Ok(()),
         // Done above, without a node.
         Command::Completions { .. }
         | Command::CheckPlan { .. }

@@ -16,7 +16,7 @@ use crate::sale_file::read_time;
 
 pub(super) async fn postpone(on: &Node, manner: Manner, terms: PostponeTerms) -> Result<(), Failure> {
     let present = read_performance(on, &terms.performance).await?;
-    let zone = VenueZones::default().read(on, &present.venue).await?;
+    let zone = VenueZones::default().require(on, &present.venue).await?;
     let read = |flag: &str, text: &str| {
         let time = read_time(text, &zone).map_err(|cause| Failure::usage(format!("--{flag}: {cause}")))?;
         Ok::<_, Failure>(Timestamp { seconds: time.as_second(), nanos: 0 })

@@ -16,9 +16,6 @@ const PERFORMANCES: &str = "performances/";
 #[serde(transparent)]
 pub(crate) struct Changes {
     rows: Vec<ChangeRow>,
-    /// The same changes for the table, with amounts in major units.
-    #[serde(skip)]
-    readable_rows: Vec<ChangeRow>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -33,15 +30,10 @@ struct ChangeRow {
 }
 
 impl Changes {
-    pub(crate) fn add(&mut self, name: &str, literal: &[FieldChange], readable: &[FieldChange]) {
+    pub(crate) fn add(&mut self, name: &str, changes: Vec<FieldChange>) {
         let to_row =
             |FieldChange { field, before, after }| ChangeRow { name: name.to_owned(), field, before, after };
-        self.rows.extend(literal.iter().cloned().map(to_row));
-        self.readable_rows.extend(readable.iter().cloned().map(to_row));
-    }
-
-    pub(crate) fn is_empty(&self) -> bool {
-        self.rows.is_empty()
+        self.rows.extend(changes.into_iter().map(to_row));
     }
 }
 
@@ -112,7 +104,7 @@ impl Row for ChangeRow {
 impl Shown for Changes {
     fn text(&self) -> String {
         let is_of_performance = |row: &ChangeRow| row.name.starts_with(PERFORMANCES);
-        let runs = self.readable_rows.chunk_by(|row, next| {
+        let runs = self.rows.chunk_by(|row, next| {
             (is_of_performance(row) && is_of_performance(next))
                 || (row.name == next.name
                     && find_list_of_performances(row) == find_list_of_performances(next))
@@ -145,8 +137,8 @@ mod tests {
             after: after.to_owned(),
         };
         let price = change("prices VIP", "amount_minor 80000", "amount_minor 90000");
-        let rows = [price, change("start_time", "", "2027-05-01T19:30:00")];
-        changes.add("performances/carmen", &rows, &rows);
+        let rows = vec![price, change("start_time", "", "2027-05-01T19:30:00")];
+        changes.add("performances/carmen", rows);
         assert_eq!(
             changes.text(),
             "\

@@ -2,9 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use prost_reflect::{DynamicMessage, FieldDescriptor, Value};
+use prost_reflect::prost::Message;
+use prost_reflect::{DynamicMessage, FieldDescriptor, ReflectMessage as _, Value};
 
+use super::fields::{find_message, is_writable};
 use super::values::Notation;
+use crate::failure::Failure;
 
 /// A field with another value than before.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -15,13 +18,6 @@ pub(crate) struct FieldChange {
     pub(crate) before: String,
     /// Empty if it will not be there.
     pub(crate) after: String,
-}
-
-impl FieldChange {
-    /// The field of the message itself, such as `limits`.
-    pub(crate) fn outer_field(&self) -> &str {
-        self.field.split(['.', ' ']).next().unwrap_or_default()
-    }
 }
 
 /// The values of a message by their places.
@@ -45,14 +41,20 @@ struct Text {
     shown: String,
 }
 
-/// The fields in which two messages of one type differ, each message written in its notation. The order of a list counts only if its parts
-/// have no names, such as the steps of refunds: the first that fits is taken.
-pub(super) fn compare(versions: [(&DynamicMessage, &Notation<'_>); 2]) -> Vec<FieldChange> {
-    let [before, after] = versions.map(|(message, notation)| {
-        let mut texts = Texts::new();
-        describe(message, "", notation, &mut texts);
-        texts
-    });
+/// The fields that a file can state, and in which two versions of the message with this name differ. The order of a
+/// list counts only if its parts have no names, such as the steps of refunds: the first that fits is taken.
+pub(crate) fn compare<T: Message>(
+    name: &str,
+    [before, after]: [&T; 2],
+    notation: &Notation<'_>,
+) -> Result<Vec<FieldChange>, Failure> {
+    let list_texts = |version: &T| {
+        let (mut message, mut texts) = (DynamicMessage::new(find_message(name)?), Texts::new());
+        message.transcode_from(version).map_err(Failure::failed)?;
+        describe(&message, "", notation, &mut texts);
+        Ok::<_, Failure>(texts)
+    };
+    let (before, after) = (list_texts(before)?, list_texts(after)?);
     let places: BTreeSet<&TextPlace> = before.keys().chain(after.keys()).collect();
     let changes = places.into_iter().filter_map(|place| {
         let texts = [before.get(place), after.get(place)];
@@ -61,14 +63,15 @@ pub(super) fn compare(versions: [(&DynamicMessage, &Notation<'_>); 2]) -> Vec<Fi
         let [before, after] = texts.map(|text| text.map(|text| text.shown.clone()).unwrap_or_default());
         Some(FieldChange { field, before, after })
     });
-    changes.collect()
+    Ok(changes.collect())
 }
 
 fn describe(message: &DynamicMessage, outer: &str, notation: &Notation<'_>, texts: &mut Texts) {
-    for (field, value) in message.fields() {
+    let descriptor = message.descriptor();
+    for (field, value) in message.fields().filter(|(field, _)| is_writable(descriptor.name(), field.name())) {
         let path = format!("{outer}{}", field.name());
         match value {
-            Value::Message(inner) if notation.write_single_value(inner, &field).is_none() => {
+            Value::Message(inner) if notation.write_single_value(inner).is_none() => {
                 describe(inner, &format!("{path}."), notation, texts);
             }
             Value::List(items) => describe_list(items, &field, &path, notation, texts),

@@ -54,6 +54,13 @@ impl Faults {
         }
     }
 
+    /// Adds the errors of another file.
+    pub(crate) fn add_all(&mut self, other: &Self) {
+        let room = LISTED_MAX.saturating_sub(self.listed.len());
+        self.listed.extend(other.listed.clone().into_iter().take(room));
+        self.unlisted += other.unlisted + other.listed.len().saturating_sub(room);
+    }
+
     pub(crate) fn is_empty(&self) -> bool {
         self.listed.is_empty()
     }

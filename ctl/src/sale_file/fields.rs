@@ -1,17 +1,19 @@
 //! Puts the values of a table into a message of the API, and reports each value that does not fit its field.
 
-use jiff::Timestamp;
+use earlybird_proto::reflection::DESCRIPTORS;
 use jiff::tz::TimeZone;
+use jiff::{Span, Timestamp};
 use prost_reflect::{DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, ReflectMessage as _, Value};
 
 use super::faults::Origin;
-use super::seat_selections::{ALLOTTED_SEATS, SEATS_NEEDED, read_selection};
+use super::seat_selections::{SEATS_NEEDED, is_selected_by_name, read_selection};
 use super::times::{TIME_NEEDED, read_span_from_start, read_time};
 use super::tree::{Content, Tree};
 use super::values::{DURATION, TIMESTAMP};
+use crate::failure::Failure;
 
 /// Fields of a venue, a performance or a show that the server sets.
-const SET_BY_SERVER: [&str; 13] = [
+const SET_BY_SERVER: [&str; 15] = [
     "name",
     "relative_times",
     "former_starts",
@@ -25,6 +27,8 @@ const SET_BY_SERVER: [&str; 13] = [
     "pause",
     "etag",
     "import_report",
+    "shows",
+    "summary",
 ];
 
 /// Fields that a file must state, by message. The API cannot tell a missing number from 0.
@@ -44,17 +48,48 @@ pub(super) struct WrongField {
     pub(super) message: Option<String>,
 }
 
-/// Sets the fields that `table` states. A wrong value is left out, and a wrong item of a list keeps its place with a default.
+/// What a table states.
+#[derive(Debug)]
+pub(super) struct ReadFields {
+    /// A wrong value is left out, and a wrong item of a list keeps its place with a default.
+    pub(super) message: DynamicMessage,
+    /// The times such as `30m before start`, by their paths. They are not set in `message`.
+    pub(super) spans_from_start: Vec<(String, Span)>,
+    pub(super) wrong: Vec<WrongField>,
+}
+
 /// `own_keys` are the keys of this table that are not fields; they are named beside the fields in an error.
-pub(super) fn merge_table(
+pub(super) fn read_fields(
     table: &Tree,
     own_keys: &[&str],
     zone: &TimeZone,
-    message: &mut DynamicMessage,
-) -> Vec<WrongField> {
-    let mut reader = FieldReader { section: table, own_keys, zone, wrong: Vec::new() };
-    reader.merge(table, "", message);
-    reader.wrong
+    message: MessageDescriptor,
+) -> ReadFields {
+    let mut reader =
+        FieldReader { section: table, own_keys, zone, spans_from_start: Vec::new(), wrong: Vec::new() };
+    let mut message = DynamicMessage::new(message);
+    reader.merge(table, "", &mut message);
+    ReadFields { message, spans_from_start: reader.spans_from_start, wrong: reader.wrong }
+}
+
+pub(super) fn find_message(name: &str) -> Result<MessageDescriptor, Failure> {
+    let message = DESCRIPTORS.get_message_by_name(&format!("earlybird.v1.{name}"));
+    message.ok_or_else(|| Failure::failed(format!("the API has no message {name}")))
+}
+
+/// Whether a file can state this field of the message with this name.
+pub(crate) fn is_writable(message: &str, field: &str) -> bool {
+    let unwritable: &[&str] = match message {
+        "Venue" | "Performance" | "Show" => &SET_BY_SERVER,
+        "Campaign" => &["name", "issued", "orders", "create_time", "update_time", "etag"],
+        "CreateAccessCodesRequest" => &["parent", "count", "request_id"],
+        // A pause is the operator's, so a file cannot undo it.
+        "WaitingRoom" => &["name", "performances", "paused", "etag"],
+        "Ballot" => &["name", "status"],
+        "StandingArea" => &["first_seat"],
+        _ => &[],
+    };
+    !unwritable.contains(&field)
 }
 
 /// Reads a day with its time. The error is none if it has been reported already.
@@ -88,6 +123,7 @@ struct FieldReader<'a> {
     section: &'a Tree,
     own_keys: &'a [&'a str],
     zone: &'a TimeZone,
+    spans_from_start: Vec<(String, Span)>,
     wrong: Vec<WrongField>,
 }
 
@@ -107,17 +143,7 @@ impl FieldReader<'_> {
         } else {
             &[]
         };
-        let unwritable: &[&str] = match descriptor.name() {
-            "Venue" | "Performance" | "Show" => &SET_BY_SERVER,
-            "Campaign" => &["name", "issued", "orders", "create_time", "update_time", "etag"],
-            "CreateAccessCodesRequest" => &["parent", "count", "request_id"],
-            // A pause is the operator's, so a file cannot undo it.
-            "WaitingRoom" => &["name", "performances", "paused", "etag"],
-            "Ballot" => &["name", "status"],
-            "StandingArea" => &["first_seat"],
-            _ => &[],
-        };
-        let is_writable = |field: &FieldDescriptor| !unwritable.contains(&field.name());
+        let is_writable = |field: &FieldDescriptor| is_writable(descriptor.name(), field.name());
         let path_of = |key: &str| if outer.is_empty() { key.to_owned() } else { format!("{outer}.{key}") };
         for (key, tree) in table.entries().iter().filter(|(key, _)| !own_keys.contains(&key.as_str())) {
             let path = path_of(key);
@@ -137,11 +163,9 @@ impl FieldReader<'_> {
             if field.full_name() == DRAW_TIME
                 && tree.text().is_some_and(|text| text.trim().eq_ignore_ascii_case("none"))
             {
-                message.clear_field(&field);
                 continue;
             }
-            let present = message.has_field(&field).then(|| message.get_field(&field).into_owned());
-            if let Some(value) = self.read_field(tree, &path, &field, present)
+            if let Some(value) = self.read_field(tree, &path, &field)
                 && message.try_set_field(&field, value).is_err()
             {
                 self.refuse(&path, tree, Some(format!("{key} cannot be set in a file")));
@@ -164,20 +188,14 @@ impl FieldReader<'_> {
         }
     }
 
-    fn read_field(
-        &mut self,
-        tree: &Tree,
-        path: &str,
-        field: &FieldDescriptor,
-        present: Option<Value>,
-    ) -> Option<Value> {
-        if field.full_name() == ALLOTTED_SEATS {
+    fn read_field(&mut self, tree: &Tree, path: &str, field: &FieldDescriptor) -> Option<Value> {
+        if is_selected_by_name(field) {
             self.check_selections(tree, path);
             return None;
         }
         let kind = field.kind();
         if !field.is_list() {
-            return self.read_value(tree, path, &kind, present);
+            return self.read_value(tree, path, &kind);
         }
         let Content::List(items) = &tree.content else {
             let example = match kind {
@@ -189,7 +207,7 @@ impl FieldReader<'_> {
             return None;
         };
         let items = items.iter().enumerate().map(|(index, item)| {
-            self.read_value(item, &format!("{path}[{index}]"), &kind, None)
+            self.read_value(item, &format!("{path}[{index}]"), &kind)
                 .unwrap_or_else(|| Value::default_value(&kind))
         });
         Some(Value::List(items.collect()))
@@ -207,8 +225,8 @@ impl FieldReader<'_> {
         }
     }
 
-    /// The value of a message keeps the `present` fields that the table does not state.
-    fn read_value(&mut self, tree: &Tree, path: &str, kind: &Kind, present: Option<Value>) -> Option<Value> {
+    /// None for a wrong value, and for a time that follows the start.
+    fn read_value(&mut self, tree: &Tree, path: &str, kind: &Kind) -> Option<Value> {
         let value = match (kind, &tree.content) {
             (Kind::String, Content::Text(text)) => Some(Value::String(text.clone())),
             (Kind::Bool, Content::Bool(value)) => Some(Value::Bool(*value)),
@@ -223,18 +241,17 @@ impl FieldReader<'_> {
                 value.map(|value| Value::EnumNumber(value.number()))
             }
             (Kind::Message(message), _) if message.full_name() == TIMESTAMP => {
-                let time =
-                    self.read_timestamp(tree, path).map_err(|cause| self.refuse(path, tree, cause)).ok()?;
+                let time = self
+                    .read_timestamp(tree, path)
+                    .map_err(|cause| self.refuse(path, tree, cause))
+                    .ok()??;
                 Some(two_parts(message, time.as_second(), time.subsec_nanosecond()))
             }
             (Kind::Message(message), _) if message.full_name() == DURATION => {
                 tree.text().and_then(read_duration).map(|(seconds, nanos)| two_parts(message, seconds, nanos))
             }
             (Kind::Message(message), Content::Table(_)) => {
-                let mut inner = match present {
-                    Some(Value::Message(present)) => present,
-                    _ => DynamicMessage::new(message.clone()),
-                };
+                let mut inner = DynamicMessage::new(message.clone());
                 self.merge(tree, path, &mut inner);
                 Some(Value::Message(inner))
             }
@@ -249,9 +266,9 @@ impl FieldReader<'_> {
         value
     }
 
-    fn read_timestamp(&self, tree: &Tree, path: &str) -> Result<Timestamp, Option<String>> {
+    fn read_timestamp(&mut self, tree: &Tree, path: &str) -> Result<Option<Timestamp>, Option<String>> {
         let Some(span) = tree.text().filter(|_| path != "start_time").and_then(read_span_from_start) else {
-            return read_fixed_time(tree, self.zone);
+            return read_fixed_time(tree, self.zone).map(Some);
         };
         let span = span?;
         let start = self
@@ -261,7 +278,9 @@ impl FieldReader<'_> {
         // A wrong start has an error of its own.
         let start = read_fixed_time(start, self.zone).map_err(|_| None)?;
         let time = start.to_zoned_datetime(self.zone.clone()).checked_add(span);
-        Ok(time.map_err(|_| "the time is out of range".to_owned())?.timestamp())
+        time.map_err(|_| "the time is out of range".to_owned())?;
+        self.spans_from_start.push((path.to_owned(), span));
+        Ok(None)
     }
 }
 

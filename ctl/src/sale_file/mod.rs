@@ -25,18 +25,20 @@ use std::collections::HashMap;
 use std::path::Path;
 use std::rc::Rc;
 
-use earlybird_proto::reflection::DESCRIPTORS;
 use earlybird_tables::ListOptions;
 use jiff::tz::TimeZone;
 use prost_reflect::MessageDescriptor;
 
-pub(crate) use self::compare::FieldChange;
+pub(crate) use self::compare::{FieldChange, compare};
 pub(crate) use self::faults::{Faults, write_line};
+use self::fields::find_message;
+pub(crate) use self::fields::is_writable;
 pub(crate) use self::files::{PICTURE_BYTES_MAX, read_bytes, read_text};
-use self::performances::{PerformanceTable, expand_performances};
+use self::performances::expand_performances;
 pub(crate) use self::section::{Section, WAITING_ROOM};
 pub(crate) use self::times::read_time;
 use self::tree::{Content, Tree};
+pub(crate) use self::values::Notation;
 use crate::failure::Failure;
 
 const FILE_BYTES_MAX: u64 = 16 << 20;
@@ -49,6 +51,10 @@ pub(crate) const SEATING_PLAN: &str = "seating_plan";
 #[derive(Debug)]
 pub(crate) struct SaleFile {
     pub(crate) venue: Section,
+    /// The venue's: times without an offset are of its clocks.
+    pub(crate) zone: TimeZone,
+    /// Whether the file names no time zone. That is an error, unless it is read with a default.
+    pub(crate) lacks_zone: bool,
     /// How the venue's seat list is read.
     pub(crate) list_options: ListOptions,
     pub(crate) show: Option<Section>,
@@ -64,12 +70,12 @@ pub(crate) struct SaleFile {
 impl SaleFile {
     /// # Errors
     /// The file cannot be read, or is too broken for a node to check the rest of it.
-    pub(crate) fn read(path: &Path) -> Result<Self, Failure> {
+    pub(crate) fn read(path: &Path, default_zone: Option<&str>) -> Result<Self, Failure> {
         let text = files::read_text(path, FILE_BYTES_MAX).map_err(Failure::usage)?;
-        Self::parse(&path.display().to_string(), &text)
+        Self::parse(&path.display().to_string(), &text, default_zone)
     }
 
-    pub(crate) fn parse(path: &str, text: &str) -> Result<Self, Failure> {
+    pub(crate) fn parse(path: &str, text: &str, default_zone: Option<&str>) -> Result<Self, Failure> {
         let mut faults = Faults::default();
         let Some(root) = syntax::parse_toml(path, text, &mut faults) else {
             return Err(Failure::usage(faults));
@@ -78,48 +84,51 @@ impl SaleFile {
             faults.add(&table.origin, format!("there is no table `{key}`: {}", TABLES.join(", ")));
         }
         if root.get("venue").is_none() {
-            faults.add(&root.origin, "a [venue] table with an id and a time_zone is needed");
+            faults.add(&root.origin, "a [venue] table with an id is needed");
         }
         let [venue, show] = ["venue", "show"].map(|key| find_single_table(&root, key, &mut faults));
         let Some(venue) = venue else { return Err(Failure::usage(faults)) };
-        let (venue, zone) = read_venue_keys(venue, &mut faults);
+        let lacks_zone = venue.get("time_zone").is_none();
+        let default_zone = default_zone.filter(|_| lacks_zone).map(|name| Content::Text(name.to_owned()));
+        let venue = default_zone.map_or_else(
+            || Rc::clone(venue),
+            |name| venue.with("time_zone", Some(Tree::new(venue.origin.clone(), name))),
+        );
+        let (venue, zone) = read_venue_keys(&venue, &mut faults);
         let list_options = list_options::read_list_options(&venue, &mut faults);
 
-        let find_message = |name: &str| {
-            let message = DESCRIPTORS.get_message_by_name(&format!("earlybird.v1.{name}"));
-            message.ok_or_else(|| Failure::failed(format!("the API has no message {name}")))
-        };
-        let venue = Section::read(venue, find_message("Venue")?, &zone, false, &mut faults);
+        let venue = Section::read(venue, find_message("Venue")?, &zone, &mut faults);
         let (show_message, performance_message) = (find_message("Show")?, find_message("Performance")?);
-        let show = show.map(|show| Section::read(Rc::clone(show), show_message, &zone, false, &mut faults));
-        let performances: Vec<Section> = expand_performances(&root, &zone, &mut faults)
-            .into_iter()
-            .map(|PerformanceTable { table, shares_lines }| {
-                Section::read(table, performance_message.clone(), &zone, shares_lines, &mut faults)
-            })
-            .collect();
-        let waiting_rooms =
+        let show = show.map(|show| Section::read(Rc::clone(show), show_message, &zone, &mut faults));
+        let mut performances: Vec<Section> = Vec::new();
+        for table in expand_performances(&root, &zone, &mut faults) {
+            let previous = performances.last();
+            performances.push(Section::read_date(table, previous, &performance_message, &zone, &mut faults));
+        }
+        let mut waiting_rooms =
             read_sections(&root, "waiting_rooms", &find_message("WaitingRoom")?, &zone, &mut faults);
-        let code_sets = read_sections(
+        let mut code_sets = read_sections(
             &root,
             "access_codes",
             &find_message("CreateAccessCodesRequest")?,
             &zone,
             &mut faults,
         );
-        let campaigns = read_sections(&root, "campaigns", &find_message("Campaign")?, &zone, &mut faults);
-        let ballots = read_sections(&root, "ballots", &find_message("Ballot")?, &zone, &mut faults);
+        let mut campaigns = read_sections(&root, "campaigns", &find_message("Campaign")?, &zone, &mut faults);
+        let mut ballots = read_sections(&root, "ballots", &find_message("Ballot")?, &zone, &mut faults);
         for (sections, noun) in [
-            (&ballots, "ballot"),
-            (&performances, "performance"),
-            (&waiting_rooms, "waiting room"),
-            (&code_sets, "set of codes"),
-            (&campaigns, "campaign"),
+            (&mut ballots, "ballot"),
+            (&mut performances, "performance"),
+            (&mut waiting_rooms, "waiting room"),
+            (&mut code_sets, "set of codes"),
+            (&mut campaigns, "campaign"),
         ] {
-            check_unique_ids(sections, noun, &mut faults);
+            drop_repeated_ids(sections, noun, &mut faults);
         }
         Ok(Self {
             venue,
+            zone,
+            lacks_zone,
             list_options,
             show,
             performances,
@@ -165,7 +174,7 @@ fn read_sections(
     let mut sections = Vec::new();
     for table in tables {
         if table.is_table() {
-            sections.push(Section::read(Rc::clone(table), message.clone(), zone, false, faults));
+            sections.push(Section::read(Rc::clone(table), message.clone(), zone, faults));
         } else {
             faults.add(&table.origin, format!("a table is needed: start each with [[{key}]]"));
         }
@@ -190,7 +199,13 @@ fn read_venue_keys(venue: &Rc<Tree>, faults: &mut Faults) -> (Rc<Tree>, TimeZone
     let (mut table, zone) = match named_zone {
         Some((name, zone)) => (venue.with("time_zone", Some(name)), zone),
         None => {
-            let wrong = refuse("time_zone", "a time zone such as \"Asia/Seoul\" is needed");
+            let other_way = if venue.get("time_zone").is_none() {
+                ", here or from `earlybirdctl seller --time-zone`"
+            } else {
+                ""
+            };
+            let wrong =
+                refuse("time_zone", &format!("a time zone such as \"Asia/Seoul\" is needed{other_way}"));
             (venue.with("time_zone", wrong), TimeZone::UTC)
         }
     };
@@ -214,18 +229,20 @@ fn read_venue_keys(venue: &Rc<Tree>, faults: &mut Faults) -> (Rc<Tree>, TimeZone
     (table, zone)
 }
 
-fn check_unique_ids(sections: &[Section], noun: &str, faults: &mut Faults) {
-    let mut lines: HashMap<&str, usize> = HashMap::new();
-    for section in sections.iter().filter(|section| !section.is_wrong("id")) {
+/// Reports each section that repeats an id, and removes it, so that a node does not report it again.
+fn drop_repeated_ids(sections: &mut Vec<Section>, noun: &str, faults: &mut Faults) {
+    let mut lines: HashMap<String, usize> = HashMap::new();
+    sections.retain(|section| {
         let (Ok(id) | Err(id)) = section.table.find("id");
-        if let Some(earlier) = lines.insert(&section.id, id.origin.line) {
-            let message = format!(
-                "the id {:?} is used on line {earlier} already; each {noun} needs its own",
-                section.id
-            );
-            faults.add(&id.origin, message);
+        if section.is_wrong("id") {
+            return true;
         }
-    }
+        let Some(earlier) = lines.insert(section.id.clone(), id.origin.line) else { return true };
+        let message =
+            format!("the id {:?} is used on line {earlier} already; each {noun} needs its own", section.id);
+        faults.add(&id.origin, message);
+        false
+    });
 }
 
 #[cfg(test)]

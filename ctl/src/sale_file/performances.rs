@@ -23,6 +23,8 @@ pub(super) struct PerformanceTable {
     pub(super) table: Rc<Tree>,
     /// Whether some of its lines may also belong to other performances.
     pub(super) shares_lines: bool,
+    /// Whether it is an item of `dates` without an id of its own.
+    pub(super) is_id_derived: bool,
 }
 
 /// The performances of the file `root`, in their order.
@@ -83,7 +85,14 @@ impl Expansion<'_> {
         }
         let own = self.with_refund_table(&table.with("dates", None));
         let common = defaults.map_or_else(|| Rc::clone(&own), |defaults| Tree::overlay(defaults, &own));
-        let Some(dates) = table.get("dates") else { return self.add_performance(common, defaults.is_some()) };
+        let Some(dates) = table.get("dates") else {
+            let shares_lines = defaults.is_some();
+            return self.add_performance(PerformanceTable {
+                table: common,
+                shares_lines,
+                is_id_derived: false,
+            });
+        };
         if let Some(start) = table.get("start_time") {
             self.faults.add(&start.origin, "start_time and dates exclude each other; remove one of them");
         }
@@ -92,18 +101,24 @@ impl Expansion<'_> {
                 self.faults
                     .add(&dates.origin, "a list of times is needed, such as dates = [2027-05-01 19:30]");
             }
-            return self.add_performance(common.with("start_time", Some(reported(dates))), true);
+            let table = common.with("start_time", Some(reported(dates)));
+            return self.add_performance(PerformanceTable {
+                table,
+                shares_lines: true,
+                is_id_derived: false,
+            });
         }
         let id_prefix = self.read_id_prefix(table);
         for date in dates.items() {
-            let date = self.read_date(date, &id_prefix);
-            self.add_performance(Tree::overlay(&common, &date), true)?;
+            let is_id_derived = date.get("id").is_none();
+            let table = Tree::overlay(&common, &self.read_date(date, &id_prefix));
+            self.add_performance(PerformanceTable { table, shares_lines: true, is_id_derived })?;
         }
         Ok(())
     }
 
-    fn add_performance(&mut self, table: Rc<Tree>, shares_lines: bool) -> Result<(), String> {
-        self.size += table.size;
+    fn add_performance(&mut self, performance: PerformanceTable) -> Result<(), String> {
+        self.size += performance.table.size;
         if self.size > EXPANDED_VALUES_MAX {
             return Err(format!(
                 "{EXPANDED_VALUES_MAX} values when the defaults are counted for each performance"
@@ -112,7 +127,7 @@ impl Expansion<'_> {
         if self.expanded.len() == PERFORMANCES_MAX {
             return Err(format!("{PERFORMANCES_MAX} performances"));
         }
-        self.expanded.push(PerformanceTable { table, shares_lines });
+        self.expanded.push(performance);
         Ok(())
     }
 

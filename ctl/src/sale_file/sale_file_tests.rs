@@ -4,8 +4,6 @@ use earlybird_proto::v1;
 use earlybird_proto::v1::refund_policy::Fee;
 use earlybird_proto::v1::sale_phase::Kind::{General, Presale};
 use earlybird_proto::v1::seat_price::Price;
-use tonic::Status;
-use tonic_types::{ErrorDetails, FieldViolation, StatusExt as _};
 
 use super::*;
 
@@ -15,21 +13,25 @@ const EXAMPLE: &str = include_str!("../../../venues/carmen.toml");
 const HALL: &str = "[venue]\nid = \"hall\"\ntime_zone = \"Asia/Seoul\"\n";
 
 fn parse(text: &str) -> Result<SaleFile, String> {
-    let file = SaleFile::parse("carmen.toml", text).map_err(|failure| failure.to_string())?;
+    let file = SaleFile::parse("carmen.toml", text, None).map_err(|failure| failure.to_string())?;
     if file.faults.is_empty() { Ok(file) } else { Err(file.faults.to_string()) }
 }
 
-fn refusal(section: &Section, status: Status) -> String {
-    let mut faults = Faults::default();
-    section.add_refusal(&mut faults, status);
-    faults.list()
+fn list_differences(before: &v1::Performance, after: &v1::Performance) -> Vec<FieldChange> {
+    let zone = TimeZone::get("Asia/Seoul").expect("a zone");
+    compare("Performance", [before, after], &Notation::Literal(&zone)).expect("both are performances")
 }
 
 /// The performances of a good file, by their ids.
 fn performances(text: &str) -> Vec<(String, v1::Performance)> {
     let file = parse(text).expect("a good file");
     let read = |section: &Section| {
-        (section.id.clone(), section.change(&v1::Performance::default()).expect("it fits"))
+        let start_time = section.start.and_then(|start| at(&start.to_string()));
+        let relative_times = section.list_relative_times(&file.zone);
+        (
+            section.id.clone(),
+            v1::Performance { start_time, relative_times, ..section.to_message().expect("it fits") },
+        )
     };
     file.performances.iter().map(read).collect()
 }
@@ -42,15 +44,15 @@ fn at(time: &str) -> Option<prost_types::Timestamp> {
 #[test]
 fn the_example_says_what_a_performance_is_to_be() {
     let file = parse(EXAMPLE).expect("a good file");
-    let venue = file.venue.change(&v1::Venue::default()).expect("a venue");
+    let venue = file.venue.to_message::<v1::Venue>().expect("a venue");
     assert_eq!((file.venue.id.as_str(), venue.time_zone.as_str()), ("early-bird-club", "Asia/Seoul"));
     let show = file.show.as_ref().expect("a show");
-    let shown = show.change(&v1::Show::default()).expect("a show");
+    let shown = show.to_message::<v1::Show>().expect("a show");
     let running_time = Some(prost_types::Duration { seconds: 9_600, nanos: 0 });
     assert_eq!((show.id.as_str(), shown.age_min, shown.running_time), ("carmen", 8, running_time));
     let [premiere, second] = file.performances.as_slice() else { panic!("{:?}", file.performances) };
     assert_eq!([&premiere.id, &second.id], ["carmen-premiere", "carmen-second-night"]);
-    let made = premiere.change(&v1::Performance::default()).expect("a performance");
+    let made = premiere.to_message::<v1::Performance>().expect("a performance");
     assert_eq!(made.start_time, at("2027-05-01T10:30:00Z"), "Seoul is nine hours ahead");
     let last = v1::Price { category: "A".into(), amount_minor: 40_000 };
     assert_eq!((made.prices.len(), made.prices.last()), (4, Some(&last)));
@@ -63,22 +65,13 @@ fn the_example_says_what_a_performance_is_to_be() {
 }
 
 #[test]
-fn what_a_file_leaves_out_stays_as_it_is() {
-    let text = format!("{HALL}[[performances]]\nid = \"carmen\"\nlimits = {{ seats_per_buyer_max = 4 }}\n");
-    let file = parse(&text).expect("a good file");
-    let limits = |seats| v1::Limits {
-        seats_per_buyer_max: Some(seats),
-        waiters_per_seat_max: Some(9),
-        ..Default::default()
-    };
-    let present = v1::Performance {
-        display_name: "Carmen".into(),
-        limits: Some(limits(8)),
-        etag: "7".into(),
-        ..Default::default()
-    };
-    let changed = file.performances[0].change(&present).expect("a performance");
-    assert_eq!(changed, v1::Performance { limits: Some(limits(4)), ..present });
+fn default_time_zone_applies_only_to_a_file_without_one() {
+    for (text, expected) in [("[venue]\nid = 'hall'\n", "Europe/London"), (HALL, "Asia/Seoul")] {
+        let file = SaleFile::parse("carmen.toml", text, Some("Europe/London")).expect("a good file");
+        assert_eq!(file.faults.list(), "");
+        assert_eq!(file.zone.iana_name(), Some(expected));
+        assert_eq!(file.venue.to_message::<v1::Venue>().expect("a venue").time_zone, expected);
+    }
 }
 
 #[test]
@@ -112,46 +105,9 @@ fn what_is_wrong_is_told_with_its_line() {
     }
 }
 
-#[test]
-fn what_a_node_refuses_has_its_line() {
-    let text = format!(
-        "{HALL}[[performances]]\nid = \"carmen\"\nprices = [\n    {{ category = \"A\", amount_minor = 1 }},\n    \
-         {{ category = \"B\", amount_minor = -1 }},\n]\n"
-    );
-    let file = parse(&text).expect("its fields are in order");
-    let wrong = |field: &str, what: &str| FieldViolation::new(field, what);
-    let violations = vec![
-        wrong("performance.prices[1].amount_minor", "must be 0 or more"),
-        wrong("performance.phases", "0 of them; 1 to 16 are needed"),
-    ];
-    let mut details = ErrorDetails::new();
-    details.set_bad_request(violations);
-    let status = Status::with_error_details(tonic::Code::InvalidArgument, "wrong", details);
-    let expected = "carmen.toml:4: performance.phases: 0 of them; 1 to 16 are needed\n\
-                    carmen.toml:8: performance.prices[1].amount_minor: must be 0 or more\n";
-    assert_eq!(refusal(&file.performances[0], status), expected);
-    assert_eq!(
-        refusal(&file.performances[0], Status::already_exists("no")),
-        "carmen.toml:5: no (AlreadyExists)\n"
-    );
-}
-
-#[test]
-fn what_a_node_refuses_of_a_show_has_its_line_too() {
-    let file =
-        parse(&format!("{HALL}[show]\nid = \"carmen\"\ntitle = \"\"\n")).expect("its fields are in order");
-    let mut details = ErrorDetails::new();
-    details.set_bad_request(vec![FieldViolation::new("show.title", "must have a character")]);
-    let status = Status::with_error_details(tonic::Code::InvalidArgument, "wrong", details);
-    let refusal = refusal(file.show.as_ref().expect("a show"), status);
-    assert_eq!(refusal, "carmen.toml:6: show.title: must have a character\n");
-}
-
 /// The first step that fits counts, and a fee of 0 for each seat is not the same as none: the lower of two fees is kept.
 #[test]
 fn every_difference_between_steps_of_refunds_is_told() {
-    let file = parse(EXAMPLE).expect("a good file");
-    let section = &file.performances[0];
     let step = |fee_basis_points, fee_per_seat_minor| v1::RefundStep {
         fee_basis_points: Some(fee_basis_points),
         fee_per_seat_minor,
@@ -164,7 +120,7 @@ fn every_difference_between_steps_of_refunds_is_told() {
     let (tenth, fifth) = (step(1_000, None), step(2_000, None));
     let before = with(&[tenth, fifth]);
     let changed = |steps: &[v1::RefundStep]| -> Vec<(String, String)> {
-        let changes = section.compare(&before, &with(steps)).expect("both are performances");
+        let changes = list_differences(&before, &with(steps));
         changes.into_iter().map(|change| (change.field, change.after)).collect()
     };
     assert!(changed(&[tenth, fifth]).is_empty());
@@ -180,40 +136,39 @@ fn every_difference_between_steps_of_refunds_is_told() {
 /// One category is called as a part without a name is counted.
 #[test]
 fn prices_of_single_seats_are_told_beside_a_category_that_is_a_number() {
-    let file = parse(EXAMPLE).expect("a good file");
     let with = |amount_minor| {
         let price = |seat, price| v1::SeatPrice { seats: vec![seat], price: Some(price) };
         let seat_prices =
             vec![price(3, Price::AmountMinor(amount_minor)), price(4, Price::Category("1".to_owned()))];
         v1::Performance { seat_prices, ..Default::default() }
     };
-    let changes = file.performances[0].compare(&with(60_000), &with(50_000));
+    let changes = list_differences(&with(60_000), &with(50_000));
     let change = FieldChange {
         field: "seat_prices 1".to_owned(),
         before: "seats 3, amount_minor 60000".to_owned(),
         after: "seats 3, amount_minor 50000".to_owned(),
     };
-    assert_eq!(changes, Ok(vec![change]));
+    assert_eq!(changes, [change]);
 }
 
 #[test]
 fn differences_are_told_by_their_fields() {
     let file = parse(EXAMPLE).expect("a good file");
     let section = &file.performances[0];
-    let before = section.change(&v1::Performance::default()).expect("a performance");
+    let before = section.to_message::<v1::Performance>().expect("a performance");
     let mut after = before.clone();
     // Another order is no difference.
     after.prices.reverse();
-    assert_eq!(section.compare(&before, &after), Ok(Vec::new()));
+    assert_eq!(list_differences(&before, &after), []);
     after.prices[0].amount_minor = 0;
     after.phases[1].open_time = at("2027-04-02T02:00:00Z");
     after.start_time = None;
     after.refund_policy = Some(v1::RefundPolicy {
         buyers_forbidden: true,
-        remaining_seats_must_qualify: true,
+        remaining_seats_must_qualify: Some(true),
         ..Default::default()
     });
-    let changes = section.compare(&before, &after).expect("both are performances");
+    let changes = list_differences(&before, &after);
     let told: Vec<[&str; 3]> =
         changes.iter().map(|change| [&*change.field, &*change.before, &*change.after]).collect();
     assert_eq!(
@@ -231,8 +186,6 @@ fn differences_are_told_by_their_fields() {
             ["start_time", "2027-05-01T19:30:00", ""],
         ]
     );
-    let fields: Vec<&str> = changes.iter().map(FieldChange::outer_field).collect();
-    assert_eq!(fields, ["phases", "prices", "refund_policy", "refund_policy", "refund_policy", "start_time"]);
 }
 
 #[test]
@@ -363,13 +316,13 @@ fn dates_and_defaults_expand_to_what_the_long_form_says() {
         start_time = 2027-05-01T19:30:00
         limits = { hold_ttl = "7m", seats_per_buyer_max = 2 }
         refund_policy = { fee_basis_points = 1000 }
-        phases = [{ kind = "GENERAL", open_time = 2027-04-17T19:30:00, close_time = 2027-05-01T19:30:00 }]
+        phases = [{ kind = "GENERAL", open_time = "2weeks before start", close_time = "start" }]
         [[performances]]
         id = "gala"
         start_time = 2027-05-02T14:00:00
         limits = { hold_ttl = "7m", seats_per_buyer_max = 2 }
         refund_policy = { fee_per_seat_minor = 5 }
-        phases = [{ kind = "GENERAL", open_time = 2027-04-18T14:00:00, close_time = 2027-05-02T14:00:00 }]"#;
+        phases = [{ kind = "GENERAL", open_time = "2weeks before start", close_time = "start" }]"#;
     assert_eq!(performances(&format!("{HALL}{short}")), performances(&format!("{HALL}{long}")));
     let wrong = parse(&format!("{HALL}{}", short.replace("7m", "soon"))).expect_err("a default is wrong");
     assert!(wrong.starts_with("carmen.toml:6: ") && wrong.contains("\n1 error;"), "{wrong}");
@@ -397,19 +350,19 @@ fn files_are_read_as_windows_editors_save_them() {
     ]) {
         std::fs::write(&path, encode(&sale)).expect("a file");
         std::fs::write(&table, encode(fees)).expect("a file");
-        let file = SaleFile::read(&path).expect("a good file");
+        let file = SaleFile::read(&path, None).expect("a good file");
         assert_eq!(file.faults.list(), "");
-        let read = file.performances[0].change(&v1::Performance::default()).expect("it fits");
+        let read = file.performances[0].to_message::<v1::Performance>().expect("it fits");
         assert_eq!(
             (&*read.display_name, read.refund_policy.expect("a policy").steps),
             ("카르멘", vec![step])
         );
     }
     std::fs::write(&table, "{\n\"steps\": [\n{\"days\": 3}]}").expect("a file");
-    let wrong = SaleFile::read(&path).expect("it can be read").faults.list();
+    let wrong = SaleFile::read(&path, None).expect("it can be read").faults.list();
     assert!(wrong.contains("tables/fees:3: there is no field `days`"), "{wrong}");
     std::fs::write(&path, b"# a\n# R\xbc\xae\n").expect("a file");
-    let wrong = SaleFile::read(&path).expect_err("a legacy code page").to_string();
+    let wrong = SaleFile::read(&path, None).expect_err("a legacy code page").to_string();
     assert!(wrong.ends_with("line 2 is not valid UTF-8; save the file as UTF-8"), "{wrong}");
 }
 
@@ -417,7 +370,9 @@ fn files_are_read_as_windows_editors_save_them() {
 fn file_beyond_a_limit_is_refused() {
     let large = tempfile::NamedTempFile::new().expect("a file");
     large.as_file().set_len(FILE_BYTES_MAX + 1).expect("it grows");
-    assert!(SaleFile::read(large.path()).expect_err("too large").to_string().contains("at most 16 MiB"));
+    assert!(
+        SaleFile::read(large.path(), None).expect_err("too large").to_string().contains("at most 16 MiB")
+    );
     let run =
         |dates: usize| format!("{HALL}[[performances]]\nid = \"a\"\ndates = [{}]\n", "1,".repeat(dates));
     for (text, limit) in [

@@ -7,7 +7,7 @@ fn read(seats: &str) -> Result<Vec<SeatSelection>, String> {
     let text = format!(
         "venue = {{ id = 'hall', time_zone = 'UTC' }}\n[[performances]]\nid = 'gig'\nallotments = [{{ id = 'a', seats = {seats} }}]"
     );
-    let file = SaleFile::parse("sale.toml", &text).unwrap();
+    let file = SaleFile::parse("sale.toml", &text, None).unwrap();
     if !file.faults.is_empty() {
         return Err(file.faults.list());
     }

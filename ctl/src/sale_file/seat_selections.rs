@@ -1,11 +1,16 @@
-//! Reads the `seats` of an allotment. The API has indexes there, and a file has the names that people know.
+//! Reads the `seats` of an allotment or a seat note. The API has indexes, and a file has the names that people know.
+
+use prost_reflect::FieldDescriptor;
 
 use super::tree::{Content, Tree};
 use crate::seat_names::{SeatGroup, SeatSelection};
 
-pub(super) const ALLOTTED_SEATS: &str = "earlybird.v1.Allotment.seats";
 pub(super) const SEATS_NEEDED: &str =
     "a list of seats is needed, such as seats = [\"Stalls/A/3\", { zone = \"Floor\", numbers = \"1-500\" }]";
+
+pub(super) fn is_selected_by_name(field: &FieldDescriptor) -> bool {
+    matches!(field.full_name(), "earlybird.v1.Allotment.seats" | "earlybird.v1.SeatNote.seats")
+}
 
 /// Reads one item of the list.
 pub(super) fn read_selection(item: &Tree) -> Result<SeatSelection, String> {

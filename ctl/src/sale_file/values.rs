@@ -8,21 +8,19 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use prost_reflect::{DynamicMessage, FieldDescriptor, Kind, ReflectMessage as _, Value};
 
-use super::seat_selections::ALLOTTED_SEATS;
-
 pub(super) const TIMESTAMP: &str = "google.protobuf.Timestamp";
 pub(super) const DURATION: &str = "google.protobuf.Duration";
 const POINT: &str = "earlybird.v1.PlanPoint";
 /// The end of the name of every field that has an amount of money.
 const MINOR: &str = "_minor";
 
-pub(super) enum Notation<'z> {
+pub(crate) enum Notation<'z> {
     /// Two values have the same text if they mean the same to a node, in whatever order and spelling.
     Canonical,
     /// The values of the API, with times on the venue's clocks. The JSON output has these texts.
     Literal(&'z TimeZone),
-    /// Amounts are in major units, and times are relative to the start where the file has them so.
-    Readable { zone: &'z TimeZone, currency: String, relative_times: Vec<(Timestamp, &'z str)> },
+    /// Amounts are in major units. A time of -1 second stands for the first of `rules`, -2 for the second, and so on.
+    Readable { zone: &'z TimeZone, currency: &'z str, rules: &'z [String] },
 }
 
 impl Notation<'_> {
@@ -34,7 +32,7 @@ impl Notation<'_> {
     /// The currency in which amounts are written. None leaves them in minor units.
     fn currency(&self) -> Option<&str> {
         match self {
-            Self::Readable { currency, .. } => currency_decimals(currency).map(|_| currency.as_str()),
+            Self::Readable { currency, .. } => currency_decimals(currency).map(|_| *currency),
             _ => None,
         }
     }
@@ -48,8 +46,7 @@ impl Notation<'_> {
         let (mut names, mut rest) = (Vec::new(), Vec::new());
         // These have a name of their own, so their other texts are values.
         let has_own_name = matches!(message.descriptor().name(), "Allotment" | "TicketType");
-        // `apply` compares allotted seats itself, to show their labels.
-        for field in message.descriptor().fields().filter(|field| field.full_name() != ALLOTTED_SEATS) {
+        for field in message.descriptor().fields() {
             // An amount of 0 is one, though it looks as if it was not set, unless that can be told.
             let is_amount =
                 matches!(field.kind(), Kind::Int64) && !field.is_list() && !field.supports_presence();
@@ -102,7 +99,7 @@ impl Notation<'_> {
                 let items: Vec<String> = items.iter().map(|item| self.write_value(item, field)).collect();
                 items.join(" ")
             }
-            Value::Message(message) => self.write_single_value(message, field).unwrap_or_else(|| {
+            Value::Message(message) => self.write_single_value(message).unwrap_or_else(|| {
                 let (name, rest) = self.write_item(value, field);
                 format!("{name} ({rest})")
             }),
@@ -112,13 +109,9 @@ impl Notation<'_> {
     }
 
     /// A time, a duration, or a point in hundredths as a node keeps it; none for another message.
-    pub(super) fn write_single_value(
-        &self,
-        message: &DynamicMessage,
-        field: &FieldDescriptor,
-    ) -> Option<String> {
+    pub(super) fn write_single_value(&self, message: &DynamicMessage) -> Option<String> {
         match message.descriptor().full_name() {
-            TIMESTAMP => Some(self.write_time(read_timestamp(message)?, field)),
+            TIMESTAMP => Some(self.write_time(read_timestamp(message)?)),
             DURATION => {
                 let (seconds, nanos) = read_seconds_and_nanos(message);
                 let span = Duration::new(seconds.try_into().ok()?, nanos.try_into().ok()?);
@@ -136,15 +129,16 @@ impl Notation<'_> {
         }
     }
 
-    fn write_time(&self, time: Timestamp, field: &FieldDescriptor) -> String {
+    fn write_time(&self, time: Timestamp) -> String {
         match self {
             // The venue's clocks show some times twice.
             Self::Canonical => format!("{time:.3}"),
             Self::Literal(zone) => zone.to_datetime(time).to_string(),
-            Self::Readable { zone, relative_times, .. } => {
-                let relative = relative_times.iter().find(|(known, _)| *known == time);
-                if let Some((_, text)) = relative.filter(|_| field.name() != "start_time") {
-                    return (*text).to_owned();
+            Self::Readable { zone, rules, .. } => {
+                if let Some(rule) =
+                    usize::try_from(-1 - time.as_second()).ok().and_then(|index| rules.get(index))
+                {
+                    return rule.clone();
                 }
                 let local = zone.to_datetime(time).to_string().replace('T', " ");
                 local.strip_suffix(":00").unwrap_or(&local).to_owned()
@@ -153,7 +147,7 @@ impl Notation<'_> {
     }
 }
 
-pub(super) fn read_timestamp(message: &DynamicMessage) -> Option<Timestamp> {
+fn read_timestamp(message: &DynamicMessage) -> Option<Timestamp> {
     let (seconds, nanos) = read_seconds_and_nanos(message);
     Timestamp::new(seconds, nanos).ok()
 }

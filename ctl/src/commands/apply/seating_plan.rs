@@ -9,8 +9,8 @@ use earlybird_proto::v1::venue_front::Place;
 use earlybird_proto::v1::{Seat, Venue};
 use earlybird_text::names::find_name;
 
+use super::review::Review;
 use super::standing_areas::STANDING_AREAS;
-use super::steps::Review;
 use crate::commands::seats::read_seats;
 use crate::connect::Node;
 use crate::failure::Failure;
@@ -43,6 +43,9 @@ pub(super) fn import_new_plan(
     }
     let error = match plan.import(&hints) {
         Ok(ImportedPlan { venue, front, warnings }) => {
+            if let Err(error) = earlybird_plans::require_distinct_labels(&venue) {
+                section.add_fault(&mut review.faults, SEATING_PLAN, describe_plan_error(&error));
+            }
             review.notes.extend(
                 (!plan.file.is_empty()).then(|| format!("The front of venues/{} is {front}.", section.id)),
             );

@@ -4,7 +4,7 @@ use earlybird_plans::NewStandingArea;
 use earlybird_proto::v1::StandingArea;
 use earlybird_text::names::find_name;
 
-use super::steps::Review;
+use super::review::Review;
 use crate::sale_file::{FieldChange, Section};
 
 pub(super) const STANDING_AREAS: &str = "standing_areas";
