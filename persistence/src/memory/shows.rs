@@ -99,7 +99,7 @@ impl ShowStore for MemoryStore {
                     .shows
                     .sales
                     .get(&sale.performance)
-                    .is_none_or(|(_, old)| sale.sequence > old.sequence)
+                    .is_none_or(|(_, old)| sale.sequence >= old.sequence)
                 {
                     let cursor = ListingCursor { change, name: sale.performance.as_str().into() };
                     tables.shows.sales.insert(sale.performance.clone(), (cursor, sale.clone()));

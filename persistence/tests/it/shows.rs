@@ -85,6 +85,9 @@ pub(crate) async fn what_is_told_of_a_sale_is_the_latest(fixture: &Fixture) {
     // A former owner of "b" comes late.
     put(&[sale("a", 2, b"a2"), sale("b", 4, b"b4")]).await.unwrap();
     assert_eq!(told().await, [sale("b", 5, b"b5"), sale("a", 2, b"a2")]);
+    // A summary of the same entry replaces one that an older release wrote.
+    put(&[sale("a", 2, b"fuller")]).await.unwrap();
+    assert_eq!(told().await, [sale("b", 5, b"b5"), sale("a", 2, b"fuller")]);
     let too_many = vec![sale("a", 3, b""); LISTED_SALES_MAX + 1];
     let refused = put(&too_many).await;
     assert!(matches!(refused, Err(StoreError::Invalid { .. })), "{refused:?}");

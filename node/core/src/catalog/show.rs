@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use earlybird_engine::{Layout, Millis, SeatIndex, Sequence, Settings, State, Timestamp};
+use earlybird_engine::{Allotment, Layout, Millis, SeatIndex, Sequence, Settings, State, Timestamp};
 use prost::Message;
 use serde::{Deserialize, Serialize};
 
@@ -50,6 +50,25 @@ struct ShowExtension {
 struct ListedSaleExtension {
     #[prost(bool, tag = "1")]
     is_draft: bool,
+    /// From format 12 on.
+    #[prost(message, optional, tag = "2")]
+    figures: Option<SaleFigures>,
+}
+
+/// What staff see of a sale.
+#[derive(Clone, Copy, PartialEq, Eq, Message)]
+pub struct SaleFigures {
+    #[prost(uint32, tag = "1")]
+    pub sold_seats: u32,
+    /// Includes the seats that are being paid.
+    #[prost(uint32, tag = "2")]
+    pub held_seats: u32,
+    /// Without the seats of allotments, which can still be sold.
+    #[prost(uint32, tag = "3")]
+    pub blocked_seats: u32,
+    /// Valid tickets that have entered, also those that have left again.
+    #[prost(uint32, tag = "4")]
+    pub attendance: u32,
 }
 
 /// A performance of a show, as it was when it came to the show.
@@ -73,7 +92,7 @@ pub struct ListedSale {
     /// The last entry of the journal that it knows of. What knows of a later one counts.
     pub sequence: Sequence,
     pub start_time: Option<Timestamp>,
-    /// The price of the cheapest seat that can be bought alone, and that of the most expensive one.
+    /// The lowest price that anybody can buy, and that of the most expensive seat.
     pub price_min_minor: i64,
     pub price_max_minor: i64,
     pub free_seats: u32,
@@ -81,41 +100,111 @@ pub struct ListedSale {
     pub is_deleted: bool,
     #[serde(skip)]
     pub is_draft: bool,
+    /// None unless it was made from the state of the performance, in format 12 or later.
+    #[serde(skip)]
+    pub figures: Option<SaleFigures>,
+}
+
+/// What a summary needs of a state. Taking it is quick, so that holds do not wait while prices are compared.
+pub struct SaleFacts {
+    /// Without its prices.
+    sale: ListedSale,
+    settings: Settings,
+    released_allotments: Vec<String>,
 }
 
 /// The seats of a venue, counted by category.
 pub struct CategorySeats<'l> {
     layout: &'l Layout,
-    counts: Vec<u32>,
+    /// For each category, its ordinary seats, and then its wheelchair places and companion seats.
+    counts: Vec<[u32; 2]>,
 }
 
 impl<'l> CategorySeats<'l> {
     #[must_use]
     pub fn count(layout: &'l Layout) -> Self {
-        let mut counts = vec![0; layout.categories.len()];
-        for place in &layout.seats {
-            counts[usize::from(place.category.0)] += 1;
+        let mut counts = vec![[0; 2]; layout.categories.len()];
+        for (seat, place) in (0..).map(SeatIndex).zip(&layout.seats) {
+            counts[usize::from(place.category.0)][usize::from(is_accessible(layout, seat))] += 1;
         }
         Self { layout, counts }
     }
 
-    /// The lowest and the highest price of an ordinary ticket. A category counts only if a seat has its price. The lowest is that of a seat
-    /// which can be bought alone, so a companion seat counts for it only after its release.
+    /// The lowest and the highest price of an ordinary ticket. A category counts only if a seat has its price.
+    ///
+    /// The lowest is one that anybody can buy. Seats of unreleased allotments count for it only if there is no other
+    /// seat, and after them wheelchair places and companion seats.
     #[must_use]
-    pub fn price_range_minor(&self, settings: &Settings, now: Timestamp) -> (i64, i64) {
-        let companions = if settings.binds_companions(now) { self.layout.companions.as_slice() } else { &[] };
-        let bound: BTreeSet<SeatIndex> = companions.iter().map(|(seat, _)| *seat).collect();
+    pub fn price_range_minor(
+        &self,
+        settings: &Settings,
+        is_released: impl Fn(&Allotment) -> bool,
+    ) -> (i64, i64) {
+        let unreleased = settings.allotments().iter().filter(|allotment| !is_released(allotment));
+        let allotted: BTreeSet<SeatIndex> = unreleased.flat_map(Allotment::seats).collect();
         let own: BTreeSet<SeatIndex> = settings.seat_prices.iter().map(|(seat, _)| *seat).collect();
-        let (mut counts, mut alone, mut accompanied) = (self.counts.clone(), Vec::new(), Vec::new());
-        for seat in own.union(&bound) {
+        // Each price follows two flags: whether its seat is accessible, and whether it is allotted.
+        let (mut counts, mut prices) = (self.counts.clone(), BTreeSet::new());
+        for seat in own.union(&allotted) {
             let Some(place) = self.layout.seats.get(seat.as_usize()) else { continue };
-            counts[usize::from(place.category.0)] -= 1;
-            let prices = if bound.contains(seat) { &mut accompanied } else { &mut alone };
-            prices.extend(settings.seat_price(*seat, place.category, ""));
+            let is_accessible = is_accessible(self.layout, *seat);
+            counts[usize::from(place.category.0)][usize::from(is_accessible)] -= 1;
+            let price = settings.seat_price(*seat, place.category, "");
+            prices.extend(price.map(|price| (is_accessible, allotted.contains(seat), price)));
         }
-        let categories = settings.price_minor_by_category.iter().zip(counts);
-        alone.extend(categories.filter(|(_, count)| *count > 0).map(|(price, _)| *price));
-        (alone.iter().copied().min().unwrap_or(0), alone.into_iter().chain(accompanied).max().unwrap_or(0))
+        for (price, [ordinary, accessible]) in settings.price_minor_by_category.iter().zip(counts) {
+            prices.extend((ordinary > 0).then_some((false, false, *price)));
+            prices.extend((accessible > 0).then_some((true, false, *price)));
+        }
+        let lowest = prices.first().map_or(0, |(.., price)| *price);
+        (lowest, prices.iter().map(|(.., price)| *price).max().unwrap_or(0))
+    }
+
+    /// The same without a state, which alone knows of an allotment that an administrator has released.
+    #[must_use]
+    pub fn price_range_at(&self, settings: &Settings, now: Timestamp) -> (i64, i64) {
+        self.price_range_minor(settings, |allotment| allotment.release_at().is_some_and(|due| due <= now))
+    }
+}
+
+/// Whether a seat is a wheelchair place or a companion seat.
+fn is_accessible(layout: &Layout, seat: SeatIndex) -> bool {
+    layout.seats[seat.as_usize()].is_for_wheelchair || layout.companion_of(seat).is_some()
+}
+
+impl SaleFacts {
+    /// The facts of a performance that was created so.
+    #[must_use]
+    pub fn of_state(state: &State, created: &PerformanceSpec) -> Self {
+        let (counts, door, settings) = (state.counts(), state.door_counts(), state.settings().clone());
+        let sale = ListedSale {
+            sequence: state.sequence(),
+            start_time: state.terms().map_or(created.start_time, |terms| terms.start_time),
+            price_min_minor: 0,
+            price_max_minor: 0,
+            free_seats: state.public_counts().free,
+            is_cancelled: state.cancelled_at().is_some(),
+            is_deleted: state.is_deleted(),
+            is_draft: settings.is_draft(),
+            figures: Some(SaleFigures {
+                sold_seats: counts.sold,
+                held_seats: counts.held + counts.paying,
+                blocked_seats: counts.blocked,
+                attendance: door.inside + door.exited,
+            }),
+        };
+        let ids = settings.allotments().iter().map(|allotment| &allotment.id);
+        let released_allotments =
+            ids.filter(|id| state.allotment_released_at(id).is_some()).cloned().collect();
+        Self { sale, settings, released_allotments }
+    }
+
+    #[must_use]
+    pub fn summarize(self, layout: &Layout) -> ListedSale {
+        let is_released = |allotment: &Allotment| self.released_allotments.contains(&allotment.id);
+        let (price_min_minor, price_max_minor) =
+            CategorySeats::count(layout).price_range_minor(&self.settings, is_released);
+        ListedSale { price_min_minor, price_max_minor, ..self.sale }
     }
 }
 
@@ -160,7 +249,7 @@ impl ListedSale {
         free_seats: u32,
         now: Timestamp,
     ) -> Self {
-        let (price_min_minor, price_max_minor) = seats.price_range_minor(settings, now);
+        let (price_min_minor, price_max_minor) = seats.price_range_at(settings, now);
         Self {
             sequence,
             start_time,
@@ -170,29 +259,7 @@ impl ListedSale {
             is_cancelled: false,
             is_deleted: false,
             is_draft: settings.is_draft(),
-        }
-    }
-
-    /// The sale of a performance that was created so.
-    #[must_use]
-    pub fn of_state(
-        state: &State,
-        seats: &CategorySeats<'_>,
-        created: &PerformanceSpec,
-        now: Timestamp,
-    ) -> Self {
-        let start_time = state.terms().map_or(created.start_time, |terms| terms.start_time);
-        Self {
-            is_cancelled: state.cancelled_at().is_some(),
-            is_deleted: state.is_deleted(),
-            ..Self::new(
-                state.sequence(),
-                seats,
-                state.settings(),
-                start_time,
-                state.public_counts().free,
-                now,
-            )
+            figures: None,
         }
     }
 
@@ -201,7 +268,12 @@ impl ListedSale {
     /// # Errors
     /// None that the engine's state can cause.
     pub fn encode(&self) -> Result<Vec<u8>, BodyError> {
-        encode_extended(SALE_VERSION, self, self.is_draft.then_some(&ListedSaleExtension { is_draft: true }))
+        let extension = ListedSaleExtension { is_draft: self.is_draft, figures: self.figures };
+        encode_extended(
+            SALE_VERSION,
+            self,
+            Some(&extension).filter(|set| **set != ListedSaleExtension::default()),
+        )
     }
 
     /// What was stored of a sale as `bytes`.
@@ -210,6 +282,7 @@ impl ListedSale {
     /// The bytes are not of a version that is known.
     pub fn decode(bytes: &[u8]) -> Result<Self, BodyError> {
         let (sale, extension) = decode_extended::<Self, ListedSaleExtension>(SALE_VERSION, bytes)?;
-        Ok(Self { is_draft: extension.is_some_and(|extension| extension.is_draft), ..sale })
+        let ListedSaleExtension { is_draft, figures } = *extension.unwrap_or_default();
+        Ok(Self { is_draft, figures, ..sale })
     }
 }

@@ -170,9 +170,10 @@ impl Node {
         tasks.spawn(Arc::clone(&payments).count_differences());
         tasks.spawn(keep_sealing(store.clone()));
         tasks.spawn(keep_indexing(store.clone()));
-        let shows = Shows::new(store.clone(), Arc::clone(&clock));
+        let shows =
+            Shows::new(store.clone(), Arc::clone(&clock), Arc::clone(&catalog), Arc::clone(&directory));
         tasks.spawn(Arc::clone(&shows).follow_changes());
-        tasks.spawn(Arc::clone(&shows).report_sales(Arc::clone(&directory)));
+        tasks.spawn(Arc::clone(&shows).report_sales());
         let changes = Arc::new(Changes::new(store.clone(), Arc::clone(&catalog), Arc::clone(&machine)));
         tasks.spawn(measure_stalls(store.clone(), Arc::clone(&clock)));
         let deliveries = Deliveries::new(store.clone(), &clock, &changes, receivers, config.webhooks.clone());

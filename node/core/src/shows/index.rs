@@ -1,5 +1,7 @@
 //! All shows in memory, with the latest that was told of the sales of their performances.
 
+use std::collections::BTreeSet;
+
 use earlybird_engine::Timestamp;
 use earlybird_persistence::{ListedSaleRow, PerformanceId, ShowId, ShowRow};
 use hashbrown::{HashMap, HashSet};
@@ -49,8 +51,9 @@ pub(super) struct IndexedDate {
 #[derive(Debug, Default)]
 pub(super) struct ShowIndex {
     shows: HashMap<ShowId, IndexedShow>,
-    /// The performances of all shows, and which shows have them. What is taken out of a show stays.
-    performances: HashMap<PerformanceId, HashSet<ShowId>>,
+    /// The performances of all shows, and which shows have them.
+    performances: HashMap<PerformanceId, BTreeSet<ShowId>>,
+    /// Of all performances, also of those without a show.
     sales: HashMap<PerformanceId, ListedSale>,
     /// The names of venues. A search looks at each once, and not at each date.
     places: Vec<SearchText>,
@@ -91,11 +94,12 @@ impl ShowIndex {
         for row in shows {
             let id = row.id.clone();
             if row.body.is_empty() {
-                self.shows.remove(&id);
+                self.remove_show(&id);
                 continue;
             }
             match ListedShow::from_row(row) {
                 Ok(mut show) => {
+                    self.remove_show(&id);
                     for date in &show.spec.dates {
                         let performance = PerformanceId::from(&*date.performance);
                         self.performances.entry(performance).or_default().insert(id.clone());
@@ -113,6 +117,14 @@ impl ShowIndex {
             }
         }
         self.is_read = true;
+    }
+
+    fn remove_show(&mut self, id: &ShowId) {
+        for IndexedDate { date, .. } in self.shows.remove(id).into_iter().flat_map(|show| show.dates) {
+            if let Some(shows) = self.performances.get_mut(&*date.performance) {
+                shows.remove(id);
+            }
+        }
     }
 
     /// Replaces the names of changed venues, in all dates and for the search by place.
@@ -191,23 +203,15 @@ impl ShowIndex {
         &self.places
     }
 
-    /// Whether lists of shows tell of this performance.
-    pub(super) fn has_performance(&self, id: &PerformanceId) -> bool {
-        self.performances.contains_key(id)
+    /// The stored summary of a performance.
+    pub(super) fn find_sale(&self, id: &PerformanceId) -> Option<ListedSale> {
+        self.sales.get(id).copied()
     }
 
     /// The shows that have a performance, by id and without their dates.
-    pub(super) fn list_shows_of(&self, id: &PerformanceId) -> Vec<ListedShow> {
-        let named = self.performances.get(id).into_iter().flatten().filter_map(|show| self.shows.get(show));
-        let having =
-            named.filter(|indexed| indexed.dates.iter().any(|one| *one.date.performance == *id.as_str()));
-        let mut shows: Vec<ListedShow> = having.map(|indexed| indexed.show.clone()).collect();
-        shows.sort_by(|one, other| one.id.cmp(&other.id));
-        shows
-    }
-
-    pub(super) fn has_performances(&self) -> bool {
-        !self.performances.is_empty()
+    pub(super) fn list_shows_of(&self, id: &str) -> impl Iterator<Item = &ListedShow> {
+        let named = self.performances.get(id).into_iter().flatten();
+        named.filter_map(|show| self.shows.get(show)).map(|indexed| &indexed.show)
     }
 }
 

@@ -1,9 +1,9 @@
 //! Shows, which have performances at several dates, and the search for them.
 //!
 //! ```text
-//!  CreateShow, UpdateShow ──► store ◄── sales.rs: free seats, times and prices of what this node sells
+//!  CreateShow, UpdateShow ──► store ◄── sales.rs: seats, times and prices of what this node sells
 //!                               │
-//!                               └─what has changed, every second─► index.rs ──► search.rs
+//!                               └─what has changed, every second─► index.rs ──► search.rs, list.rs
 //! ```
 //!
 //! Each node has all shows in memory and searches them there: both stores find the same, and nobody who searches takes time from the
@@ -13,9 +13,11 @@
 //! A search takes milliseconds, so it runs beside the threads that serve sessions, and leaves half of the cores to them.
 
 mod index;
+mod list;
 mod sales;
 mod search;
 mod stored_prices;
+mod summaries;
 mod text;
 
 use std::mem::take;
@@ -26,15 +28,18 @@ use earlybird_persistence::{
     ListedSaleRow, ListingCursor, ListingStore, PAGE_ROWS_MAX, PerformanceId, ShowId, ShowRow, StoreError,
     VenueId,
 };
+use hashbrown::HashSet;
 use parking_lot::{RwLock, RwLockReadGuard};
 use tokio::sync::Semaphore;
 
 pub use index::ListedShow;
 use index::{ShowIndex, VenueNames};
+pub use list::{ShowFilter, ShowPage};
 pub use search::{DATES_FOUND_MAX, FoundShow, PriceRange, ShowOrder, ShowPlace, ShowQuery};
 
-use crate::catalog::BodyError;
+use crate::catalog::{BodyError, Catalog};
 use crate::runtime::clock::{Clock, interval};
+use crate::sale::directory::Directory;
 
 /// How often a node asks what has changed.
 const FOLLOW_EVERY: Duration = Duration::from_secs(1);
@@ -53,20 +58,30 @@ struct ChangeNumbers {
 pub struct Shows {
     store: Arc<dyn ListingStore>,
     clock: Arc<Clock>,
+    catalog: Arc<Catalog>,
+    directory: Arc<Directory>,
     index: Arc<RwLock<ShowIndex>>,
     /// Taken by searches.
     searches: Arc<Semaphore>,
     /// The last change that the index has; none before it was read for the first time. Locked while changes are read.
     last_change: tokio::sync::Mutex<Option<ChangeNumbers>>,
+    /// Performances whose states cannot be replayed for a summary. Locked during replays.
+    damaged_sales: tokio::sync::Mutex<HashSet<PerformanceId>>,
 }
 
 impl Shows {
     /// Nothing is known before [`Shows::read_changes`].
     #[must_use]
-    pub fn new(store: Arc<dyn ListingStore>, clock: Arc<Clock>) -> Arc<Self> {
+    pub fn new(
+        store: Arc<dyn ListingStore>,
+        clock: Arc<Clock>,
+        catalog: Arc<Catalog>,
+        directory: Arc<Directory>,
+    ) -> Arc<Self> {
         let (index, last_change) = (Arc::default(), tokio::sync::Mutex::default());
         let searches = Arc::new(Semaphore::new(clock.machine().count_cores().div_ceil(2)));
-        Arc::new(Self { store, clock, index, searches, last_change })
+        let damaged_sales = tokio::sync::Mutex::default();
+        Arc::new(Self { store, clock, catalog, directory, index, searches, last_change, damaged_sales })
     }
 
     /// Up to `limit` shows, those behind the given place. The first search of a node waits until it has read all shows.
@@ -79,17 +94,36 @@ impl Shows {
         after: Option<&ShowPlace>,
         limit: usize,
     ) -> Result<Vec<FoundShow>, StoreError> {
-        if !self.look_at_index().is_read() {
-            self.read_changes().await?;
-        }
-        let permit = Arc::clone(&self.searches).acquire_owned().await;
-        let (index, query, after) = (Arc::clone(&self.index), query.clone(), after.cloned());
-        let search = async move {
-            // Until the search is over, also if nobody waits for it any more.
+        let (query, after) = (query.clone(), after.cloned());
+        self.scan_index(move |index| index.search(&query, after.as_ref(), limit)).await
+    }
+
+    /// Up to `limit` shows by id, those behind `after`, each with all its dates.
+    ///
+    /// # Errors
+    /// The store does not answer the first time.
+    pub async fn list(
+        &self,
+        filter: ShowFilter,
+        after: Option<ShowId>,
+        limit: usize,
+    ) -> Result<ShowPage, StoreError> {
+        self.scan_index(move |index| index.list(&filter, after.as_ref(), limit)).await
+    }
+
+    /// Looks at all shows, off the async threads.
+    async fn scan_index<T: Send + 'static>(
+        &self,
+        scan: impl FnOnce(&ShowIndex) -> T + Send + 'static,
+    ) -> Result<T, StoreError> {
+        self.wait_for_index().await?;
+        let (permit, index) = (Arc::clone(&self.searches).acquire_owned().await, Arc::clone(&self.index));
+        let scan = async move {
+            // Until the scan is over, also if nobody waits for it any more.
             let _permit = permit;
-            index.read().search(&query, after.as_ref(), limit)
+            scan(&index.read())
         };
-        self.run_on_index(search).await
+        self.run_on_index(scan).await
     }
 
     /// A show with all of its dates; none when there is none of that id.
@@ -100,9 +134,7 @@ impl Shows {
         let Some(row) = self.store.show(id).await? else { return Ok(None) };
         let corrupt = |error: BodyError| StoreError::Corrupt { what: format!("show {id}: {error}") };
         let mut show = ListedShow::from_row(row).map_err(corrupt)?;
-        if !self.look_at_index().is_read() {
-            self.read_changes().await?;
-        }
+        self.wait_for_index().await?;
         self.look_at_index().update_show(&mut show);
         Ok(Some(show))
     }
@@ -112,10 +144,23 @@ impl Shows {
     /// # Errors
     /// The store does not answer.
     pub async fn list_shows_of(&self, id: &PerformanceId) -> Result<Vec<ListedShow>, StoreError> {
-        if !self.look_at_index().is_read() {
-            self.read_changes().await?;
-        }
-        Ok(self.look_at_index().list_shows_of(id))
+        self.wait_for_index().await?;
+        Ok(self.look_at_index().list_shows_of(id.as_str()).cloned().collect())
+    }
+
+    /// The ids of the same shows. The cost does not grow with their dates.
+    ///
+    /// # Errors
+    /// The store does not answer the first time.
+    pub async fn list_show_ids_of(&self, id: &str) -> Result<Vec<ShowId>, StoreError> {
+        self.wait_for_index().await?;
+        Ok(self.look_at_index().list_shows_of(id).map(|show| show.id.clone()).collect())
+    }
+
+    /// Waits until the store was read once.
+    async fn wait_for_index(&self) -> Result<(), StoreError> {
+        let is_read = self.look_at_index().is_read();
+        if is_read { Ok(()) } else { self.read_changes().await }
     }
 
     /// The index for a short look. It does not wait for who waits to change it until a long search is over.

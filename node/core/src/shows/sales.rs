@@ -1,100 +1,98 @@
-//! Tells the store what lists show of the sales that this node owns: a row for each performance of a show, some seconds after something has
-//! changed.
+//! Stores the summaries of the sales that this node owns: a row for each performance, two seconds after it has changed.
 //!
-//! It looks at performances in memory. One that goes to rest stays there for a second, so the last change is seen as well; if the node is
-//! killed before, the next owner loads the performance, whose journal goes on behind its last rest.
+//! It looks at performances in memory. One that goes to rest stays there for a second, so the last change is seen as
+//! well. If the node is killed before, the next owner loads the performance, whose journal goes on after its rest.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_engine::Sequence;
 use earlybird_persistence as store;
-use earlybird_persistence::{LISTED_SALES_MAX, ListedSaleRow, PerformanceId};
-use hashbrown::HashMap;
+use earlybird_persistence::{LISTED_SALES_MAX, ListedSaleRow, PerformanceId, StoreError};
 
 use super::Shows;
-use crate::catalog::{CategorySeats, ListedSale};
+use crate::catalog::{ListedSale, SaleFacts};
 use crate::runtime::clock::interval;
 use crate::runtime::time::to_store;
-use crate::sale::directory::Directory;
+use crate::sale::shard::Shard;
 
 /// How often the performances are looked at: more than once while one that rests is still in memory.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
-/// After so many looks the store is told.
+/// After so many looks the summaries are stored.
 const LOOKS_PER_REPORT: u32 = 4;
 
-#[derive(Default)]
-struct SalesReport {
-    /// The last entry of each performance that the store was told of.
-    told: HashMap<PerformanceId, Sequence>,
-    /// What it is to be told.
-    waiting: BTreeMap<PerformanceId, ListedSale>,
-}
-
 impl Shows {
-    /// Tells the store of sales, for as long as the node runs.
-    pub(crate) async fn report_sales(self: Arc<Self>, directory: Arc<Directory>) {
-        let (mut rounds, mut report) = (interval(LOOK_EVERY), SalesReport::default());
+    /// Stores summaries for as long as the node runs. What cannot be written waits for the next time.
+    pub(crate) async fn report_sales(self: Arc<Self>) {
+        let (mut rounds, mut waiting) = (interval(LOOK_EVERY), BTreeMap::<PerformanceId, ListedSale>::new());
         loop {
             for _ in 0..LOOKS_PER_REPORT {
                 rounds.tick().await;
-                report.look_at_sales(&self, &directory);
-            }
-            report.tell_store(&self).await;
-        }
-    }
-}
-
-impl SalesReport {
-    fn look_at_sales(&mut self, shows: &Shows, directory: &Directory) {
-        let index = shows.look_at_index();
-        // Before shows are known, any performance may belong to one.
-        if index.is_read() && !index.has_performances() {
-            return;
-        }
-        for shard in directory.active_shards() {
-            let id = &shard.performance().id;
-            if index.is_read() && !index.has_performance(id) {
-                continue;
-            }
-            if self.told.get(id) != Some(&shard.read_state(|state| state.sequence())) {
-                // The seats are counted outside the lock, so that holds do not wait for it.
-                let info = shard.performance();
-                let (seats, now) = (CategorySeats::count(&info.layout), shard.now());
-                let sale = shard.read_state(|state| ListedSale::of_state(state, &seats, &info.spec, now));
-                self.waiting.insert(id.clone(), sale);
-            }
-        }
-    }
-
-    /// What cannot be written waits for the next time.
-    async fn tell_store(&mut self, shows: &Shows) {
-        {
-            let index = shows.look_at_index();
-            if !index.is_read() {
-                return;
-            }
-            self.waiting.retain(|id, _| index.has_performance(id));
-        }
-        let write_row = |(id, sale): (&PerformanceId, &ListedSale)| {
-            // What a state says can always be encoded.
-            let body = sale.encode().ok()?.into();
-            Some(ListedSaleRow { performance: id.clone(), sequence: store::Sequence(sale.sequence.0), body })
-        };
-        let rows: Vec<ListedSaleRow> =
-            self.waiting.iter().take(LISTED_SALES_MAX).filter_map(write_row).collect();
-        if rows.is_empty() {
-            return;
-        }
-        match shows.store.put_listed_sales(&rows, to_store(shows.clock.now())).await {
-            Ok(()) => {
-                for row in rows {
-                    self.waiting.remove(&row.performance);
-                    self.told.insert(row.performance, Sequence(row.sequence.0));
+                for shard in self.directory.active_shards() {
+                    let (id, sequence) =
+                        (&shard.performance().id, shard.read_state(|state| state.sequence()));
+                    if waiting.get(id).is_none_or(|sale| sale.sequence != sequence)
+                        && let Some(sale) = self.summarize_if_unreported(&shard)
+                    {
+                        waiting.insert(id.clone(), sale);
+                    }
                 }
             }
-            Err(error) => tracing::debug!(%error, "cannot write what lists tell of sales"),
+            let sales = waiting.iter().take(LISTED_SALES_MAX).map(|(id, sale)| (id.clone(), *sale));
+            let sales: Vec<_> = sales.collect();
+            match self.publish_sales(&sales).await {
+                Ok(()) => waiting = waiting.into_iter().skip(sales.len()).collect(),
+                Err(error) => tracing::debug!(%error, "cannot store the summaries of sales"),
+            }
         }
+    }
+
+    /// Stores the summaries of at most [`LISTED_SALES_MAX`] performances at once. This node's lists then have them.
+    ///
+    /// # Errors
+    /// The store does not answer. The summaries then follow as usual.
+    pub async fn report_now(&self, shards: &[Arc<Shard>]) -> Result<(), StoreError> {
+        let summarize =
+            |shard: &Arc<Shard>| Some((shard.performance().id.clone(), self.summarize_if_unreported(shard)?));
+        // The store takes each performance once.
+        let sales: BTreeMap<_, _> = shards.iter().filter_map(summarize).collect();
+        self.publish_sales(&Vec::from_iter(sales)).await
+    }
+
+    /// The summary of a performance in memory, unless the index has that of the same or a later entry.
+    pub(super) fn summarize_if_unreported(&self, shard: &Shard) -> Option<ListedSale> {
+        let info = shard.performance();
+        let reported = self.find_full_sale(&info.id).map(|sale| sale.sequence);
+        let facts = shard.read_state(|state| {
+            (Some(state.sequence()) > reported).then(|| SaleFacts::of_state(state, &info.spec))
+        });
+        Some(facts?.summarize(&info.layout))
+    }
+
+    /// The stored summary of a performance, if it has figures.
+    pub(super) fn find_full_sale(&self, id: &PerformanceId) -> Option<ListedSale> {
+        self.look_at_index().find_sale(id).filter(|sale| sale.figures.is_some())
+    }
+
+    /// Writes summaries to the store, and reads them into the index.
+    pub(super) async fn publish_sales(
+        &self,
+        sales: &[(PerformanceId, ListedSale)],
+    ) -> Result<(), StoreError> {
+        if sales.is_empty() {
+            return Ok(());
+        }
+        let write_row = |(id, sale): &(PerformanceId, ListedSale)| {
+            // After a crash, a summary without figures can be ahead of the journal. A lower sequence would not
+            // replace it.
+            let older = self.look_at_index().find_sale(id).filter(|older| older.figures.is_none());
+            let sequence = older.map_or(sale.sequence, |older| older.sequence.max(sale.sequence));
+            // What a state says can always be encoded.
+            let body = ListedSale { sequence, ..*sale }.encode().ok()?.into();
+            Some(ListedSaleRow { performance: id.clone(), sequence: store::Sequence(sequence.0), body })
+        };
+        let rows: Vec<ListedSaleRow> = sales.iter().filter_map(write_row).collect();
+        self.store.put_listed_sales(&rows, to_store(self.clock.now())).await?;
+        self.read_changes().await
     }
 }

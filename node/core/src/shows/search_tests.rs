@@ -21,6 +21,7 @@ fn sale(day: Option<u64>, prices_minor: [i64; 2]) -> ListedSale {
         is_cancelled: false,
         is_deleted: false,
         is_draft: false,
+        figures: None,
     }
 }
 
@@ -231,4 +232,23 @@ fn what_is_told_of_a_sale_counts() {
     let found = index.search(&ShowQuery { from: at(130), ..query() }, None, 10);
     assert_eq!(ids(&found), ["carmen", "gala"], "an earlier entry changes nothing");
     assert!(index.has_performance(&"carmen-2".into()) && !index.has_performance(&"tosca".into()));
+}
+
+#[test]
+fn list_has_shows_by_period_and_drafts_only_for_staff() {
+    let mut index = index();
+    let draft = ListedSale { is_draft: true, ..sale(Some(130), [1, 1]) };
+    let norma = ShowSpec { dates: vec![date("norma-1", "Hall", draft)], ..ShowSpec::default() };
+    let tour = vec![date("tour-1", "Hall", sale(None, [1, 1])), date("tour-2", "Hall", draft)];
+    let tour = ShowSpec { dates: tour, ..ShowSpec::default() };
+    index.apply_changes(vec![row("norma", 9, &norma), row("tour", 9, &tour)], Vec::new());
+    let list = |from: Option<u64>, before: Option<u64>, with_drafts| {
+        let [from, before] = [from, before].map(|day| day.map(|day| Timestamp(day * DAY_MS)));
+        let filter = crate::shows::ShowFilter { from, before, with_drafts, ..Default::default() };
+        let shows = index.list(&filter, None, 10).shows;
+        Vec::from_iter(shows.iter().map(|show| format!("{} {}", show.id, show.spec.dates.len()))).join(", ")
+    };
+    assert_eq!(list(None, None, false), "aida 0, carmen 3, miserables 2, tour 1");
+    assert_eq!(list(Some(120), None, true), "aida 0, miserables 2, norma 1, tour 2");
+    assert_eq!(list(Some(105), Some(110), true), "carmen 3");
 }

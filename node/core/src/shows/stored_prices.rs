@@ -1,7 +1,7 @@
-//! Corrects the price ranges that older releases stored: those count companion seats, and the oldest ignore `seat_prices`.
+//! Corrects the price ranges that older releases stored: those count seats that not everybody can buy, and the oldest
+//! ignore `seat_prices`.
 //!
-//! A stored sale does not tell its release, and only a later journal entry can replace it in the store. So each node
-//! makes the correction in memory when it reads all shows.
+//! A sale without figures may be of such a release. Each node corrects these in memory when it reads all shows.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -39,7 +39,7 @@ pub(super) async fn correct_price_ranges(
         let Some(stored) = catalog.venue(&venue).await? else { continue };
         let seats = CategorySeats::count(&stored.venue.layout.0);
         for SuspectSale { performance, sale, settings } in suspects {
-            let (price_min_minor, price_max_minor) = seats.price_range_minor(&settings, clock.now());
+            let (price_min_minor, price_max_minor) = seats.price_range_at(&settings, clock.now());
             let right = ListedSale { price_min_minor, price_max_minor, ..sale };
             if right != sale {
                 corrected.push((performance, right));
@@ -54,6 +54,7 @@ async fn find_suspects(
     catalog: &Catalog,
     mut sales: HashMap<PerformanceId, ListedSale>,
 ) -> Result<BTreeMap<VenueId, Vec<SuspectSale>>, StoreError> {
+    sales.retain(|_, sale| sale.figures.is_none());
     let (mut suspects, mut after) = (BTreeMap::<VenueId, Vec<SuspectSale>>::new(), None);
     while !sales.is_empty() {
         let page = catalog.list_performances(after.as_ref(), PAGE_PERFORMANCES).await?;

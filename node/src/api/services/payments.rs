@@ -1,14 +1,10 @@
-//! The `Payments` service.
+//! The `Payments` service: comparisons with the provider, and their differences.
 
-use std::time::Duration;
-
-use earlybird_core::payments::reconciliation::report::Report;
 use earlybird_core::payments::reconciliation::{Finding, ReconcileError, Summary, check_window};
-use earlybird_core::payments::{DifferenceKind, GatewayError, Window};
+use earlybird_core::payments::{DifferenceKind, GatewayError};
 use earlybird_core::runtime::time::{from_store, to_store};
 use earlybird_core::runtime::traces;
-use earlybird_core::sale::directory::ActivateError;
-use earlybird_engine::{OrderId, Timestamp};
+use earlybird_engine::OrderId;
 use earlybird_persistence::{DifferenceClosure, DifferenceCursor, DifferenceRow, UnixMillis};
 use earlybird_proto::v1::{self, reconcile_response::Event};
 use futures::stream::BoxStream;
@@ -16,66 +12,19 @@ use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
-use super::order::channel_number;
-use super::sheets::{minor, name_orders, wire_taxes};
+use super::sheets::name_orders;
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::page::Listing;
-use crate::api::wire::time::{parse_time, required_time, wire_time};
+use crate::api::wire::time::{required_time, wire_time};
 use crate::api::wire::{names, validate};
 
 /// Most messages that are buffered for a slow client.
 const MESSAGES_MAX: usize = 64;
-/// How often an organiser's report may ask the provider, who limits the calls of an account for payments and reports together.
-const ORGANISER_COMPARES_EVERY: Duration = Duration::from_secs(1);
 const DIFFERENCES: Listing = Listing { name: "differences", size_default: 50, size_max: 1_000 };
 
 impl Api {
-    pub(super) async fn build_report(
-        &self,
-        caller: &Caller,
-        request: v1::GetReportRequest,
-    ) -> Result<v1::Report, Problem> {
-        let performance = match request.performance.as_str() {
-            "" => None,
-            name => Some(names::performance("performance", name)?.into()),
-        };
-        let mut created_at = Timestamp(0);
-        if let Some(id) = &performance {
-            let row = self.node.store.performance(id).await?;
-            created_at =
-                from_store(row.ok_or_else(|| Problem::from_activation(ActivateError::NotFound))?.created_at);
-        }
-        let time = |field, time: Option<_>| {
-            time.map(|time| parse_time(&time).map_err(|what| Problem::invalid_field(field, what))).transpose()
-        };
-        let from = time("from_time", request.from_time)?.unwrap_or(Timestamp(0));
-        let to = time("to_time", request.to_time)?.unwrap_or_else(|| self.node.clock.now());
-        if from >= to {
-            return Err(Problem::invalid_field("from_time", "must be before to_time"));
-        }
-        // An organiser's reports are made one after the other: each keeps a connection to the store busy.
-        let turn = match caller.organiser() {
-            Some(_) => Some(self.audits.turn_of(caller).lock_owned().await),
-            None => None,
-        };
-        if request.compare && turn.is_some() {
-            tokio::time::sleep(ORGANISER_COMPARES_EVERY).await;
-        }
-        // An organiser's period begins at the performance's creation at the earliest. Else each call could read years of the house's books.
-        let from = if turn.is_some() { from.max(created_at.min(to)) } else { from };
-        let period = Window { from, to };
-        let report =
-            self.node.reconciliation.report_period(performance.as_ref(), period, request.compare).await?;
-        drop(turn);
-        let journals = match request.compare_journals {
-            true => Some(self.compare_with_journals(caller, &report, performance, period).await?),
-            false => None,
-        };
-        Ok(wire_report(report, journals))
-    }
-
     pub(super) async fn reconcile(
         &self,
         _: &Caller,
@@ -115,16 +64,6 @@ impl Api {
             }
         }));
         Ok(Box::pin(ReceiverStream::new(receiver)))
-    }
-
-    pub(super) async fn get_report(
-        &self,
-        caller: &Caller,
-        request: v1::GetReportRequest,
-    ) -> Result<v1::Report, Problem> {
-        // Without a performance it is about all of them.
-        caller.may_see(names::performance_in(&request.performance).unwrap_or_default())?;
-        self.build_report(caller, request).await
     }
 
     pub(super) async fn list_differences(
@@ -181,46 +120,6 @@ async fn send_summary(sender: &mpsc::Sender<Result<v1::ReconcileResponse, Status
         }
     }
     drop(sender.send(Ok(wire_event(Event::Summary(outcome)))).await);
-}
-
-fn wire_report(report: Report, journals: Option<v1::JournalComparison>) -> v1::Report {
-    let lines = report.lines.into_iter().map(|(line, sums)| v1::ReportLine {
-        performance: names::of_performance(&line.performance),
-        category: line.category.into(),
-        currency_code: line.currency.into(),
-        seats_sold: sums.seats_sold,
-        seats_returned: sums.seats_returned,
-        price_minor: minor(sums.prices_minor),
-        fee_minor: minor(sums.fees_minor),
-        discount_minor: minor(sums.discounts_minor),
-        refunded_minor: minor(sums.refunded_minor),
-        kept_minor: minor(sums.kept_minor()),
-        refund_fee_minor: minor(sums.refund_fees_minor),
-        channel: channel_number(line.channel.as_deref()),
-        allotment: line.allotment.into(),
-    });
-    let comparison = report.books.map(|books| v1::ReportComparison {
-        payments: books.payments,
-        differing: books.differing,
-        payment_keys: books.named,
-        other_sums: books.other_sums,
-        gaps: books.gaps,
-        outside_orders: books.outside_orders,
-    });
-    let owed = report.owed.into_iter().map(|(line, owed_minor)| v1::OwedSum {
-        performance: names::of_performance(&line.performance),
-        channel: channel_number(line.channel.as_deref()),
-        currency_code: line.currency.into(),
-        owed_minor: minor(owed_minor),
-    });
-    v1::Report {
-        lines: lines.collect(),
-        owed: owed.collect(),
-        comparison,
-        damaged_orders: name_orders(&report.damaged),
-        journals,
-        taxes: wire_taxes(report.taxes),
-    }
 }
 
 fn wire_event(event: Event) -> v1::ReconcileResponse {

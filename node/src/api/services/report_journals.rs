@@ -21,19 +21,19 @@ use crate::api::wire::names;
 const PAGE_PERFORMANCES: usize = 500;
 
 impl Api {
-    /// Audits one performance, or all whose journals may have entries of the period. Only the store is read, so any node can do it.
+    /// Audits some performances, or all whose journals may have entries of the period. It only reads the store.
     pub(super) async fn compare_with_journals(
         &self,
         caller: &Caller,
         report: &Report,
-        performance: Option<PerformanceId>,
+        performances: Option<BTreeSet<PerformanceId>>,
         period: Window,
     ) -> Result<v1::JournalComparison, Problem> {
         let _turn = self.audits.turn_of(caller).lock_owned().await;
-        let mut performances = BTreeSet::from_iter(match performance {
-            Some(performance) => vec![performance],
-            None => self.find_journals_of(period).await?,
-        });
+        let mut performances = match performances {
+            Some(performances) => performances,
+            None => BTreeSet::from_iter(self.find_journals_of(period).await?),
+        };
         performances.extend(report.lines.keys().map(|line| line.performance.clone()));
         performances.extend(report.damaged.iter().map(|(performance, _)| performance.clone()));
         // A hold that expired late has cost nobody anything, and would stay in the journal for good.

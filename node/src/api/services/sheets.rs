@@ -1,12 +1,9 @@
-//! The cash-up and the settlement sheet.
+//! The cash-up, and what reports and settlements share with it.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use earlybird_core::catalog::PerformanceInfo;
-use earlybird_core::payments::reconciliation::report::{
-    CategorySums, TaxLine, TaxSums, cash_up, write_settlement_sheet,
-};
+use earlybird_core::payments::reconciliation::report::{CategorySums, TaxLine, TaxSums, cash_up};
 use earlybird_core::runtime::time::from_calendar;
 use earlybird_engine::{Millis, OrderId, Timestamp};
 use earlybird_persistence::PerformanceId;
@@ -14,12 +11,11 @@ use earlybird_proto::v1::{self, SalesChannel};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
-use super::catalog::CatalogService;
 use super::order::channel_number;
-use super::totals::{sum_by_channel, sum_by_currency, sum_by_rate, sum_dates, sum_lines};
+use super::totals::{sum_by_channel, sum_by_currency, sum_by_rate, sum_taxes};
 use crate::api::Api;
 use crate::api::auth::{Caller, STAFF_PREFIX};
-use crate::api::errors::{Problem, Reason};
+use crate::api::errors::Problem;
 use crate::api::wire::names;
 use crate::api::wire::time::{parse_time_zone, required_time};
 
@@ -31,18 +27,7 @@ impl Api {
         caller: &Caller,
         request: v1::GetCashUpRequest,
     ) -> Result<v1::CashUp, Problem> {
-        let time_zone = match request.time_zone.as_str() {
-            "" => self
-                .node
-                .catalog
-                .sellers
-                .find_shown(caller.organiser().unwrap_or_default())
-                .await?
-                .time_zone
-                .clone(),
-            named => named.to_owned(),
-        };
-        let zone = parse_time_zone(&time_zone).map_err(|what| Problem::invalid_field("time_zone", what))?;
+        let (time_zone, zone) = self.choose_report_zone(caller, &request.time_zone).await?;
         let (from, to) = if request.first_day.is_empty() && request.last_day.is_empty() {
             (required_time("from_time", request.from_time)?, required_time("to_time", request.to_time)?)
         } else {
@@ -79,83 +64,39 @@ impl Api {
                     || matches!(line.channel(), SalesChannel::BoxOfficeCash | SalesChannel::BoxOfficeCard)
             });
         }
+        let taxes = sum_by_rate(wire_taxes(sheet.taxes));
         Ok(v1::CashUp {
             channel_totals: sum_by_channel(&lines),
             totals: sum_by_currency(&lines),
-            taxes: sum_by_rate(wire_taxes(sheet.taxes)),
+            tax_totals: sum_taxes(&taxes),
+            taxes,
             time_zone,
             lines,
             damaged_orders: name_orders(&sheet.damaged),
         })
     }
 
-    pub(super) async fn get_settlement(
+    /// The time zone that a request names, or else the seller's, with its name.
+    pub(super) async fn choose_report_zone(
         &self,
         caller: &Caller,
-        request: v1::GetSettlementRequest,
-    ) -> Result<v1::Settlement, Problem> {
-        let name = &request.performance;
-        let id = caller.see_performance("performance", name)?;
-        let shard = self.find_shard(id).await?;
-        let (info, door) =
-            (shard.performance(), self.read_durably(&shard, |state| state.door_counts()).await?);
-        Ok(v1::Settlement { attendance: door.inside + door.exited, ..self.settle_date(info).await? })
-    }
-
-    pub(super) async fn get_settlement_sheet(
-        &self,
-        caller: &Caller,
-        request: v1::GetSettlementSheetRequest,
-    ) -> Result<v1::SettlementSheet, Problem> {
-        let name = &request.name;
-        let mut dates = Vec::new();
-        if let Ok(show) = names::show("name", name) {
-            caller.may_see(show)?;
-            // The show's dates lag behind, so they may include one that has just been deleted.
-            for date in CatalogService::new(self.node.clone()).read_show(&show.into()).await?.dates {
-                dates.extend(self.find_settlement(caller, &date.performance).await?);
-            }
-        } else {
-            dates.push(self.find_settlement(caller, name).await?.ok_or_else(|| {
-                Problem::new(Reason::PerformanceNotFound, format!("there is no performance named {name}"))
-            })?);
-        }
-        Ok(v1::SettlementSheet { totals: sum_dates(&dates), dates })
-    }
-
-    /// None if the performance does not exist, or was deleted.
-    async fn find_settlement(&self, caller: &Caller, name: &str) -> Result<Option<v1::Settlement>, Problem> {
-        let (catalog, id) = (&self.node.catalog, caller.see_performance("name", name)?.into());
-        let Some(info) = catalog.performance(&id).await? else { return Ok(None) };
-        let settlement = self.settle_date(&info).await?;
-        // A performance with sales cannot be deleted, which saves a read.
-        let is_deleted = settlement.lines.is_empty()
-            && catalog.changes(&id, &id).await?.iter().any(|(_, changes)| changes.is_deleted);
-        Ok((!is_deleted).then_some(settlement))
-    }
-
-    async fn settle_date(&self, info: &PerformanceInfo) -> Result<v1::Settlement, Problem> {
-        let sheet = write_settlement_sheet(&*self.node.store, &info.id).await?;
-        let lines = sheet.lines.into_iter().map(|(group, sums)| v1::SettlementLine {
-            category: group.category.into(),
-            ticket_type: group.ticket_type.into(),
-            unit_price_minor: group.price_minor,
-            complimentary: group.is_complimentary,
-            sums: Some(wire_sums(&sums)),
-        });
-        Ok(sum_lines(v1::Settlement {
-            performance: info.name.to_string(),
-            currency_code: info.settings.currency.to_string(),
-            capacity: info.spec.capacity,
-            lines: lines.collect(),
-            taxes: wire_taxes(sheet.taxes),
-            damaged_orders: name_orders(&sheet.damaged),
-            ..Default::default()
-        }))
+        named: &str,
+    ) -> Result<(String, TimeZone), Problem> {
+        let sellers = &self.node.catalog.sellers;
+        let name = match named {
+            "" => sellers.find_shown(caller.organiser().unwrap_or_default()).await?.time_zone.clone(),
+            named => named.to_owned(),
+        };
+        let zone = parse_time_zone(&name).map_err(|what| Problem::invalid_field("time_zone", what))?;
+        Ok((name, zone))
     }
 }
 
-fn bound_day(field: &'static str, text: &str, zone: &TimeZone) -> Result<Range<Timestamp>, Problem> {
+pub(super) fn bound_day(
+    field: &'static str,
+    text: &str,
+    zone: &TimeZone,
+) -> Result<Range<Timestamp>, Problem> {
     let begin = |day: Date| from_calendar(day.to_zoned_datetime(zone.clone()).ok()?.timestamp());
     let bounds = text.parse().ok().and_then(|day: Date| Some(begin(day)?..begin(day.tomorrow().ok()?)?));
     bounds.ok_or_else(|| Problem::invalid_field(field, "must be a day such as 2027-05-01"))
@@ -166,7 +107,7 @@ pub(super) fn minor(sum: i128) -> i64 {
     sum.clamp(i64::MIN.into(), i64::MAX.into()) as i64
 }
 
-fn wire_sums(sums: &CategorySums) -> v1::SalesSums {
+pub(super) fn wire_sums(sums: &CategorySums) -> v1::SalesSums {
     v1::SalesSums {
         seats_sold: sums.seats_sold,
         seats_returned: sums.seats_returned,

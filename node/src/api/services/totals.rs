@@ -1,4 +1,4 @@
-//! The totals of a cash-up and of a settlement. Amounts of different currencies are never added.
+//! The totals of a cash-up, of a settlement and of tax. Amounts of different currencies are never added.
 
 use std::collections::BTreeMap;
 
@@ -29,6 +29,15 @@ fn add_sums(total: &mut Option<v1::SalesSums>, part: Option<v1::SalesSums>) {
     add!(refunded_minor, refund_fee_minor, kept_minor);
 }
 
+fn add_tax(total: &mut v1::ReportTax, tax: v1::ReportTax) {
+    let add =
+        |total: Option<i64>, part: Option<i64>| total.into_iter().chain(part).reduce(i64::saturating_add);
+    total.sold_minor = total.sold_minor.saturating_add(tax.sold_minor);
+    total.refunded_minor = total.refunded_minor.saturating_add(tax.refunded_minor);
+    total.sold_tax_minor = add(total.sold_tax_minor, tax.sold_tax_minor);
+    total.refunded_tax_minor = add(total.refunded_tax_minor, tax.refunded_tax_minor);
+}
+
 pub(super) fn sum_by_channel(lines: &[v1::CashUpLine]) -> Vec<v1::CashUpLine> {
     let unnamed = lines.iter().map(|line| v1::CashUpLine {
         day: String::new(),
@@ -52,21 +61,27 @@ pub(super) fn sum_by_currency(lines: &[v1::CashUpLine]) -> Vec<v1::CashUpLine> {
 }
 
 pub(super) fn sum_by_rate(taxes: Vec<v1::ReportTax>) -> Vec<v1::ReportTax> {
-    let add = |total: Option<i64>, part: Option<i64>| Some(total?.saturating_add(part?));
     let unnamed = taxes.into_iter().map(|tax| v1::ReportTax { performance: String::new(), ..tax });
     merge(
         unnamed,
         |tax| (tax.currency_code.clone(), tax.basis_points, tax.basis_point_tenths, tax.rate.clone()),
-        |total, tax| {
-            total.sold_minor = total.sold_minor.saturating_add(tax.sold_minor);
-            total.refunded_minor = total.refunded_minor.saturating_add(tax.refunded_minor);
-            total.sold_tax_minor = add(total.sold_tax_minor, tax.sold_tax_minor);
-            total.refunded_tax_minor = add(total.refunded_tax_minor, tax.refunded_tax_minor);
-        },
+        add_tax,
     )
 }
 
-/// Sets the total and the numbers of tickets from the lines.
+/// One total for each currency. Its tax is what orders have recorded, and is not set if none has.
+pub(super) fn sum_taxes(taxes: &[v1::ReportTax]) -> Vec<v1::ReportTax> {
+    let unnamed = taxes.iter().map(|tax| v1::ReportTax {
+        performance: String::new(),
+        rate: String::new(),
+        basis_points: None,
+        basis_point_tenths: 0,
+        ..tax.clone()
+    });
+    merge(unnamed, |tax| tax.currency_code.clone(), add_tax)
+}
+
+/// Sets the totals and the numbers of tickets from the lines and the taxes.
 pub(super) fn sum_lines(mut settlement: v1::Settlement) -> v1::Settlement {
     (settlement.total, settlement.paid_tickets, settlement.complimentary_tickets) = (None, 0, 0);
     for line in &settlement.lines {
@@ -78,6 +93,7 @@ pub(super) fn sum_lines(mut settlement: v1::Settlement) -> v1::Settlement {
         *tickets += line.sums.map_or(0, |sums| sums.seats_sold.saturating_sub(sums.seats_returned));
         add_sums(&mut settlement.total, line.sums);
     }
+    settlement.tax_total = sum_taxes(&settlement.taxes).pop();
     settlement
 }
 
@@ -87,6 +103,9 @@ pub(super) fn sum_dates(dates: &[v1::Settlement]) -> Vec<v1::Settlement> {
         |date| date.currency_code.clone(),
         |total, date| {
             total.capacity = total.capacity.saturating_add(date.capacity);
+            total.sellable_capacity = total.sellable_capacity.saturating_add(date.sellable_capacity);
+            total.blocked_seats = total.blocked_seats.saturating_add(date.blocked_seats);
+            total.attendance = total.attendance.saturating_add(date.attendance);
             total.lines.extend(date.lines);
             total.taxes.extend(date.taxes);
             total.damaged_orders.extend(date.damaged_orders);
@@ -97,6 +116,10 @@ pub(super) fn sum_dates(dates: &[v1::Settlement]) -> Vec<v1::Settlement> {
     };
     let sum = |all: v1::Settlement| v1::Settlement {
         performance: String::new(),
+        display_name: String::new(),
+        start_time: None,
+        time_zone: String::new(),
+        cancelled: false,
         lines: merge(all.lines, key_of, |total, line| add_sums(&mut total.sums, line.sums)),
         taxes: sum_by_rate(all.taxes),
         ..all

@@ -3,6 +3,7 @@
 use earlybird_core::catalog::{ListedSale, ShowSpec};
 use earlybird_persistence as store;
 use earlybird_proto::v1;
+use earlybird_proto::v1::allotments_client::AllotmentsClient;
 use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::shows_client::ShowsClient;
 use prost_types::FieldMask;
@@ -65,6 +66,7 @@ async fn set_seat_prices(house: &House, seat_prices: Vec<v1::SeatPrice>) {
         performance,
         update_mask: mask("seat_prices"),
         request_id: request_id(),
+        ..Default::default()
     };
     house.admin.clone().update_performance(request).await.expect("good prices");
 }
@@ -100,6 +102,7 @@ async fn show_follows_the_name_of_its_venue() {
         venue: Some(venue),
         update_mask: mask("display_name"),
         request_id: request_id(),
+        ..Default::default()
     };
     CatalogClient::new(house.server.channel()).update_venue(request).await.unwrap();
     for is_restarted in [false, true] {
@@ -122,6 +125,7 @@ async fn show_follows_a_venue_that_another_node_renames() {
         revision: 1,
         display_name: "Blue Hall".into(),
         time_zone: "".into(),
+        address: "".into(),
         is_deleted: false,
         hints: None,
     };
@@ -210,20 +214,28 @@ async fn price_range_that_an_older_release_stored_is_corrected() {
 }
 
 #[tokio::test]
-async fn lowest_price_is_that_of_a_seat_which_can_be_bought_alone() {
+async fn lowest_price_is_one_that_anybody_can_buy() {
     let house = House::open().await;
     let mut catalog = CatalogClient::new(house.server.channel());
-    let seats = "zone,row,seat,category\nMain,A,1,Wheelchair\nMain,A,2,Companion\nMain,B,1,Stalls\n";
+    let seats =
+        "zone,row,seat,category\nMain,A,1,Wheelchair\nMain,A,2,Companion\nMain,B,1,Stalls\nMain,C,1,Club\n";
     let mut import = v1::ImportVenueRequest::default();
     (import.venue_id, import.seating_plan, import.request_id) = ("club".into(), seats.into(), request_id());
     catalog.import_venue(import).await.unwrap();
     let price = |category: &str, amount_minor| v1::Price { category: category.into(), amount_minor };
-    let mut gig = v1::Performance {
+    let gig = v1::Performance {
         name: "performances/gig".into(),
         display_name: "Gig".into(),
         venue: "venues/club".into(),
         currency_code: "KRW".into(),
-        prices: vec![price("Stalls", 900), price("Wheelchair", 700), price("Companion", 0)],
+        prices: vec![
+            price("Stalls", 900),
+            price("Wheelchair", 700),
+            price("Companion", 0),
+            price("Club", 800),
+        ],
+        allotments: vec![v1::Allotment { id: "club".into(), seats: vec![3], ..Default::default() }],
+        companion_release_time: Some(from_now(-60)),
         phases: vec![general(-60, 3_600)],
         ..Default::default()
     };
@@ -232,14 +244,17 @@ async fn lowest_price_is_that_of_a_seat_which_can_be_bought_alone() {
         v1::CreatePerformanceRequest { performance_id: "gig".into(), performance, request_id: request_id() };
     catalog.create_performance(request).await.unwrap();
     create_show(&house, &gig.name).await;
-    assert_eq!(listed_range(&house).await, (700, 900));
-    assert!(!is_found(&house, up_to(699)).await);
+    assert_eq!(listed_range(&house).await, (900, 900));
+    assert!(!is_found(&house, up_to(899)).await);
 
-    gig.companion_release_time = Some(from_now(-60));
-    let update_mask = mask("companion_release_time");
-    let request =
-        v1::UpdatePerformanceRequest { performance: Some(gig), update_mask, request_id: request_id() };
-    house.admin.clone().update_performance(request).await.expect("a good time");
-    eventually("the released seat counts", async || (listed_range(&house).await == (0, 900)).then_some(()))
+    let request = v1::ReleaseAllotmentRequest {
+        performance: gig.name,
+        allotment: "club".into(),
+        request_id: request_id(),
+    };
+    AllotmentsClient::new(house.server.channel()).release_allotment(request).await.expect("an allotment");
+    eventually("the released seat counts", async || (listed_range(&house).await == (800, 900)).then_some(()))
         .await;
+    let house = house.kill_and_restart().await;
+    assert_eq!(listed_range(&house).await, (800, 900));
 }

@@ -8,6 +8,7 @@ use earlybird_proto::v1;
 use earlybird_proto::v1::campaign::Discount;
 use earlybird_proto::v1::coupons_client::CouponsClient;
 use earlybird_proto::v1::orders_client::OrdersClient;
+use earlybird_proto::v1::productions_client::ProductionsClient;
 use earlybird_proto::v1::seating_client::SeatingClient;
 use earlybird_proto::v1::shows_client::ShowsClient;
 use futures::future::join_all;
@@ -94,7 +95,11 @@ async fn listed(server: &Server, token: &str) -> Vec<String> {
     names.extend(performances.expect("a page").into_inner().performances.into_iter().map(|night| night.name));
     let shows = v1::SearchShowsRequest::default();
     let shows = ShowsClient::new(channel.clone()).search_shows(with(token, shows)).await;
-    names.extend(shows.expect("a page").into_inner().shows.into_iter().map(|show| show.name));
+    let found = shows.expect("a page").into_inner().shows;
+    let shows =
+        ShowsClient::new(channel.clone()).list_shows(with(token, v1::ListShowsRequest::default())).await;
+    assert_eq!(shows.expect("a page").into_inner().shows.len(), found.len());
+    names.extend(found.into_iter().map(|show| show.name));
     let campaigns = v1::ListCampaignsRequest::default();
     let campaigns = CouponsClient::new(channel.clone()).list_campaigns(with(token, campaigns)).await;
     names.extend(campaigns.expect("a page").into_inner().campaigns.into_iter().map(|campaign| campaign.name));
@@ -174,6 +179,12 @@ async fn what_is_an_organisers_is_put_together_from_its_own() {
     };
     let show = ShowsClient::new(server.channel()).create_show(with(&blue, show)).await;
     assert_eq!(reason(&show.expect_err("the night is not its own")), denied);
+    let date = v1::StatedDate { id: "blue--night".into(), ..Default::default() };
+    let copy =
+        v1::DateGroup { original: "performances/night".into(), dates: vec![date], ..Default::default() };
+    let copy = v1::ApplyShowRequest { groups: vec![copy], validate_only: true, ..Default::default() };
+    let copy = ProductionsClient::new(server.channel()).apply_show(with(&blue, copy)).await;
+    assert_eq!(reason(&copy.expect_err("the night is not its own")), denied);
     let campaign = summer("blue--", &["performances/night"]);
     let campaign = CouponsClient::new(server.channel()).create_campaign(with(&blue, campaign)).await;
     assert_eq!(reason(&campaign.expect_err("the night is not its own")), denied);

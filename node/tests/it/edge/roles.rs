@@ -48,6 +48,7 @@ const METHODS: [(&str, &[(&str, For)]); 27] = [
             ("ValidateAccessCodes", Administrators),
             ("FreeAccessCode", Administrators),
             ("ListAccessCodes", Administrators),
+            ("GetAccessCodeGrades", Frontends),
             ("RedeemAccessCode", Buyers),
             ("RevokeAccessCode", Administrators),
         ],
@@ -287,6 +288,7 @@ const METHODS: [(&str, &[(&str, For)]); 27] = [
             ("BatchSession", Buyers),
         ],
     ),
+    ("Productions", &[("ApplyShow", Administrators)]),
     (
         "Shows",
         &[
@@ -295,6 +297,7 @@ const METHODS: [(&str, &[(&str, For)]); 27] = [
             ("UpdateShow", Administrators),
             ("DeleteShow", Administrators),
             ("SearchShows", Buyers),
+            ("ListShows", Buyers),
             ("ValidateShow", Administrators),
         ],
     ),
@@ -495,6 +498,7 @@ fn body(method: &str) -> Vec<u8> {
             performance: Some(v1::Performance { name: performance, ..Default::default() }),
             update_mask: Some(prost_types::FieldMask { paths: vec!["display_name".into()] }),
             request_id: request_id(),
+            ..Default::default()
         }
         .encode_to_vec(),
         _ => Vec::new(),
@@ -536,6 +540,7 @@ const OPEN_TO_ORGANISERS: [&str; 39] = [
     "ListVenues",
     "ListPerformances",
     "SearchShows",
+    "ListShows",
     "ListCampaigns",
     "ListCoupons",
     // What it names has to be found before one can tell whose it is.
@@ -572,7 +577,7 @@ fn house_body(method: &str) -> Vec<u8> {
         | "FreeAccessCode"
         | "ListAccessCodes"
         | "RevokeAccessCode" => "accessCodeSets/fans",
-        "GetShow" | "UpdateShow" | "DeleteShow" | "ValidateShow" => "shows/carmen",
+        "GetShow" | "UpdateShow" | "DeleteShow" | "ValidateShow" | "ApplyShow" => "shows/carmen",
         "ValidateCampaign" | "GetCampaign" | "UpdateCampaign" | "EndCampaign" | "IssueCoupon"
         | "IssueCoupons" | "ClaimCoupon" => "campaigns/summer",
         "OpenHold" | "ClaimShare" => "performances/night/holds/1",
@@ -593,6 +598,7 @@ fn house_body(method: &str) -> Vec<u8> {
         "UpdateVenue" | "UpdateShow" | "UpdateCampaign" => first(&first(name.as_bytes())),
         "ValidateVenue" | "ValidatePerformance" | "ValidateShow" => first(&first(name.as_bytes())),
         "ValidateCampaign" | "ValidateAccessCodes" => first(&first(name.as_bytes())),
+        "ApplyShow" => first(&first(&first(name.as_bytes()))),
         "FindPromoCode" => [first(name.as_bytes()), b"\x12\x03ann".to_vec()].concat(),
         _ => first(name.as_bytes()),
     }

@@ -166,7 +166,7 @@ async fn sheets_have_the_sums_of_the_report() {
             );
         }
     }
-    theatre.assert_prints("cash-up|--day|2020-01-01", &["nothing was sold"]).await;
+    theatre.assert_prints("cash-up|--day|2020-01-01|--time-zone|UTC", &["nothing was sold"]).await;
     theatre.assert_prints("report|carmen", &["not checked against any provider: 1 orders"]).await;
     theatre.assert_prints("settlement|carmen", &["complimentary", "108000"]).await;
     theatre.assert_prints("settlement|carmen|--csv", &[r#""carmen","Stalls","complimentary""#]).await;

@@ -60,6 +60,7 @@ async fn refund_that_stripe_holds_is_owed_until_the_top_up() {
     theatre.wait_for_money(&order, "100000", "0").await;
     let report = theatre.call("Payments/GetReport", json!({"performance": CARMEN})).await;
     assert_eq!([&report["owed"][0]["owed_minor"], &report["lines"][0]["refunded_minor"]], ["100000", "0"]);
+    assert_eq!(report["totals"][0]["owed_minor"], "100000");
     theatre.assert_prints("report|carmen|--quick", &["owed to buyers"]).await;
     theatre.inbox.take(ANN, "Cancelled").await.assert_says(&["you get that money back"]);
     assert!(theatre.inbox.unread.lock().iter().all(|mail| !mail.text.contains("have refunded")));

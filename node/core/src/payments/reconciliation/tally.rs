@@ -104,23 +104,29 @@ impl Reconciliation {
     pub(super) async fn read_transactions(
         &self,
         window: Window,
-        performance: Option<&PerformanceId>,
+        performances: Option<&[&PerformanceId]>,
         mut add: impl FnMut(ListedTransaction),
     ) -> Result<Vec<String>, ReconcileError> {
         let mut refused_accounts = Vec::new();
         let mut after: Option<String> = None;
-        let (mut count, prefix) = (0, performance.map(order_reference_prefix).unwrap_or_default());
+        let prefixes: Option<BTreeSet<String>> =
+            performances.map(|ids| ids.iter().copied().map(order_reference_prefix).collect());
+        // Other shops may share the merchant account.
+        let is_wanted = |PaymentName { order_reference, .. }: &PaymentName| {
+            let prefix = order_reference.trim_end_matches(|last| last != '-');
+            hold_of(order_reference).is_some()
+                && prefixes.as_ref().is_none_or(|wanted| wanted.contains(prefix))
+        };
+        let mut count = 0;
         loop {
             let call = self.payments.accounts.list_transactions(
-                performance.map(PerformanceId::as_str),
+                performances.and_then(<[_]>::first).map(|id| id.as_str()),
                 window,
                 after.as_deref(),
                 PAGE_TRANSACTIONS,
             );
             let page = self.payments.call_provider(call).await?;
             refused_accounts.extend(page.refused_account);
-            // Other shops may share the merchant account.
-            let is_ours = |payment: &PaymentName| hold_of(&payment.order_reference).is_some();
             for UnreadableTransaction { transaction_key, payment, why } in page.unreadable {
                 tracing::warn!(
                     transaction_key,
@@ -129,16 +135,14 @@ impl Reconciliation {
                     "the provider lists a transaction that cannot be read"
                 );
                 match payment {
-                    Some(payment) if is_ours(&payment) => add(ListedTransaction::Unreadable(payment)),
+                    Some(payment) if is_wanted(&payment) => add(ListedTransaction::Unreadable(payment)),
                     Some(_) => {}
                     None => add(ListedTransaction::Nameless),
                 }
             }
             for transaction in page.transactions {
                 // The provider was asked in whole seconds, so it may list transactions just outside the window.
-                let is_wanted =
-                    is_ours(&transaction.payment) && transaction.payment.order_reference.starts_with(&prefix);
-                if (window.from..window.to).contains(&transaction.at) && is_wanted {
+                if (window.from..window.to).contains(&transaction.at) && is_wanted(&transaction.payment) {
                     count += 1;
                     add(ListedTransaction::Readable(transaction));
                 }

@@ -139,7 +139,18 @@ mod tests {
         let found = catalog.search_shows(&ann, Default::default()).await.expect("a page");
         assert_eq!(found.shows.len(), 1);
         assert!(listed() > before + SEATS_PER_DATE, "the search counts, and the date that it found");
+
+        // Only staff get the figures of a sale.
+        for (caller, sold_seats) in [(&ops, Some(0)), (&ann, None)] {
+            let request = v1::ListPerformancesRequest { with_summaries: true, ..Default::default() };
+            let dates = catalog.list_performances(caller, request).await.expect("a page").performances;
+            assert_eq!(dates[0].summary.expect("a summary").sold_seats, sold_seats);
+            node.shows.report_now(&node.directory.active_shards()).await.expect("the store answers");
+            let shows = catalog.list_shows(caller, Default::default()).await.expect("a page").shows;
+            assert_eq!(shows[0].dates[0].sold_seats, sold_seats);
+        }
         catalog.listings.add_seats("ann", SEATS_MAX, Instant::now()).unwrap();
+        assert!(catalog.list_shows(&ann, Default::default()).await.is_err());
         let refused = catalog.get_show(&ann, get).await.expect_err("she has listed too much");
         assert_eq!(refused.reason.code(), Code::ResourceExhausted);
         node.drain().await;

@@ -1,15 +1,18 @@
 //! The `Catalog` and `Shows` services: venues, performances and shows.
 
 mod allotments;
+mod apply;
 mod copy;
 mod create;
 mod defaults;
 mod dry_run;
 mod former_starts;
+mod hall_starts;
 mod handovers;
 mod hints;
 mod limits;
 mod listings;
+mod open_ballots;
 mod performance;
 mod phases;
 mod pictures;
@@ -20,6 +23,7 @@ mod refunds;
 mod relative_times;
 mod returns;
 mod rooms;
+mod seat_notes;
 mod seat_prices;
 mod seats;
 mod sellers;
@@ -28,13 +32,14 @@ mod tax;
 mod update;
 mod update_venue;
 mod venue;
+mod zone_changes;
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
-use earlybird_core::catalog::StoredVenue;
-use earlybird_core::catalog::list_current_performances;
+use earlybird_core::catalog::{StoredVenue, list_current_among};
 use earlybird_core::node::Node;
-use earlybird_persistence::{PerformanceId, VenueId};
+use earlybird_persistence::{PAGE_ROWS_MAX, PerformanceId, VenueId};
 use earlybird_proto::v1;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
@@ -45,6 +50,7 @@ use crate::api::wire::names;
 use crate::api::wire::page::Listing;
 use crate::api::wire::time::required_time;
 use allotments::hide_from_buyers;
+pub(crate) use apply::ApplyShowJob;
 use listings::Listings;
 use performance::{show_changes, wire_cancellation, wire_performance};
 use seats::SeatQuery;
@@ -96,14 +102,14 @@ impl CatalogService {
         first: &VenueId,
         last: &VenueId,
     ) -> Result<(), Problem> {
-        for changes in self.node.store.venue_changes(first, last).await? {
-            let name = names::of_venue(&changes.venue);
-            if changes.is_deleted {
-                venues.retain(|venue| venue.name != name);
-            } else if let Some(shown) = venues.iter_mut().find(|venue| venue.name == name) {
-                show_venue_changes(shown, &changes);
-            }
-        }
+        let changes = self.node.store.venue_changes(first, last).await?;
+        let changes: HashMap<_, _> =
+            changes.into_iter().map(|row| (names::of_venue(&row.venue), row)).collect();
+        venues.retain_mut(|shown| {
+            let Some(changes) = changes.get(&shown.name) else { return true };
+            show_venue_changes(shown, changes);
+            !changes.is_deleted
+        });
         Ok(())
     }
 
@@ -115,9 +121,15 @@ impl CatalogService {
         last: &PerformanceId,
         caller: &Caller,
     ) -> Result<(), Problem> {
-        for row in self.node.store.cancellations(first, last).await? {
-            let name = names::of_performance(&row.performance);
-            if let Some(shown) = performances.iter_mut().find(|performance| performance.name == name) {
+        let mut by_name: HashMap<_, _> =
+            performances.iter_mut().map(|shown| (shown.name.clone(), shown)).collect();
+        // Performances that are not on the page lie between its ids too, so one read may not reach the last.
+        let mut from = Some(first.clone());
+        while let Some(first) = from.take() {
+            let rows = self.node.store.cancellations(&first, last).await?;
+            from = rows.get(PAGE_ROWS_MAX - 1).map(|row| row.performance.clone());
+            for row in rows {
+                let Some(shown) = by_name.get_mut(&names::of_performance(&row.performance)) else { continue };
                 let cancellation = shown.cancellation.insert(wire_cancellation(row));
                 if caller.require_admin().is_err() {
                     cancellation.cancelled_by.clear();
@@ -270,6 +282,7 @@ impl CatalogService {
         }
         hide_from_buyers(&mut performance, caller);
         performance.retain(|shown| !shown.draft || caller.sees_drafts());
+        self.name_shows(&mut performance, caller).await?;
         performance.pop().ok_or_else(not_found)
     }
 
@@ -279,20 +292,24 @@ impl CatalogService {
         request: v1::ListPerformancesRequest,
     ) -> Result<v1::ListPerformancesResponse, Problem> {
         let from = request.from_time.map(|time| required_time("from_time", Some(time))).transpose()?;
-        let (size, after) = PERFORMANCES.check_page("", request.page_size, &request.page_token)?;
+        let (size, after) = PERFORMANCES.check_page(&request.show, request.page_size, &request.page_token)?;
         let after = caller.list_after(after).map(PerformanceId::from);
         if let Some(buyer) = caller.buyer() {
             // How many there are is known later, and who has listed too much is refused before they are read.
             self.listings.add_performances(buyer, 0, Instant::now())?;
         }
-        let found =
-            list_current_performances(&*self.node.store, from.unwrap_or_default(), after, size + 1).await;
-        let mut found = found?;
+        let wanted = match request.show.as_str() {
+            "" => None,
+            name => Some(self.find_dates_of_show(caller, "show", name).await?),
+        };
+        let from = from.unwrap_or_default();
+        let mut found = list_current_among(&*self.node.store, wanted.as_ref(), from, after, size + 1).await?;
         found.retain(|(item, _)| caller.sees(item.id.as_str()));
         if let Some(buyer) = caller.buyer() {
             self.listings.add_performances(buyer, found.len(), Instant::now())?;
         }
-        let next_page_token = PERFORMANCES.cut_page("", &mut found, size, |(item, _)| item.id.to_string());
+        let next_page_token =
+            PERFORMANCES.cut_page(&request.show, &mut found, size, |(item, _)| item.id.to_string());
         let mut performances = Vec::with_capacity(found.len());
         for (item, changes) in &found {
             let mut shown = wire_performance(item.id.as_str(), item.venue.as_str(), &item.spec);
@@ -304,6 +321,10 @@ impl CatalogService {
         }
         hide_from_buyers(&mut performances, caller);
         performances.retain(|shown| !shown.draft || caller.sees_drafts());
+        self.name_shows(&mut performances, caller).await?;
+        if request.with_summaries {
+            self.add_summaries(&mut performances, caller).await?;
+        }
         Ok(v1::ListPerformancesResponse { performances, next_page_token })
     }
 }

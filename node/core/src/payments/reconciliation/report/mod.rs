@@ -13,20 +13,23 @@
 
 mod cash_up;
 pub(super) mod changed_orders;
+mod groups;
 mod record;
 mod settlement_sheet;
 mod sums;
 mod taxes;
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::Range;
 
 use earlybird_engine::{OrderId, Timestamp};
 use earlybird_persistence::{OrderRow, PerformanceId, StoreError};
+use earlybird_proto::names::organiser_of;
 use futures::{StreamExt as _, stream};
 
 pub use self::cash_up::{CashUp, CashUpLine, cash_up};
 use self::changed_orders::visit_orders;
+pub use self::groups::{CalendarUnit, Grouping, Groups};
 pub use self::settlement_sheet::{SettlementSheet, TicketGroup, write_settlement_sheet};
 pub use self::sums::{CategorySums, kept_by_reports};
 use self::sums::{Movement, ReportLine};
@@ -34,7 +37,7 @@ pub use self::taxes::{TaxLine, TaxSums};
 use super::{ListedTransaction, ReconcileError, Reconciliation};
 use crate::payments::owed::sum_owed_in_row;
 use crate::payments::reference::payment_name;
-use crate::payments::{Direction, PaymentName, Window, order_reference_prefix};
+use crate::payments::{Direction, PaymentName, Window};
 
 const PAGE_PERFORMANCES: usize = 500;
 /// How far the times of the two sides may be apart.
@@ -45,9 +48,13 @@ const NAMED_MAX: usize = 100;
 const REVIEWED_MAX: usize = 1_000;
 const AT_ONCE_MAX: usize = 16;
 
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct Report {
     pub lines: BTreeMap<ReportLine, CategorySums>,
+    /// None unless the caller has chosen a grouping.
+    pub groups: Option<Groups>,
+    pub channel_totals: Groups,
+    pub totals: Groups,
     pub taxes: BTreeMap<TaxLine, TaxSums>,
     /// The money that buyers are owed now, by performance, currency and channel.
     pub owed: BTreeMap<ReportLine, i128>,
@@ -55,6 +62,51 @@ pub struct Report {
     pub books: Option<Books>,
     /// Orders that are missing in the lines, since their rows are damaged.
     pub damaged: Vec<(PerformanceId, OrderId)>,
+}
+
+impl Report {
+    fn new(grouping: Option<Grouping>) -> Self {
+        Self {
+            lines: BTreeMap::new(),
+            groups: grouping.map(Groups::new),
+            channel_totals: Groups::new(Grouping { by_channel: true, ..Grouping::default() }),
+            totals: Groups::new(Grouping::default()),
+            taxes: BTreeMap::new(),
+            owed: BTreeMap::new(),
+            books: None,
+            damaged: Vec::new(),
+        }
+    }
+
+    fn list_groups(&mut self) -> impl Iterator<Item = &mut Groups> {
+        self.groups.iter_mut().chain([&mut self.channel_totals, &mut self.totals])
+    }
+
+    /// Adds an order as far as its money moved within the period. Returns what that adds to the money that is kept.
+    fn add_order(&mut self, order: &OrderRow, period: &Range<u64>) -> i128 {
+        let mut kept_minor = 0;
+        sums::visit_seats(order, period, |moved| {
+            let line = moved.line(order);
+            kept_minor += moved.sums.kept_minor();
+            self.list_groups().for_each(|groups| groups.add(&line, Timestamp(moved.at_ms), &moved.sums));
+            self.lines.entry(line).or_default().add(&moved.sums);
+        });
+        taxes::add_taxes(&mut self.taxes, order, period);
+        if let owed_minor @ 1.. = sum_owed_in_row(order)
+            && order.updated_at.0 >= period.start
+        {
+            let line = ReportLine {
+                performance: order.performance.clone(),
+                currency: order.currency.as_ref().into(),
+                category: Box::default(),
+                channel: order.details.channel.clone(),
+                allotment: Box::default(),
+            };
+            self.list_groups().for_each(|groups| groups.add_owed(&line, owed_minor));
+            *self.owed.entry(line).or_default() += owed_minor;
+        }
+        kept_minor
+    }
 }
 
 /// How payments compare with the provider's books.
@@ -88,37 +140,25 @@ struct Balance {
 }
 
 impl Reconciliation {
-    /// Adds up a period, of one performance or of all. `compares` asks the provider for its transactions as well.
+    /// Adds up a period, of some performances or of all. `compares` asks the provider for its transactions as well.
     ///
     /// # Errors
     /// The store or the provider does not answer.
     pub async fn report_period(
         &self,
-        performance: Option<&PerformanceId>,
+        performances: Option<&BTreeSet<PerformanceId>>,
         period: Window,
+        grouping: Option<Grouping>,
         compares: bool,
     ) -> Result<Report, ReconcileError> {
         let within = period.from.0..period.to.0;
         let wide = within.start.saturating_sub(MARGIN_MS)..within.end.saturating_add(MARGIN_MS);
-        let mut report = Report::default();
+        let mut report = Report::new(grouping);
         let mut balances: HashMap<PaymentName, Balance> = HashMap::new();
         let (mut first_ms, mut outside_orders) = (wide.end, 0);
         // 1. Go through the orders that have changed since.
-        let add = |order: &OrderRow| {
-            let kept_minor = sums::add_order(&mut report.lines, order, &within);
-            taxes::add_taxes(&mut report.taxes, order, &within);
-            if let owed_minor @ 1.. = sum_owed_in_row(order)
-                && order.updated_at.0 >= within.start
-            {
-                let line = ReportLine {
-                    performance: order.performance.clone(),
-                    currency: order.currency.as_ref().into(),
-                    category: Box::default(),
-                    channel: order.details.channel.clone(),
-                    allotment: Box::default(),
-                };
-                *report.owed.entry(line).or_default() += owed_minor;
-            }
+        let mut add = |order: &OrderRow| {
+            let kept_minor = report.add_order(order, &within);
             // The provider's books have nothing of what others have taken.
             if compares && order.details.settle_by_ms.is_none() {
                 let moved_ms = add_movements(&mut balances, order, kept_minor, &within, &wide);
@@ -128,21 +168,32 @@ impl Reconciliation {
                 outside_orders += u64::from(sums::list_movements(order).iter().any(has_moved));
             }
         };
-        report.damaged = visit_orders(&*self.payments.store, performance, wide.start..u64::MAX, add).await?;
+        let mut damaged = Vec::new();
+        for performance in performances.map_or(vec![None], |ids| ids.iter().map(Some).collect()) {
+            damaged.extend(
+                visit_orders(&*self.payments.store, performance, wide.start..u64::MAX, &mut add).await?,
+            );
+        }
+        report.damaged = damaged;
 
         // 2. Compare with the provider's transactions.
         if compares && self.payments.has_books() {
             // A period without a beginning begins when there was something to sell: the provider may have money from before our first order.
             let from = if period.from == Timestamp(0) {
-                let first_ms = self.find_first_creation(performance).await?.min(first_ms);
+                let first_ms = self.find_first_creation(performances).await?.min(first_ms);
                 first_ms.saturating_sub(MARGIN_MS)
             } else {
                 wide.start
             };
-            let mut gaps = self
-                .add_transactions(&mut balances, from.min(wide.end)..wide.end, &within, performance)
-                .await?;
-            if from >= within.end && performance.is_none() {
+            let (mut gaps, asked) = (Vec::new(), from.min(wide.end)..wide.end);
+            for of_organiser in
+                performances.map_or(vec![None], |ids| split_by_organiser(ids).map(Some).collect())
+            {
+                gaps.extend(
+                    self.add_transactions(&mut balances, &asked, &within, of_organiser.as_deref()).await?,
+                );
+            }
+            if from >= within.end && performances.is_none() {
                 gaps.push(
                     "all of it, since no performance is known that was on sale: name a period".to_owned(),
                 );
@@ -155,15 +206,22 @@ impl Reconciliation {
         Ok(report)
     }
 
-    /// When this performance was created, or the first of all, in milliseconds since 1970; the largest number if there is none.
-    async fn find_first_creation(&self, performance: Option<&PerformanceId>) -> Result<u64, StoreError> {
-        if let Some(performance) = performance {
-            return Ok(self
-                .payments
-                .store
-                .performance(performance)
-                .await?
-                .map_or(u64::MAX, |row| row.created_at.0));
+    /// When the first of these performances, or of all, was created, in milliseconds since 1970. The largest number if
+    /// there is none.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn find_first_creation(
+        &self,
+        performances: Option<&BTreeSet<PerformanceId>>,
+    ) -> Result<u64, StoreError> {
+        if let Some(performances) = performances {
+            let mut first_ms = u64::MAX;
+            for performance in performances {
+                let row = self.payments.store.performance(performance).await?;
+                first_ms = row.map_or(first_ms, |row| row.created_at.0.min(first_ms));
+            }
+            return Ok(first_ms);
         }
         let (mut first_ms, mut after) = (u64::MAX, None);
         loop {
@@ -178,11 +236,10 @@ impl Reconciliation {
     async fn add_transactions(
         &self,
         balances: &mut HashMap<PaymentName, Balance>,
-        wide: Range<u64>,
+        wide: &Range<u64>,
         within: &Range<u64>,
-        performance: Option<&PerformanceId>,
+        performances: Option<&[&PerformanceId]>,
     ) -> Result<Vec<String>, ReconcileError> {
-        let prefix = performance.map(order_reference_prefix).unwrap_or_default();
         let window = Window { from: Timestamp(wide.start), to: Timestamp(wide.end) };
         let mut nameless = 0;
         let add = |transaction: ListedTransaction| {
@@ -193,9 +250,7 @@ impl Reconciliation {
                     return;
                 }
                 ListedTransaction::Unreadable(payment) => {
-                    if payment.order_reference.starts_with(&prefix) {
-                        balances.entry(payment).or_default().is_unknown = true;
-                    }
+                    balances.entry(payment).or_default().is_unknown = true;
                     return;
                 }
             };
@@ -211,7 +266,7 @@ impl Reconciliation {
                 balance.excess_minor -= amount_minor;
             }
         };
-        let refused = self.read_transactions(window, performance, add).await?;
+        let refused = self.read_transactions(window, performances, add).await?;
         let describe =
             |organiser| format!("the account of {organiser}, which could not be read: see the log");
         let nameless =
@@ -247,6 +302,15 @@ impl Reconciliation {
         books.named.sort_unstable();
         books
     }
+}
+
+/// The performances of each organiser, which share their accounts at the provider.
+fn split_by_organiser(ids: &BTreeSet<PerformanceId>) -> impl Iterator<Item = Vec<&PerformanceId>> {
+    let mut by_organiser = BTreeMap::<_, Vec<_>>::new();
+    for id in ids {
+        by_organiser.entry(organiser_of(id.as_str())).or_default().push(id);
+    }
+    by_organiser.into_values()
 }
 
 /// Adds to the balance of an order's payment what moved of its money, and what the period has kept of it. Returns when the first of it

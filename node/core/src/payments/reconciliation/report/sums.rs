@@ -75,6 +75,17 @@ impl SeatMovement<'_> {
     pub(super) fn category(&self) -> Box<str> {
         self.charge.exchanged.as_ref().map_or(&self.charge.category, |seat| &seat.sold_category).clone()
     }
+
+    /// Its line in a report.
+    pub(super) fn line(&self, order: &OrderRow) -> ReportLine {
+        ReportLine {
+            performance: order.performance.clone(),
+            currency: order.currency.as_ref().into(),
+            category: self.category(),
+            channel: order.details.channel.clone(),
+            allotment: order.details.allotment.clone(),
+        }
+    }
 }
 
 /// Adds an order to the sums of its categories, as far as its money moved within the period. Returns what that adds to the money that
@@ -86,15 +97,8 @@ pub(super) fn add_order(
 ) -> i128 {
     let mut kept = 0;
     visit_seats(order, period, |moved| {
-        let line = ReportLine {
-            performance: order.performance.clone(),
-            currency: order.currency.as_ref().into(),
-            category: moved.category(),
-            channel: order.details.channel.clone(),
-            allotment: order.details.allotment.clone(),
-        };
         kept += moved.sums.kept_minor();
-        lines.entry(line).or_default().add(&moved.sums);
+        lines.entry(moved.line(order)).or_default().add(&moved.sums);
     });
     kept
 }

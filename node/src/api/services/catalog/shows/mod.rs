@@ -1,22 +1,33 @@
 //! The `Shows` service: what people look for, and its dates with places and prices.
 
 mod change;
+mod copies;
+mod dates;
 mod query;
+mod stored_dates;
+
+pub(super) use change::{FIELDS, check_show_fields};
+pub(super) use stored_dates::DATES_MAX;
 
 use earlybird_core::catalog::ShowDate;
-use earlybird_core::shows::{ListedShow, ShowPlace};
+use earlybird_core::shows::{ListedShow, ShowFilter, ShowPlace};
 use earlybird_persistence::ShowId;
 use earlybird_proto::v1;
+use prost::Message as _;
 use tokio::time::Instant;
 
 use super::CatalogService;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
-use crate::api::wire::names;
 use crate::api::wire::page::Listing;
 use crate::api::wire::time::{wire_span, wire_time};
+use crate::api::wire::{names, validate};
 
 const SHOWS: Listing = Listing { name: "shows", size_default: 20, size_max: 100 };
+const ALL_SHOWS: Listing = Listing { name: "all shows", size_default: 100, size_max: 1_000 };
+
+/// A page of `ListShows` ends early so that it stays within gRPC's default limit.
+const PAGE_BYTES_MAX: usize = 3 << 20;
 
 /// Performances that a buyer lists by a search: each looks at all shows. That is ten searches a second.
 const LISTED_BY_SEARCH: usize = 50;
@@ -28,9 +39,13 @@ impl CatalogService {
         Ok(wire_show(&found.ok_or_else(|| show_not_found(id))?))
     }
 
-    /// Counts the dates that a caller is told. A buyer who has listed too much by them is refused the next time.
-    fn count_dates(&self, caller: &Caller, shows: &[v1::Show]) {
+    /// Removes the figures of staff from the reply to a buyer, and counts its dates. A buyer who has listed too much
+    /// by them is refused the next time.
+    fn limit_for_buyers(&self, caller: &Caller, shows: &mut [v1::Show]) {
         if let Some(buyer) = caller.buyer() {
+            for date in shows.iter_mut().flat_map(|show| &mut show.dates) {
+                (date.sold_seats, date.attendance) = (None, None);
+            }
             let dates = shows.iter().map(|show| show.dates.len()).sum();
             drop(self.listings.add_dates(buyer, dates, Instant::now()));
         }
@@ -82,6 +97,8 @@ fn wire_date(date: &ShowDate) -> v1::ShowDate {
         capacity: date.capacity,
         cancelled: date.sale.is_cancelled,
         draft: date.sale.is_draft,
+        sold_seats: date.sale.figures.map(|figures| figures.sold_seats),
+        attendance: date.sale.figures.map(|figures| figures.attendance),
     }
 }
 
@@ -103,7 +120,7 @@ impl CatalogService {
                 return Err(show_not_found(&id));
             }
         }
-        self.count_dates(caller, std::slice::from_ref(&show));
+        self.limit_for_buyers(caller, std::slice::from_mut(&mut show));
         Ok(show)
     }
 
@@ -115,7 +132,7 @@ impl CatalogService {
         if let Some(show) = &request.show {
             see_show(caller, names::show("show.name", &show.name)?, Some(show))?;
         }
-        self.change_show(request).await
+        self.change_show(request, None).await
     }
 
     pub(in crate::api::services) async fn validate_show(
@@ -128,6 +145,37 @@ impl CatalogService {
         see_show(caller, id.as_str(), show)?;
         self.dry_run_show(&id, request).await?;
         Ok(v1::ValidateShowResponse {})
+    }
+
+    pub(in crate::api::services) async fn list_shows(
+        &self,
+        caller: &Caller,
+        request: v1::ListShowsRequest,
+    ) -> Result<v1::ListShowsResponse, Problem> {
+        if let Some(buyer) = caller.buyer() {
+            self.listings.add_performances(buyer, LISTED_BY_SEARCH, Instant::now())?;
+        }
+        let (from, before) = validate::period(request.from_time.as_ref(), request.to_time.as_ref())?;
+        let list = format!("{from:?} {before:?}");
+        let (size, after) = ALL_SHOWS.check_page(&list, request.page_size, &request.page_token)?;
+        let id_prefix = caller.organiser().map(names::organiser_prefix).unwrap_or_default();
+        let filter = ShowFilter { id_prefix, with_drafts: caller.sees_drafts(), from, before };
+        let page = self.node.shows.list(filter, after.map(ShowId::from), size).await?;
+
+        let (mut shows, mut bytes) = (Vec::new(), 0);
+        for show in page.shows.iter().map(wire_show) {
+            bytes += show.encoded_len();
+            if bytes > PAGE_BYTES_MAX && !shows.is_empty() {
+                break;
+            }
+            shows.push(show);
+        }
+        let has_more = page.has_more || shows.len() < page.shows.len();
+        let last = page.shows[..shows.len()].last().filter(|_| has_more);
+        let next_page_token =
+            last.map(|last| ALL_SHOWS.page_token(&list, last.id.as_str())).unwrap_or_default();
+        self.limit_for_buyers(caller, &mut shows);
+        Ok(v1::ListShowsResponse { shows, next_page_token })
     }
 
     pub(in crate::api::services) async fn search_shows(
@@ -150,8 +198,8 @@ impl CatalogService {
         let after = after.as_deref().and_then(ShowPlace::parse);
         let mut found = self.node.shows.search(&query, after.as_ref(), size + 1).await?;
         let next_page_token = SHOWS.cut_page(&list, &mut found, size, |found| found.place.to_string());
-        let shows: Vec<v1::Show> = found.iter().map(|found| wire_show(&found.show)).collect();
-        self.count_dates(caller, &shows);
+        let mut shows: Vec<v1::Show> = found.iter().map(|found| wire_show(&found.show)).collect();
+        self.limit_for_buyers(caller, &mut shows);
         Ok(v1::SearchShowsResponse { shows, next_page_token })
     }
 }
