@@ -17,15 +17,15 @@ pub(crate) struct Period {
     /// One month, such as 2026-12; an RFC 3339 time selects the month that contains it
     #[arg(long, value_name = "MONTH")]
     month: Option<String>,
-    /// Time zone of the day or month [default: the seller's, or the venue's, or Asia/Seoul]
+    /// Time zone of the day or month [default: the seller's, or else the venue's]
     #[arg(long, value_name = "ZONE", env = "EARLYBIRD_TIME_ZONE")]
     time_zone: Option<String>,
 }
 
 impl Period {
-    /// Whether the bounds depend on the venue's time zone.
-    pub(crate) fn needs_venue_zone(&self) -> bool {
-        self.time_zone.is_none() && (self.day.is_some() || self.month.is_some())
+    /// Whether a day or a month is given.
+    pub(crate) fn is_bounded(&self) -> bool {
+        self.day.is_some() || self.month.is_some()
     }
 
     /// The time zone, if one is given.
@@ -35,8 +35,7 @@ impl Period {
 
     /// Today, unless a day or a month is given.
     pub(crate) fn or_today(self) -> Self {
-        let is_open = self.day.is_none() && self.month.is_none();
-        if is_open { Self { day: Some(jiff::Timestamp::now().to_string()), ..self } } else { self }
+        if self.is_bounded() { self } else { Self { day: Some(jiff::Timestamp::now().to_string()), ..self } }
     }
 
     /// The first moment, and the first one after it; none for all time. `venue_zone` applies unless a zone is given.

@@ -21,8 +21,7 @@ pub(super) async fn orders(on: &Node, output: Output, filter: OrderFilter) -> Re
         Some(typed) => Some(Target::find(on, typed).await?),
         None => None,
     };
-    let performances = target.as_ref().map(Target::performances).unwrap_or_default();
-    let (from_time, to_time) = read_bounds(on, &filter.period, performances).await?.unzip();
+    let (from_time, to_time) = read_bounds(on, &filter.period, target.as_ref()).await?.unzip();
     let mut request = ListOrdersRequest {
         parent: "performances/-".to_owned(),
         buyer_id: filter.buyer.unwrap_or_default(),

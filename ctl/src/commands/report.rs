@@ -4,52 +4,38 @@ use std::collections::BTreeSet;
 use std::io::{IsTerminal as _, Write as _, stdout};
 use std::time::Duration;
 
-use earlybird_proto::v1::{self, GetReportRequest, ListVenuesRequest};
+use earlybird_proto::v1::{GetReportRequest, ListPerformancesRequest, ListVenuesRequest, ReportGrouping};
 use prost_types::Timestamp;
 
-use super::catalog::{FALLBACK_ZONE, VenueZones, read_performance, read_seller_zone};
+use super::catalog::{read_performance, read_seller_zone};
 use super::pages::read_all;
+use super::target::Target;
+use crate::cli::{ReportKey, ReportTerms};
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::output::{Output, escape_lines, progress};
 use crate::period::Period;
-use crate::rows::{CsvLines, Report, Units};
+use crate::rows::{Report, Units};
 
-/// What the report is of.
-pub(crate) struct ReportScope {
-    /// Empty for all.
-    pub(crate) performances: Vec<String>,
-    pub(crate) period: Period,
-}
-
-/// Prints what was sold, given back and kept. Unless `is_quick`, the journals are replayed and the provider is asked, and it says whether all
-/// three agree.
-pub(crate) async fn report(
-    on: &Node,
-    output: Output,
-    scope: ReportScope,
-    is_quick: bool,
-    csv: Option<CsvLines>,
-    units: Units,
-) -> Result<(), Failure> {
-    let (from_time, to_time) = read_bounds(on, &scope.period, &scope.performances).await?.unzip();
-    let compare = !is_quick;
-    let request =
-        GetReportRequest { from_time, to_time, compare, compare_journals: compare, ..Default::default() };
-    let work = if compare { "asking the provider and replaying journals" } else { "adding up" };
+/// Prints what was sold, given back and kept. Without `--quick`, the node replays the journals and asks the provider,
+/// and the report says whether all three agree.
+pub(super) async fn report(on: &Node, output: Output, terms: ReportTerms) -> Result<(), Failure> {
+    let request = write_request(on, &terms).await?;
+    let work = if terms.quick { "adding up" } else { "asking the provider and replaying journals" };
     let spinner = progress(0, "{spinner} {msg}  {elapsed}").with_message(work);
     spinner.enable_steady_tick(Duration::from_millis(100));
-    let answer = read_report(on, request, scope.performances).await;
+    let answer = on.call_patiently(request).await;
     spinner.finish_and_clear();
-    let report = Report::from(answer?).in_units(units);
-    if let Some(lines) = csv {
-        let csv = match lines {
-            CsvLines::ByCategory => report.csv(),
-            CsvLines::ByChannel => report.csv_by_channel(),
-            CsvLines::ByTaxRate => report.csv_by_tax_rate(),
+    let units = if terms.minor_units { Units::Minor } else { Units::Major };
+    let report = Report::from(answer?).in_units(units).grouped_by(terms.by);
+    if terms.csv {
+        let csv = match (terms.by_channel, terms.by_tax_rate) {
+            (true, _) => report.csv_by_channel(),
+            (_, true) => report.csv_by_tax_rate(),
+            _ => report.csv(),
         };
         let csv = if stdout().is_terminal() { escape_lines(&csv) } else { csv };
-        if lines == CsvLines::ByCategory && report.has_several_channels() {
+        if !terms.by_channel && !terms.by_tax_rate && terms.by.is_none() && report.has_several_channels() {
             eprintln!(
                 "The lines include the box office, complimentary tickets or allotments; --by-channel separates them."
             );
@@ -67,87 +53,85 @@ pub(crate) async fn report(
     }
 }
 
-/// The API reports on one performance or on all, so the report of a show is the sum of several.
-async fn read_report(
-    on: &Node,
-    request: GetReportRequest,
-    performances: Vec<String>,
-) -> Result<v1::Report, Failure> {
-    let mut sum = v1::Report::default();
-    for performance in if performances.is_empty() { vec![String::new()] } else { performances } {
-        let request = GetReportRequest { performance, ..request.clone() };
-        add_report(&mut sum, on.call_patiently(request).await?);
+async fn write_request(on: &Node, terms: &ReportTerms) -> Result<GetReportRequest, Failure> {
+    let target = match &terms.target {
+        Some(typed) => Some(Target::find_or_deleted(on, typed).await?),
+        None => None,
+    };
+    let group_by: &[ReportGrouping] = match terms.by {
+        None => &[ReportGrouping::ByPerformance, ReportGrouping::ByCategory],
+        Some(ReportKey::Date) => &[ReportGrouping::ByPerformance],
+        Some(ReportKey::Day) => &[ReportGrouping::ByDay],
+        Some(ReportKey::Week) => &[ReportGrouping::ByWeek],
+        Some(ReportKey::Month) => &[ReportGrouping::ByMonth],
+        Some(ReportKey::Category) => &[ReportGrouping::ByCategory],
+    };
+    let mut request = GetReportRequest {
+        compare: !terms.quick,
+        compare_journals: !terms.quick,
+        group_by: group_by.iter().map(|key| (*key).into()).collect(),
+        ..Default::default()
+    };
+    if terms.period.is_bounded()
+        || matches!(terms.by, Some(ReportKey::Day | ReportKey::Week | ReportKey::Month))
+    {
+        request.time_zone = choose_zone(on, &terms.period, target.as_ref()).await?;
+        (request.from_time, request.to_time) = terms.period.bounds(&request.time_zone)?.unzip();
     }
-    Ok(sum)
+    match target {
+        Some(Target::Performance(name)) => request.performance = name,
+        Some(Target::Show { name, .. }) => request.show = name,
+        None => {}
+    }
+    Ok(request)
 }
 
-fn add_report(sum: &mut v1::Report, part: v1::Report) {
-    sum.lines.extend(part.lines);
-    sum.taxes.extend(part.taxes);
-    sum.owed.extend(part.owed);
-    sum.damaged_orders.extend(part.damaged_orders);
-    if let Some(part) = part.journals {
-        let sum = sum.journals.get_or_insert_default();
-        sum.performances += part.performances;
-        sum.differing.extend(part.differing);
-    }
-    if let Some(mut part) = part.comparison {
-        let sum = sum.comparison.get_or_insert_default();
-        sum.payments += part.payments;
-        sum.differing += part.differing;
-        sum.other_sums += part.other_sums;
-        sum.outside_orders += part.outside_orders;
-        sum.payment_keys.extend(part.payment_keys);
-        part.gaps.retain(|gap| !sum.gaps.contains(gap));
-        sum.gaps.extend(part.gaps);
-    }
-}
-
-/// The bounds of a period, in the seller's time zone, or else in the one that the venues of these performances share, or all venues.
+/// The bounds of a period in the zone of [`choose_zone`]; none for all time.
 pub(super) async fn read_bounds(
     on: &Node,
     period: &Period,
-    performances: &[String],
+    target: Option<&Target>,
 ) -> Result<Option<(Timestamp, Timestamp)>, Failure> {
-    period.bounds(&choose_zone(on, period, performances).await?)
+    if period.is_bounded() { period.bounds(&choose_zone(on, period, target).await?) } else { Ok(None) }
 }
 
-/// The name of the time zone of [`read_bounds`].
+/// The time zone that is given, or else the seller's, or else the one that the target's venues share, or all venues.
 pub(super) async fn choose_zone(
     on: &Node,
     period: &Period,
-    performances: &[String],
+    target: Option<&Target>,
 ) -> Result<String, Failure> {
-    if !period.needs_venue_zone() {
-        return Ok(period.time_zone().unwrap_or(FALLBACK_ZONE).to_owned());
+    if let Some(zone) = period.time_zone() {
+        return Ok(zone.to_owned());
     }
     if let Some(zone) = read_seller_zone(on, "").await? {
         return Ok(zone);
     }
-    let mut zones = read_zones(on, performances).await?;
+    let mut zones = read_venue_zones(on, target).await?;
     if zones.len() > 1 {
         // The sample hall of `init` is in UTC.
         zones.remove("UTC");
     }
-    if zones.len() > 1 {
-        eprintln!(
-            "The venues have several time zones, so days begin in {FALLBACK_ZONE}; --time-zone chooses another."
-        );
-    }
-    Ok(zones.first().filter(|_| zones.len() == 1).map_or(FALLBACK_ZONE, String::as_str).to_owned())
+    zones.pop_first().filter(|_| zones.is_empty()).ok_or_else(|| {
+        Failure::usage(
+            "the seller has no time zone, and the venues share none: pass --time-zone, or run \
+             `earlybirdctl seller --time-zone ZONE`",
+        )
+    })
 }
 
-async fn read_zones(on: &Node, performances: &[String]) -> Result<BTreeSet<String>, Failure> {
-    let (mut venues, mut zones) = (VenueZones::default(), BTreeSet::new());
-    for name in performances {
-        let zone = venues.read(on, &read_performance(on, name).await?.venue).await?;
-        zones.extend(zone.iana_name().map(str::to_owned));
-    }
-    if performances.is_empty() {
-        // Venues come with their drawings, so a page has few of them.
-        let all = read_all(on, ListVenuesRequest { page_size: 50, ..Default::default() }).await?;
-        let named = all.into_iter().map(|venue| venue.time_zone);
-        zones.extend(named.map(|zone| if zone.is_empty() { FALLBACK_ZONE.to_owned() } else { zone }));
-    }
-    Ok(zones)
+/// The zones of the target's venues, or of all venues.
+async fn read_venue_zones(on: &Node, target: Option<&Target>) -> Result<BTreeSet<String>, Failure> {
+    let performances = match target {
+        Some(Target::Performance(name)) => vec![read_performance(on, name).await?],
+        Some(Target::Show { name, .. }) => {
+            read_all(on, ListPerformancesRequest { show: name.clone(), ..Default::default() }).await?
+        }
+        None => Vec::new(),
+    };
+    let used: BTreeSet<String> = performances.into_iter().map(|performance| performance.venue).collect();
+    // Venues come with their drawings, so a page has few of them.
+    let mut venues = read_all(on, ListVenuesRequest { page_size: 50, ..Default::default() }).await?;
+    venues.retain(|venue| !venue.time_zone.is_empty() && (target.is_none() || used.contains(&venue.name)));
+    Ok(venues.into_iter().map(|venue| venue.time_zone).collect())
 }

@@ -1,6 +1,6 @@
 //! `cash-up` and `settlement`.
 
-use earlybird_proto::v1::{GetCashUpRequest, GetDoorStatusRequest, GetSettlementSheetRequest};
+use earlybird_proto::v1::{GetCashUpRequest, GetSettlementSheetRequest};
 
 use super::report::choose_zone;
 use super::target::Target;
@@ -12,7 +12,7 @@ use crate::rows::{CashUpSheet, SettlementSheet};
 
 pub(super) async fn cash_up(on: &Node, output: Output, period: Period, is_csv: bool) -> Result<(), Failure> {
     let period = period.or_today();
-    let time_zone = choose_zone(on, &period, &[]).await?;
+    let time_zone = choose_zone(on, &period, None).await?;
     let (from_time, to_time) = period.bounds(&time_zone)?.unzip();
     let answer =
         on.call_patiently(GetCashUpRequest { from_time, to_time, time_zone, ..Default::default() }).await?;
@@ -21,14 +21,19 @@ pub(super) async fn cash_up(on: &Node, output: Output, period: Period, is_csv: b
     require_whole(&answer.damaged_orders)
 }
 
-pub(super) async fn settlement(on: &Node, output: Output, typed: &str, is_csv: bool) -> Result<(), Failure> {
-    let (Target::Performance(name) | Target::Show { name, .. }) = Target::find(on, typed).await?;
-    let mut answer = on.call_patiently(GetSettlementSheetRequest { name }).await?;
-    answer.dates.sort_by(|one, other| one.performance.cmp(&other.performance));
-    for date in &mut answer.dates {
-        let door = on.call_patiently(GetDoorStatusRequest { performance: date.performance.clone() }).await?;
-        date.attendance = door.inside + door.exited;
+pub(super) async fn settlement(
+    on: &Node,
+    output: Output,
+    target: Option<String>,
+    month: Option<String>,
+    is_csv: bool,
+) -> Result<(), Failure> {
+    let mut request = GetSettlementSheetRequest { name: String::new(), month: month.unwrap_or_default() };
+    if let Some(typed) = target {
+        let (Target::Performance(name) | Target::Show { name, .. }) = Target::find(on, &typed).await?;
+        request.name = name;
     }
+    let answer = on.call_patiently(request).await?;
     let damaged: Vec<String> = answer.dates.iter().flat_map(|date| date.damaged_orders.clone()).collect();
     let sheet = SettlementSheet::new(answer);
     if is_csv { print_csv(&sheet.lines) } else { output.print(&sheet) }?;

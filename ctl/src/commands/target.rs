@@ -47,6 +47,15 @@ impl Target {
         }
     }
 
+    /// Passes a name that is no show on as a performance, so the call that follows decides about it. The catalog does
+    /// not know deleted performances, but their journals can still be read.
+    pub(super) async fn find_or_deleted(on: &Node, typed: &str) -> Result<Self, Failure> {
+        Self::find(on, typed).await.or_else(|failure| match names::performance(typed) {
+            Ok(name) if !matches!(failure, Failure::Failed(_)) => Ok(Self::Performance(name)),
+            _ => Err(failure),
+        })
+    }
+
     fn of_show(show: Show) -> Result<Self, Failure> {
         if show.dates.is_empty() {
             return Err(Failure::failed(format!("{} has no performances", show.name)));
@@ -129,32 +138,31 @@ async fn read_show(on: &Node, name: String) -> Result<Show, Failure> {
     Ok(on.call(GetShowRequest { name }).await?)
 }
 
-/// The performances of several targets that must exist, each once and sorted.
-pub(super) async fn find_performances(on: &Node, typed: &[String]) -> Result<Vec<String>, Failure> {
-    let mut performances = Vec::new();
+/// The `show` and the `performances` of new codes or of a campaign, from targets that must exist.
+///
+/// The node follows one show. A further show stands for its present dates.
+pub(super) async fn find_scope(on: &Node, typed: &[String]) -> Result<(String, Vec<String>), Failure> {
+    let (mut show, mut performances) = (String::new(), Vec::new());
     for typed in typed {
-        performances.extend_from_slice(Target::find(on, typed).await?.performances());
+        match Target::find(on, typed).await? {
+            Target::Show { name, .. } if show.is_empty() || show == name => show = name,
+            Target::Show { name, performances: dates } => {
+                eprintln!("Only {show} is followed, so dates that {name} gains later are not included.");
+                performances.extend(dates);
+            }
+            Target::Performance(name) => performances.push(name),
+        }
     }
     performances.sort_unstable();
     performances.dedup();
-    Ok(performances)
+    Ok((show, performances))
 }
 
 /// The performances of several targets, each once.
-///
-/// A name that is no show is passed on as a performance, so the call that follows decides about it. The catalog does not
-/// know deleted performances, but their journals can still be read.
 pub(super) async fn expand(on: &Node, typed: &[String]) -> Result<Vec<String>, Failure> {
     let mut all = Vec::new();
     for typed in typed {
-        let target = match Target::find(on, typed).await {
-            Ok(target) => target,
-            Err(failure) => match names::performance(typed) {
-                Ok(name) if !matches!(failure, Failure::Failed(_)) => Target::Performance(name),
-                _ => return Err(failure),
-            },
-        };
-        for name in target.performances() {
+        for name in Target::find_or_deleted(on, typed).await?.performances() {
             if !all.contains(name) {
                 all.push(name.clone());
             }

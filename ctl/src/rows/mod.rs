@@ -70,7 +70,7 @@ pub(crate) use placements::{PlacementRow, Route};
 pub(crate) use postponed::Postponed;
 pub(crate) use receipts::{Receipt, list_charges};
 pub(crate) use refunds::RefundSummary;
-pub(crate) use report::{CsvLines, Report};
+pub(crate) use report::Report;
 pub(crate) use sale::{Cancellation, Sale};
 pub(crate) use scans::ScanRow;
 pub(crate) use seats::{ChosenSeats, label_ranges, label_seats, pick_seats};
@@ -95,6 +95,15 @@ fn describe_performances(names: &[String]) -> String {
         [] => "all".to_owned(),
         [one] => short(one),
         several => format!("{} performances", several.len()),
+    }
+}
+
+/// What codes or a campaign are valid for. `show` may be empty.
+fn describe_scope(show: &str, performances: &[String]) -> String {
+    match (show, performances) {
+        ("", _) => describe_performances(performances),
+        (_, [_]) => show.to_owned(),
+        _ => format!("{show}, {}", describe_performances(performances)),
     }
 }
 

@@ -1,7 +1,7 @@
 //! Performances with their dates and seat counts.
 
 use earlybird_proto::v1::sale_phase::Kind;
-use earlybird_proto::v1::{Performance, SalePhase, SeatMap};
+use earlybird_proto::v1::{Performance, SalePhase, SaleSummary};
 use jiff::tz::TimeZone;
 use serde::Serialize;
 
@@ -17,11 +17,13 @@ pub(crate) struct PerformanceRow {
     time_zone: String,
     sale: &'static str,
     capacity: u32,
-    sold: u32,
+    /// The counts are unknown for a damaged performance, and for a buyer's token all but `free`.
+    sold: Option<u32>,
     /// Includes the seats that are being paid.
-    held: u32,
-    blocked: u32,
-    free: u32,
+    held: Option<u32>,
+    /// Includes the free seats of allotments.
+    blocked: Option<u32>,
+    free: Option<u32>,
     #[serde(skip)]
     local_start: String,
 }
@@ -40,35 +42,41 @@ impl Shown for Publication {
 
 impl PerformanceRow {
     /// `now` is in Unix seconds.
-    pub(crate) fn new(performance: Performance, map: &SeatMap, zone: &TimeZone, now: i64) -> Self {
-        let counts = map.counts.unwrap_or_default();
+    pub(crate) fn new(performance: Performance, zone: &TimeZone, now: i64) -> Self {
+        let free = performance.summary.map(|summary| summary.free_seats);
+        let SaleSummary { sold_seats: sold, held_seats: held, .. } = performance.summary.unwrap_or_default();
+        let blocked = [free, sold, held]
+            .into_iter()
+            .try_fold(performance.capacity, |rest, seats| rest.checked_sub(seats?));
         Self {
-            sale: find_sale_state(&performance, map, now),
+            sale: find_sale_state(&performance, now),
             performance: short(&performance.name),
             display_name: performance.display_name,
             start_time: write_utc(performance.start_time),
             time_zone: zone.iana_name().unwrap_or_default().to_owned(),
             capacity: performance.capacity,
-            sold: counts.sold,
-            held: counts.held + counts.paying,
-            blocked: counts.blocked,
-            free: counts.free,
+            sold,
+            held,
+            blocked,
+            free,
             local_start: write_local(performance.start_time, zone),
         }
     }
 }
 
-fn find_sale_state(performance: &Performance, map: &SeatMap, now: i64) -> &'static str {
+fn find_sale_state(performance: &Performance, now: i64) -> &'static str {
     let has_opened = |phase: &SalePhase| phase.open_time.is_none_or(|time| time.seconds <= now);
     let has_closed = |phase: &SalePhase| phase.close_time.is_some_and(|time| time.seconds <= now);
     let open = performance.phases.iter().find(|phase| has_opened(phase) && !has_closed(phase));
     match open {
-        _ if map.cancelled || performance.cancellation.is_some() => "CANCELLED",
+        _ if performance.cancellation.is_some() => "CANCELLED",
         _ if performance.draft => "DRAFT",
         _ if performance.phases.iter().all(has_closed) => "CLOSED",
         _ if performance.pause.is_some() => "PAUSED",
         None => "NOT_OPEN",
-        Some(_) if map.counts.is_some_and(|counts| counts.free + counts.held + counts.paying == 0) => {
+        Some(_)
+            if performance.summary.is_some_and(|summary| summary.free_seats + summary.held_seats() == 0) =>
+        {
             "SOLD_OUT"
         }
         Some(phase) if phase.kind() == Kind::Presale => "PRESALE",
@@ -82,15 +90,14 @@ impl Row for PerformanceRow {
 
     fn cells(&self) -> Vec<String> {
         let texts = [&self.performance, &self.display_name, &self.local_start, self.sale].map(str::to_owned);
-        let counts = [self.sold, self.held, self.blocked, self.free].map(|count| count.to_string());
+        let counts = [self.sold, self.held, self.blocked, self.free]
+            .map(|count| count.map_or("?".to_owned(), |count| count.to_string()));
         [texts, counts].concat()
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use earlybird_proto::v1::SeatCounts;
-
     use super::*;
 
     #[test]
@@ -104,10 +111,9 @@ mod tests {
                 ..Default::default()
             });
         let performance = Performance { phases: phases.into(), ..Default::default() };
-        let state = |now, free| {
-            let map =
-                SeatMap { counts: Some(SeatCounts { free, ..Default::default() }), ..Default::default() };
-            find_sale_state(&performance, &map, now)
+        let state = |now, free_seats| {
+            let summary = Some(SaleSummary { free_seats, ..Default::default() });
+            find_sale_state(&Performance { summary, ..performance.clone() }, now)
         };
         let states = [9, 10, 20, 30, 40].map(|now| state(now, 1));
         assert_eq!(states, ["NOT_OPEN", "PRESALE", "NOT_OPEN", "ON_SALE", "CLOSED"]);

@@ -1,40 +1,34 @@
 //! What was sold, given back and kept.
 
-use std::collections::{BTreeMap, HashMap};
-
 use earlybird_proto::v1;
 use earlybird_tables::{escape_controls, quote_csv_text};
 use serde::Serialize;
 
-use super::report_owed::OwedLine;
+use super::report_owed::{ALL, OwedLine};
 use super::report_taxes::{TaxLine, has_no_recorded_tax, write_tax_csv};
 use super::units::Units;
+use crate::cli::ReportKey;
 use crate::names::{short, short_channel};
 use crate::output::{Row, Shown, table};
 
 const CSV_HEADINGS: &str = "performance,category,currency,seats sold,seats returned,price,booking fees,discounts,refunds,refund fees,kept";
 
-/// The sales that one line of a CSV file adds up.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::enum_variant_names, reason = "they are named as the flags")]
-pub(crate) enum CsvLines {
-    ByCategory,
-    ByChannel,
-    ByTaxRate,
-}
-
 /// A report, and with what it was compared.
 #[derive(Debug, Default, Serialize)]
 pub(crate) struct Report {
-    /// One line for each performance and category.
+    /// One line for each performance and category, or for each value of `key`.
     lines: Vec<Line>,
     /// The same sales, with a line for each channel and allotment.
     channels: Vec<ChannelLine>,
+    #[serde(skip)]
+    channel_totals: Vec<ChannelLine>,
     /// The sum of the lines for each currency.
     totals: Vec<Line>,
     /// The same sales, with a line for each performance and tax rate.
     #[serde(skip_serializing_if = "has_no_recorded_tax")]
     taxes: Vec<TaxLine>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    tax_totals: Vec<TaxLine>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     owed: Vec<OwedLine>,
     /// None if it was not compared with the journals.
@@ -46,12 +40,20 @@ pub(crate) struct Report {
     /// Orders that are missing, since their rows in the store are damaged.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     damaged_orders: Vec<String>,
+    /// Of the days; empty if the report has none.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    time_zone: String,
+    #[serde(skip)]
+    key: Option<ReportKey>,
     #[serde(skip)]
     units: Units,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 struct Line {
+    /// Of a day, a week or a month.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    first_day: String,
     performance: String,
     category: String,
     currency_code: String,
@@ -63,9 +65,15 @@ struct Line {
     refunded_minor: i64,
     refund_fee_minor: i64,
     kept_minor: i64,
+    /// Of what is kept.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    owed_minor: Option<i64>,
     #[serde(skip)]
     units: Units,
 }
+
+/// A line of a report that has one key, with the name of its group.
+struct GroupLine<'r>(String, &'r Line);
 
 #[derive(Clone, Debug, Serialize)]
 struct ChannelLine {
@@ -113,19 +121,20 @@ impl From<v1::Report> for Report {
             refunded_minor: line.refunded_minor,
             refund_fee_minor: line.refund_fee_minor,
             kept_minor: line.kept_minor,
-            units: Units::Major,
+            ..Line::default()
         };
         let split = |part: v1::ReportLine| ChannelLine {
             channel: part.channel().as_str_name(),
             allotment: part.allotment.clone(),
             line: line(part),
         };
-        let channels: Vec<_> = report.lines.into_iter().map(split).collect();
-        let lines = merge_channels(&channels);
-        let mut totals: BTreeMap<&str, Line> = BTreeMap::new();
-        for line in &lines {
-            totals.entry(&line.currency_code).or_default().add(line);
-        }
+        let sum_channel = |group: v1::ReportGroup| ChannelLine {
+            channel: group.channel().as_str_name(),
+            allotment: group.allotment.clone(),
+            line: group.into(),
+        };
+        let mut channel_totals: Vec<_> = report.channel_totals.into_iter().map(sum_channel).collect();
+        channel_totals.sort_by_key(|total| (total.line.currency_code.clone(), total.channel));
         let provider = report.comparison.map(|books| Provider {
             payments: books.payments,
             differing: books.differing,
@@ -137,54 +146,57 @@ impl From<v1::Report> for Report {
         let journals = report
             .journals
             .map(|journals| Journals { performances: journals.performances, violated: journals.differing });
-        let totals = totals.into_values().collect();
         Self {
-            lines,
-            channels,
-            totals,
+            lines: report.groups.into_iter().map(Line::from).collect(),
+            channels: report.lines.into_iter().map(split).collect(),
+            channel_totals,
+            totals: report.totals.into_iter().map(Line::from).collect(),
             taxes: report.taxes.into_iter().map(Into::into).collect(),
+            tax_totals: TaxLine::list_totals(report.tax_totals),
             owed: report.owed.into_iter().map(Into::into).collect(),
             journals,
             provider,
             damaged_orders: report.damaged_orders,
+            time_zone: report.time_zone,
+            key: None,
             units: Units::Major,
         }
     }
 }
 
-fn merge_channels(channels: &[ChannelLine]) -> Vec<Line> {
-    let (mut lines, mut positions) = (Vec::<Line>::new(), HashMap::new());
-    for ChannelLine { line, .. } in channels {
-        let key = (&line.performance, &line.category, &line.currency_code);
-        let position = *positions.entry(key).or_insert(lines.len());
-        match lines.get_mut(position) {
-            Some(sum) => sum.add(line),
-            None => lines.push(line.clone()),
+impl From<v1::ReportGroup> for Line {
+    fn from(group: v1::ReportGroup) -> Self {
+        let sums = group.sums.unwrap_or_default();
+        Self {
+            first_day: group.first_day,
+            performance: group.performance,
+            category: group.category,
+            currency_code: group.currency_code,
+            seats_sold: sums.seats_sold,
+            seats_returned: sums.seats_returned,
+            price_minor: sums.price_minor,
+            fee_minor: sums.fee_minor,
+            discount_minor: sums.discount_minor,
+            refunded_minor: sums.refunded_minor,
+            refund_fee_minor: sums.refund_fee_minor,
+            kept_minor: sums.kept_minor,
+            owed_minor: group.owed_minor.filter(|owed| *owed != 0),
+            units: Units::Major,
         }
-    }
-    lines
-}
-
-impl Line {
-    fn add(&mut self, other: &Self) {
-        self.currency_code.clone_from(&other.currency_code);
-        self.seats_sold += other.seats_sold;
-        self.seats_returned += other.seats_returned;
-        self.price_minor += other.price_minor;
-        self.fee_minor += other.fee_minor;
-        self.discount_minor += other.discount_minor;
-        self.refunded_minor += other.refunded_minor;
-        self.refund_fee_minor += other.refund_fee_minor;
-        self.kept_minor += other.kept_minor;
     }
 }
 
 impl Report {
     pub(crate) fn in_units(mut self, units: Units) -> Self {
-        let channels = self.channels.iter_mut().map(|part| &mut part.line);
+        let channels = self.channels.iter_mut().chain(&mut self.channel_totals).map(|part| &mut part.line);
         self.lines.iter_mut().chain(channels).chain(&mut self.totals).for_each(|line| line.units = units);
-        self.taxes.iter_mut().for_each(|line| line.units = units);
+        self.taxes.iter_mut().chain(&mut self.tax_totals).for_each(|line| line.units = units);
         Self { units, ..self }
+    }
+
+    /// `key` is that of the request; none for performance and category.
+    pub(crate) fn grouped_by(self, key: Option<ReportKey>) -> Self {
+        Self { key, ..self }
     }
 
     pub(crate) fn agrees(&self) -> bool {
@@ -198,7 +210,28 @@ impl Report {
 
     /// The lines for a spreadsheet, with the names of their cells in the first.
     pub(crate) fn csv(&self) -> String {
-        self.units.write_csv(CSV_HEADINGS, self.lines.iter().map(Row::cells))
+        let Some(key) = self.key else {
+            return self.units.write_csv(CSV_HEADINGS, self.lines.iter().map(Row::cells));
+        };
+        let heading = match key {
+            ReportKey::Date => "performance",
+            ReportKey::Day => "day",
+            ReportKey::Week => "week from",
+            ReportKey::Month => "month",
+            ReportKey::Category => "category",
+        };
+        let headings = CSV_HEADINGS.replacen("performance,category", heading, 1);
+        self.units.write_csv(&headings, self.list_groups(key).map(|group| group.cells()))
+    }
+
+    fn list_groups(&self, key: ReportKey) -> impl Iterator<Item = GroupLine<'_>> {
+        let name = move |line: &Line| match key {
+            ReportKey::Date => short(&line.performance),
+            ReportKey::Day | ReportKey::Week => line.first_day.clone(),
+            ReportKey::Month => line.first_day.chars().take("2027-05".len()).collect(),
+            ReportKey::Category => line.category.clone(),
+        };
+        self.lines.iter().map(move |line| GroupLine(name(line), line))
     }
 
     /// As [`Self::csv`], with two more columns at the end.
@@ -223,19 +256,21 @@ impl Report {
 
     /// The lines by channel, their totals by channel and allotment, and the totals of all.
     fn list_channels(&self) -> Vec<ChannelLine> {
-        let mut sums: BTreeMap<(&str, &'static str, &str), Line> = BTreeMap::new();
-        for ChannelLine { line, channel, allotment } in &self.channels {
-            sums.entry((&line.currency_code, channel, allotment)).or_default().add(line);
-        }
-        let sums = sums.into_iter().map(|((_, channel, allotment), line)| (line, channel, allotment));
-        let totals = sums.chain(self.totals.iter().map(|line| (line.clone(), "", ""))).map(
-            |(line, channel, allotment)| ChannelLine {
-                line: Line { performance: "all".to_owned(), units: self.units, ..line },
-                channel,
-                allotment: allotment.to_owned(),
-            },
-        );
+        let of_all = |line: &Line| ChannelLine { line: line.clone(), channel: "", allotment: String::new() };
+        let mut totals: Vec<_> =
+            self.channel_totals.iter().cloned().chain(self.totals.iter().map(of_all)).collect();
+        totals.iter_mut().for_each(|total| total.line.performance = "all".to_owned());
         self.channels.iter().cloned().chain(totals).collect()
+    }
+
+    /// The money that is owed, with a total for each currency.
+    fn list_owed(&self) -> Vec<OwedLine> {
+        let total = |line: &Line| {
+            let (performance, currency_code) = (ALL.to_owned(), line.currency_code.clone());
+            Some(v1::OwedSum { performance, channel: 0, currency_code, owed_minor: line.owed_minor? })
+        };
+        let parts = self.owed.iter().map(|line| v1::OwedSum::clone(line));
+        parts.chain(self.totals.iter().filter_map(total)).map(Into::into).collect()
     }
 
     /// With what it was compared, and whether that agrees: a line for each.
@@ -311,6 +346,28 @@ impl Row for Line {
     }
 }
 
+impl Row for GroupLine<'_> {
+    const HEADER: &'static [&'static str] = &[
+        "group",
+        "currency",
+        " sold",
+        " returned",
+        " price",
+        " fees",
+        " discounts",
+        " refunds",
+        " refund fees",
+        " kept",
+    ];
+
+    fn cells(&self) -> Vec<String> {
+        let Self(name, line) = self;
+        let mut cells = line.cells();
+        cells.splice(..2, [name.clone()]);
+        cells
+    }
+}
+
 impl Row for ChannelLine {
     const HEADER: &'static [&'static str] = &[
         "performance",
@@ -338,15 +395,23 @@ impl Row for ChannelLine {
 
 impl Shown for Report {
     fn text(&self) -> String {
-        let totals = self.totals.iter().map(|total| Line { performance: "all".to_owned(), ..total.clone() });
-        let rows: Vec<_> = self.lines.iter().cloned().chain(totals).collect();
-        let mut text = vec![if self.has_several_channels() {
+        let nothing = "nothing was sold or given back";
+        let mut text = vec![if let Some(key) = self.key {
+            let totals = self.totals.iter().map(|total| GroupLine("all".to_owned(), total));
+            table(&Vec::from_iter(self.list_groups(key).chain(totals)), nothing)
+        } else if self.has_several_channels() {
             table(&self.list_channels(), "")
         } else {
-            table(&rows, "nothing was sold or given back")
+            let totals =
+                self.totals.iter().map(|total| Line { performance: "all".to_owned(), ..total.clone() });
+            table(&Vec::from_iter(self.lines.iter().cloned().chain(totals)), nothing)
         }];
-        text.extend((!has_no_recorded_tax(&self.taxes)).then(|| format!("\n{}", table(&self.taxes, ""))));
-        text.extend((!self.owed.is_empty()).then(|| format!("\n{}", table(&self.owed, ""))));
+        if self.key.is_some() && !self.time_zone.is_empty() {
+            text.push(format!("days begin in {}", escape_controls(&self.time_zone)));
+        }
+        let taxes = [&self.taxes[..], &self.tax_totals].concat();
+        text.extend((!has_no_recorded_tax(&taxes)).then(|| format!("\n{}", table(&taxes, ""))));
+        text.extend((!self.owed.is_empty()).then(|| format!("\n{}", table(&self.list_owed(), ""))));
         text.extend(self.verdict());
         text.join("\n")
     }
@@ -373,6 +438,53 @@ mod tests {
         }
     }
 
+    /// What the node answers for so many lines of [`line`], which have `sold` seats together.
+    fn group(first: &v1::ReportLine, lines: i64, sold: u64) -> v1::ReportGroup {
+        let sums = v1::SalesSums {
+            seats_sold: sold,
+            seats_returned: lines.cast_unsigned(),
+            price_minor: first.price_minor * lines,
+            fee_minor: first.fee_minor * lines,
+            discount_minor: first.discount_minor * lines,
+            refunded_minor: first.refunded_minor * lines,
+            kept_minor: first.kept_minor * lines,
+            refund_fee_minor: first.refund_fee_minor * lines,
+        };
+        let v1::ReportLine { performance, category, currency_code, channel, allotment, .. } = first.clone();
+        v1::ReportGroup {
+            performance,
+            category,
+            currency_code,
+            channel,
+            allotment,
+            sums: Some(sums),
+            ..Default::default()
+        }
+    }
+
+    /// The node's answer for lines of different categories.
+    fn answer(lines: Vec<v1::ReportLine>) -> v1::Report {
+        let total = group(&lines[0], lines.len() as i64, lines.iter().map(|line| line.seats_sold).sum());
+        v1::Report {
+            groups: lines.iter().map(|line| group(line, 1, line.seats_sold)).collect(),
+            totals: vec![v1::ReportGroup { performance: String::new(), category: String::new(), ..total }],
+            lines,
+            ..Default::default()
+        }
+    }
+
+    #[test]
+    fn months_have_a_line_each_and_only_people_get_the_total() {
+        let mut answer = answer(vec![line("stalls", 2)]);
+        (answer.groups[0].first_day, answer.time_zone) = ("2027-05-01".into(), "Europe/Berlin".into());
+        let report = Report::from(answer).in_units(Units::Minor).grouped_by(Some(ReportKey::Month));
+        assert!(report.csv().starts_with("month,currency,seats sold,"));
+        assert!(report.csv().ends_with("kept\n\"2027-05\",\"KRW\",2,1,1000,10,100,200,20,710\n"));
+        let text = report.text();
+        assert!(text.contains("│ 2027-05 ┆ KRW") && text.contains("│ all     ┆ KRW"), "{text}");
+        assert!(text.ends_with("days begin in Europe/Berlin"));
+    }
+
     #[test]
     fn report_claims_no_agreement_for_sales_that_no_provider_has_seen() {
         let comparison = Some(v1::ReportComparison { outside_orders: 3, ..Default::default() });
@@ -387,11 +499,8 @@ mod tests {
     #[test]
     fn people_see_sums_and_whether_they_agree() {
         let comparison = v1::ReportComparison { payments: 7, other_sums: 2, ..Default::default() };
-        let report = v1::Report {
-            lines: vec![line("stalls", 2), line("vip", 3)],
-            comparison: Some(comparison),
-            ..v1::Report::default()
-        };
+        let report =
+            v1::Report { comparison: Some(comparison), ..answer(vec![line("stalls", 2), line("vip", 3)]) };
         let damaged_orders = vec!["performances/carmen/orders/7".to_owned()];
         let damaged = Report::from(v1::Report { damaged_orders, ..report.clone() });
         assert!(!damaged.agrees() && damaged.text().ends_with("are damaged: performances/carmen/orders/7"));
@@ -428,7 +537,7 @@ agrees with the payment provider's books: 7 payments, 2 of them with another sum
     #[test]
     fn spreadsheets_get_major_units_and_text_that_is_no_formula() {
         let line = v1::ReportLine { currency_code: "USD".into(), kept_minor: -5, ..line("=1+1", 2) };
-        let report = Report::from(v1::Report { lines: vec![line], ..v1::Report::default() });
+        let report = Report::from(answer(vec![line]));
         assert!(report.csv().starts_with("\u{feff}performance,"));
         assert!(report.csv().ends_with("\n\"carmen\",\"'=1+1\",USD,2,1,10.00,0.10,1.00,2.00,0.20,-0.05\n"));
         assert_eq!(report.text().matches("┆ 10.00 ┆").count(), 2);
@@ -442,8 +551,10 @@ agrees with the payment provider's books: 7 payments, 2 of them with another sum
     fn channels_are_separate_for_people_and_merged_in_the_released_formats() {
         let channel = v1::SalesChannel::Complimentary.into();
         let gift = v1::ReportLine { channel, allotment: "house".into(), ..line("vip", 3) };
-        let lines = vec![line("vip", 2), line("stalls", 1), gift];
-        let report = Report::from(v1::Report { lines, ..v1::Report::default() }).in_units(Units::Minor);
+        let (groups, channel_totals) = (vec![group(&gift, 2, 5)], vec![group(&gift, 1, 3)]);
+        let answer =
+            v1::Report { groups, channel_totals, ..answer(vec![line("vip", 2), line("stalls", 1), gift]) };
+        let report = Report::from(answer).in_units(Units::Minor);
         let json = serde_json::to_value(&report).unwrap();
         assert_eq!([&json["lines"][0]["seats_sold"], &json["channels"][2]["seats_sold"]], [5, 3]);
         assert_eq!(report.csv().lines().nth(1), Some(r#""carmen","vip",KRW,5,2,2000,20,200,400,40,1420"#));
@@ -453,8 +564,7 @@ agrees with the payment provider's books: 7 payments, 2 of them with another sum
 
     #[test]
     fn spreadsheets_get_a_line_for_each_category() {
-        let report =
-            Report::from(v1::Report { lines: vec![line("\"best\", front", 2)], ..v1::Report::default() });
+        let report = Report::from(answer(vec![line("\"best\", front", 2)]));
         assert_eq!(
             report.in_units(Units::Minor).csv(),
             "\

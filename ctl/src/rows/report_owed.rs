@@ -7,6 +7,9 @@ use serde_json::{Value, json};
 use crate::names::{short, short_channel};
 use crate::output::{JsonFields, MessageRow, Row};
 
+/// Stands for the performance and the channel of a total.
+pub(super) const ALL: &str = "all";
+
 pub(super) type OwedLine = MessageRow<OwedSum>;
 
 impl JsonFields for OwedSum {
@@ -27,7 +30,7 @@ impl Row for OwedLine {
     fn cells(&self) -> Vec<String> {
         vec![
             short(&self.performance),
-            short_channel(self.channel()).to_owned(),
+            if self.performance == ALL { ALL } else { short_channel(self.channel()) }.to_owned(),
             self.currency_code.clone(),
             format_amount(self.owed_minor, &self.currency_code),
         ]

@@ -27,6 +27,8 @@ pub(super) struct TaxLine {
     kept_tax_minor: Option<i64>,
     #[serde(skip)]
     pub(super) units: Units,
+    #[serde(skip)]
+    is_total: bool,
 }
 
 impl From<v1::ReportTax> for TaxLine {
@@ -46,7 +48,16 @@ impl From<v1::ReportTax> for TaxLine {
             refunded_minor: line.refunded_minor,
             refunded_tax_minor: line.refunded_tax_minor,
             units: Units::Major,
+            is_total: false,
         }
+    }
+}
+
+impl TaxLine {
+    /// The node's totals of the currencies in which an order has recorded a tax.
+    pub(super) fn list_totals(totals: impl IntoIterator<Item = v1::ReportTax>) -> Vec<Self> {
+        let taxed = totals.into_iter().filter(|total| total.sold_tax_minor.is_some());
+        taxed.map(|total| Self { is_total: true, ..total.into() }).collect()
     }
 }
 
@@ -77,6 +88,7 @@ impl Row for TaxLine {
             Some(points) => {
                 (self.rate.clone(), format_tax_percent(points, self.basis_point_tenths.unwrap_or(0)))
             }
+            None if self.is_total => ("all".to_owned(), String::new()),
             None => (NOT_RECORDED.to_owned(), String::new()),
         };
         let amounts = [

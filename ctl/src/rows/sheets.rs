@@ -2,9 +2,11 @@
 
 use earlybird_proto::v1;
 use earlybird_text::money::format_amount;
+use jiff::tz::TimeZone;
 use serde::Serialize;
 
 use super::report_taxes::{TaxLine, has_no_recorded_tax};
+use super::times::{write_local, write_utc};
 use crate::names::{short, short_channel};
 use crate::output::{Row, Shown, table};
 
@@ -58,6 +60,8 @@ pub(crate) struct CashUpSheet {
     totals: Vec<CashUpRow>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     taxes: Vec<TaxLine>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    tax_totals: Vec<TaxLine>,
 }
 
 #[derive(Clone, Default, Serialize)]
@@ -88,6 +92,7 @@ impl CashUpSheet {
             lines: answer.lines.iter().map(read).collect(),
             totals,
             taxes: if has_no_recorded_tax(&taxes) { Vec::new() } else { taxes },
+            tax_totals: TaxLine::list_totals(answer.tax_totals.clone()),
         }
     }
 }
@@ -121,7 +126,8 @@ impl Row for CashUpRow {
 impl Shown for CashUpSheet {
     fn text(&self) -> String {
         let takings = table(&[&self.lines[..], &self.totals].concat(), "nothing was sold or given back");
-        if self.taxes.is_empty() { takings } else { format!("{takings}\n\n{}", table(&self.taxes, "")) }
+        let taxes = [&self.taxes[..], &self.tax_totals].concat();
+        if taxes.is_empty() { takings } else { format!("{takings}\n\n{}", table(&taxes, "")) }
     }
 }
 
@@ -131,16 +137,23 @@ pub(crate) struct SettlementSheet {
     pub(crate) lines: Vec<SettlementRow>,
     totals: Vec<SettlementRow>,
     taxes: Vec<TaxLine>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    tax_totals: Vec<TaxLine>,
 }
 
 /// The seats of one performance. Tickets that came back do not count.
 #[derive(Serialize)]
 struct HouseRow {
     performance: String,
+    start_time: String,
     capacity: u32,
+    blocked_seats: u32,
+    sellable_capacity: u32,
     paid_tickets: u64,
     complimentary_tickets: u64,
     attendance: u32,
+    #[serde(skip)]
+    local_start: String,
 }
 
 #[derive(Clone, Default, Serialize)]
@@ -159,8 +172,8 @@ impl SettlementSheet {
     pub(crate) fn new(v1::SettlementSheet { dates, totals }: v1::SettlementSheet) -> Self {
         let mut sheet = Self::default();
         for date in dates {
-            let v1::Settlement { performance, currency_code, capacity, attendance, lines, taxes, .. } = date;
-            let (paid_tickets, complimentary_tickets) = (date.paid_tickets, date.complimentary_tickets);
+            sheet.performances.push(HouseRow::new(&date));
+            let v1::Settlement { performance, currency_code, lines, taxes, .. } = date;
             for v1::SettlementLine { category, ticket_type, unit_price_minor, complimentary, sums } in lines {
                 let (unit_price_minor, sums) = (Some(unit_price_minor), SheetSums::new(&currency_code, sums));
                 let performance = performance.clone();
@@ -173,15 +186,9 @@ impl SettlementSheet {
                     sums,
                 });
             }
-            sheet.performances.push(HouseRow {
-                performance,
-                capacity,
-                paid_tickets,
-                complimentary_tickets,
-                attendance,
-            });
             sheet.taxes.extend(taxes.into_iter().map(TaxLine::from));
         }
+        sheet.tax_totals = TaxLine::list_totals(totals.iter().filter_map(|all| all.tax_total.clone()));
         let totals = totals
             .iter()
             .filter(|all| all.total.is_some())
@@ -193,14 +200,43 @@ impl SettlementSheet {
     }
 }
 
+impl HouseRow {
+    fn new(date: &v1::Settlement) -> Self {
+        Self {
+            performance: date.performance.clone(),
+            start_time: write_utc(date.start_time),
+            capacity: date.capacity,
+            blocked_seats: date.blocked_seats,
+            sellable_capacity: date.sellable_capacity,
+            paid_tickets: date.paid_tickets,
+            complimentary_tickets: date.complimentary_tickets,
+            attendance: date.attendance,
+            local_start: write_local(
+                date.start_time,
+                &TimeZone::get(&date.time_zone).unwrap_or(TimeZone::UTC),
+            ),
+        }
+    }
+}
+
 impl Row for HouseRow {
-    const HEADER: &'static [&'static str] =
-        &["performance", " capacity", " paid tickets", " complimentary", " attendance"];
+    const HEADER: &'static [&'static str] = &[
+        "performance",
+        "date",
+        " capacity",
+        " blocked",
+        " sellable",
+        " paid tickets",
+        " complimentary",
+        " attendance",
+    ];
 
     fn cells(&self) -> Vec<String> {
+        let seats = [self.capacity, self.blocked_seats, self.sellable_capacity].map(u64::from);
         let counts =
-            [self.capacity.into(), self.paid_tickets, self.complimentary_tickets, self.attendance.into()];
-        std::iter::once(short(&self.performance)).chain(counts.map(|count| count.to_string())).collect()
+            seats.into_iter().chain([self.paid_tickets, self.complimentary_tickets, self.attendance.into()]);
+        let names = [short(&self.performance), self.local_start.clone()];
+        names.into_iter().chain(counts.map(|count| count.to_string())).collect()
     }
 }
 
@@ -246,7 +282,12 @@ impl Row for SettlementRow {
 impl Shown for SettlementSheet {
     fn text(&self) -> String {
         let tickets = table(&[&self.lines[..], &self.totals].concat(), "nothing was sold");
-        let taxes = (!has_no_recorded_tax(&self.taxes)).then(|| table(&self.taxes, ""));
-        [table(&self.performances, ""), tickets].into_iter().chain(taxes).collect::<Vec<_>>().join("\n\n")
+        let taxes = (!has_no_recorded_tax(&self.taxes))
+            .then(|| table(&[&self.taxes[..], &self.tax_totals].concat(), ""));
+        [table(&self.performances, "no performances"), tickets]
+            .into_iter()
+            .chain(taxes)
+            .collect::<Vec<_>>()
+            .join("\n\n")
     }
 }
