@@ -106,6 +106,7 @@ pub(super) fn check_plan(output: Output, plan: &PlanFile, svg: Option<&Path>) ->
     let ImportedPlan { venue, front, warnings } =
         import_with_options(&bytes, &plan.table.to_options(), &SeatingHints::default(), &[])
             .map_err(|error| refuse(&error))?;
+    earlybird_plans::require_distinct_labels(&venue).map_err(|error| refuse(&error))?;
     let ranked = rank_seats(&venue);
     if let Some(svg) = svg {
         let written = std::fs::write(svg, draw_plan(&venue, &ranked));

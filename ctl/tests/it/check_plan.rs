@@ -6,16 +6,18 @@ use super::{NOBODY, check_unsent, run};
 fn plan_is_counted_and_drawn_without_a_node() {
     let folder = tempfile::tempdir().unwrap();
     let [list, svg] = ["seats.csv", "seats.svg"].map(|name| folder.path().join(name).display().to_string());
-    std::fs::write(&list, "zone,row,seat,category\n<b>,A,1,R\n<b>,B,1,R\n<b>,B,1,Wheelchair\n").unwrap();
+    std::fs::write(&list, "zone,row,seat,category\n<b>,A,1,R\n<b>,B,1,R\n<b>,B,2,Wheelchair\n").unwrap();
     let output = run(&[&NOBODY[..], &["check-plan", &list, "--svg", &svg, "--output", "json"]].concat());
     let shown: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
     assert_eq!([&shown["seats"], &shown["rows"], &shown["wheelchair_places"]], [3, 2, 1]);
     assert_eq!(shown["best_seat"], "<b> row A seat 1");
-    assert_eq!(shown["warnings"].as_array().unwrap().len(), 1);
+    assert_eq!(shown["warnings"], serde_json::json!([]));
     let drawn = std::fs::read_to_string(svg).unwrap();
     assert_eq!(drawn.matches("<circle").count(), 3);
     assert!(drawn.contains("&lt;b&gt; row A seat 1, R: rank 1") && !drawn.contains("<b>"), "{drawn}");
 
+    std::fs::write(&list, "row,seat,category\nA,1,R\nA,1,R\n").unwrap();
+    check_unsent(&["check-plan", &list], 1, "their tickets would look alike");
     std::fs::write(&list, "{}").unwrap();
     check_unsent(&["check-plan", &list], 1, "seats.csv: missing field `zones`");
 }

@@ -88,7 +88,7 @@ pub fn import_with_options(
     let stated_companions = std::mem::take(&mut importer.stated_companions);
     let marked_seats = std::mem::take(&mut importer.wheelchair_seats);
     let (mut venue, mut warnings) = importer.build_venue(&plan)?;
-    warn_of_repeated_seats(&venue, &mut warnings);
+    warn_of_repeated_guids(&venue, &mut warnings);
     if !standing_areas.is_empty() {
         add_places(&mut venue, &standing_areas, &mut warnings)?;
     }
@@ -323,16 +323,32 @@ fn sort_rows(layout: &mut Layout, row_labels: &mut Vec<Box<str>>) {
     }
 }
 
-fn warn_of_repeated_seats(venue: &Venue, warnings: &mut Warnings) {
-    let seats = || (0..).map_while(|seat| venue.seat(SeatIndex(seat)));
-    for guid in find_repeated(seats().map(|seat| &seat.label.guid)) {
+/// Refuses the plan of a new venue in which two numbered seats print the same label. The import itself accepts it, so
+/// that the plan of a stored venue can still be read.
+///
+/// # Errors
+/// The first such label, and how many there are.
+pub fn require_distinct_labels(venue: &Venue) -> Result<(), PlanError> {
+    let numbered = (0..)
+        .map_while(|seat| venue.seat(SeatIndex(seat)))
+        .filter(|seat| !seat.is_standing && !seat.label.number.trim().is_empty());
+    let labels = numbered.map(|seat| [seat.zone, seat.row, &*seat.label.number].map(str::trim));
+    let mut repeated = find_repeated(labels);
+    let Some([zone, row, number]) = repeated.next() else { return Ok(()) };
+    let others = match repeated.count() {
+        0 => String::new(),
+        count => format!(" (and {count} more)"),
+    };
+    Err(PlanError::document(format!(
+        "several seats have zone {zone:?}, row {row:?} and number {number:?}{others}, so their tickets would look \
+         alike; give each seat a label of its own"
+    )))
+}
+
+fn warn_of_repeated_guids(venue: &Venue, warnings: &mut Warnings) {
+    let seats = (0..).map_while(|seat| venue.seat(SeatIndex(seat)));
+    for guid in find_repeated(seats.map(|seat| &seat.label.guid)) {
         warnings.add(Warning::RepeatedGuid, || format!("{guid:?}"));
-    }
-    let labels = seats()
-        .map(|seat| (seat.zone, seat.row, &*seat.label.number))
-        .filter(|(.., number)| !number.is_empty());
-    for (zone, row, number) in find_repeated(labels) {
-        warnings.add(Warning::RepeatedLabel, || format!("{:?}", format!("{zone} {row} {number}").trim()));
     }
 }
 

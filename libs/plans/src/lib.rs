@@ -39,7 +39,7 @@ pub use bounds::{PLAN_BYTES_MAX, SEATS_MAX};
 pub use earlybird_tables::ListOptions;
 pub use error::PlanError;
 pub use hints::{FrontPoint, NamedFront, SeatingHints};
-pub use import::{ImportedPlan, import_plan, import_venue, import_with_options};
+pub use import::{ImportedPlan, import_plan, import_venue, import_with_options, require_distinct_labels};
 pub use ranking::{apply_hints, check_hints};
 pub use seat_search::SeatFilter;
 pub use standing::NewStandingArea;

@@ -9,7 +9,6 @@ pub(crate) enum Warning {
     NoZone,
     SeatRange,
     RepeatedGuid,
-    RepeatedLabel,
     NoCategory,
     UndeclaredCategory,
     RepeatedCategory,
@@ -32,7 +31,6 @@ impl Warning {
                 "seat numbers that look like ranges; each is one seat, so write one line for each seat"
             }
             Self::RepeatedGuid => "repeated seat_guid; each seat is imported",
-            Self::RepeatedLabel => "seats with the same zone, row and number; their tickets look alike",
             Self::NoCategory => {
                 "rows with seats that have no category; those seats are in the category \"General\""
             }

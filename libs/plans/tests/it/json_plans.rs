@@ -213,17 +213,36 @@ fn random_changes_never_panic() {
 }
 
 #[test]
+fn a_new_plan_needs_a_distinct_label_for_each_numbered_seat() {
+    let check =
+        |plan: &serde_json::Value| earlybird_plans::require_distinct_labels(&crate::import(plan).venue);
+    let mut repeated_guid = plan();
+    repeated_guid["zones"][1]["rows"][0]["seats"][0]["seat_guid"] = json!("1-3");
+    assert_eq!(check(&repeated_guid), Ok(()));
+
+    let mut copied_row = plan();
+    let rows = copied_row["zones"][0]["rows"].as_array_mut().unwrap();
+    rows.push(rows[0].clone());
+    let refusal = check(&copied_row).unwrap_err().to_string();
+    assert!(
+        refusal.starts_with(r#"several seats have zone "Stalls", row "2" and number "2-1" (and "#),
+        "{refusal}"
+    );
+
+    let mut unnumbered = plan();
+    for seat in unnumbered["zones"][0]["rows"][0]["seats"].as_array_mut().unwrap() {
+        seat["seat_number"] = json!("");
+    }
+    assert_eq!(check(&unnumbered), Ok(()));
+}
+
+#[test]
 fn faults_that_an_editor_allows_are_imported_with_a_warning() {
     for (pointer, value, warning) in [
         (
             "/zones/1/rows/0/seats/0/seat_guid",
             json!("1-3"),
             Some("repeated seat_guid; each seat is imported (1): \"1-3\""),
-        ),
-        (
-            "/zones/0/rows/0/seats/1/seat_number",
-            json!("2-1"),
-            Some("tickets look alike (1): \"Stalls 2 2-1\""),
         ),
         ("/zones/0/rows/0/seats/0/category", json!(""), Some("in the category \"General\" (1): \"2\"")),
         ("/zones/0/rows/0/seats/0/category", json!("X"), Some("each is added (1): \"X\"")),

@@ -45,7 +45,8 @@ fn other_spellings_of_a_name_are_the_same_zone_and_category() {
         try_import("[Seats]\n구역,열,좌석,등급\nStalls,A,1,VIP\nstalls ,a,2,vip\nSTALLS,A,2,Vip\n").unwrap();
     let layout = &imported.venue.layout.0;
     assert_eq!((layout.zones.len(), layout.rows.len(), layout.categories.len()), (1, 1, 1));
-    assert!(imported.warnings[1].ends_with("(1): \"Stalls A 2\""), "{:?}", imported.warnings);
+    let refusal = earlybird_plans::require_distinct_labels(&imported.venue).unwrap_err().to_string();
+    assert!(refusal.contains(r#"zone "Stalls", row "A" and number "2", so"#), "{refusal}");
 }
 
 #[test]
