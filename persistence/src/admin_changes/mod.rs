@@ -45,6 +45,8 @@ pub struct VenueChangesRow {
     pub display_name: Box<str>,
     /// Its name in the IANA database; empty if nobody has said it.
     pub time_zone: Box<str>,
+    /// The postal address; empty for none.
+    pub address: Box<str>,
     /// Whether the venue is to be shown to nobody. Then it never changes again.
     pub is_deleted: bool,
     /// The front and the wheelchair categories, as the node encodes them; none while those of the import hold.

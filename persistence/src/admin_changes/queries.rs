@@ -100,13 +100,14 @@ use crate::base::ids::VenueId;
 use crate::base::requests::RequestId;
 
 fn venue_changes(
-    (venue, revision, display_name, time_zone, is_deleted, hints): (
+    (venue, revision, display_name, time_zone, is_deleted, hints, address): (
         String,
         i64,
         String,
         String,
         bool,
         Option<Vec<u8>>,
+        String,
     ),
 ) -> Result<VenueChangesRow, StoreError> {
     Ok(VenueChangesRow {
@@ -114,6 +115,7 @@ fn venue_changes(
         venue: venue.into(),
         display_name: display_name.into(),
         time_zone: time_zone.into(),
+        address: address.into(),
         is_deleted,
         hints,
     })

@@ -149,7 +149,8 @@ for_both_stores!(
             .bind(&*venue.display_name)
             .bind(&*venue.time_zone)
             .bind(venue.is_deleted)
-            .bind(venue.hints.as_deref());
+            .bind(venue.hints.as_deref())
+            .bind(&*venue.address);
         Ok(query.execute(connection).await?.rows_affected())
     }
 );

@@ -22,6 +22,7 @@ fn renamed(id: &str, revision: u64, display_name: &str) -> VenueChangesRow {
         revision,
         display_name: display_name.into(),
         time_zone: "Asia/Seoul".into(),
+        address: format!("{display_name}\n175 Sejong-daero, Seoul").into(),
         is_deleted: false,
         hints: Some(display_name.into()),
     }
