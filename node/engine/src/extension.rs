@@ -217,6 +217,20 @@ pub struct TermsExtension {
     #[prost(message, repeated, tag = "49")]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub relative_times: Vec<RelativeTime>,
+    /// No decision reads them. From format 12 on.
+    #[prost(message, repeated, tag = "50")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub seat_notes: Vec<SeatNote>,
+}
+
+/// A remark for the buyers of some seats, such as "Restricted view".
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
+pub struct SeatNote {
+    /// Ascending.
+    #[prost(uint32, repeated, tag = "1")]
+    pub seats: Vec<u32>,
+    #[prost(string, tag = "2")]
+    pub text: String,
 }
 
 /// A time of the terms that follows the start.

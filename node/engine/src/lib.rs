@@ -79,7 +79,7 @@ pub use door_views::{DoorCounts, TicketView};
 pub use event::*;
 pub use evolve::evolve;
 pub use extension::{
-    EntryExtension, FormerStart, LongOffers, Postponement, RelativeTime, SnapshotAdmission,
+    EntryExtension, FormerStart, LongOffers, Postponement, RelativeTime, SeatNote, SnapshotAdmission,
     SnapshotExtension, SnapshotGroup, SnapshotGroups, SnapshotHolder, TermsExtension,
 };
 pub use form::Form;

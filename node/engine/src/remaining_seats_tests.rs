@@ -63,7 +63,7 @@ fn exchange(pairs: &[(u32, u32)]) -> Action {
 fn change_terms(stage: &mut Stage, must_qualify: bool, start_time: Option<Timestamp>) {
     let (revision, settings) = (stage.state.terms_revision() + 1, terms(must_qualify));
     let terms = Terms { revision, display_name: "Carmen".into(), start_time, settings };
-    stage.must(Action::ChangeTerms { terms: Box::new(terms) });
+    stage.must(Action::ChangeTerms { terms: Box::new(terms), assumes_no_buyers: false });
 }
 
 #[test]

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::allotment::check_allotments;
 use crate::{
     Allotment, CategoryIndex, FormerStart, Grade, InvalidSetup, Layout, LongOffers, Millis, RefundPolicy,
-    Rejection, ReturnPolicy, SeatIndex, SeatPrice, TermsExtension, TicketType, Timestamp,
+    Rejection, ReturnPolicy, SeatIndex, SeatNote, SeatPrice, TermsExtension, TicketType, Timestamp,
 };
 
 /// The rules of one performance. They change by [`crate::Event::TermsChanged`] alone.
@@ -156,6 +156,11 @@ impl Settings {
     #[must_use]
     pub fn former_starts(&self) -> &[FormerStart] {
         self.extension.as_ref().map_or(&[], |extension| &extension.former_starts)
+    }
+
+    #[must_use]
+    pub fn seat_notes(&self) -> &[SeatNote] {
+        self.extension.as_ref().map_or(&[], |extension| &extension.seat_notes)
     }
 
     /// For how many hours after the payment a refund step fits, by the position of the step.

@@ -91,7 +91,7 @@ fn hold_keeps_its_rates_and_an_order_without_any_records_none() {
     for (revision, basis_points) in [(1, 0), (2, 2_500)] {
         let settings = taxed(100, &[("VAT", basis_points)]);
         let terms = Box::new(Terms { revision, display_name: "Carmen".into(), start_time: None, settings });
-        stage.must(Action::ChangeTerms { terms });
+        stage.must(Action::ChangeTerms { terms, assumes_no_buyers: false });
         holds.push(stage.hold("ann", &[revision as u32]));
     }
     for (hold, expected) in holds.into_iter().zip([&[][..], &[(0, "VAT", 100, 0)], &[(0, "VAT", 100, 20)]]) {

@@ -106,7 +106,7 @@ mod tests {
 
     fn change_terms(settings: Settings) -> Action {
         let terms = Terms { revision: 1, display_name: "Carmen".into(), start_time: None, settings };
-        Action::ChangeTerms { terms: Box::new(terms) }
+        Action::ChangeTerms { terms: Box::new(terms), assumes_no_buyers: false }
     }
 
     #[test]

@@ -51,7 +51,10 @@ async fn name_room(shard: &Shard) {
     let waiting_rooms = [(0, ROOM.to_owned())].into();
     settings.extension = Some(Box::new(TermsExtension { waiting_rooms, ..TermsExtension::default() }));
     let terms = Box::new(Terms { revision: 1, display_name: "Carmen".into(), start_time: None, settings });
-    shard.submit_and_wait(Action::ChangeTerms { terms }.into(), None).await.expect("the terms are valid");
+    shard
+        .submit_and_wait(Action::ChangeTerms { terms, assumes_no_buyers: false }.into(), None)
+        .await
+        .expect("the terms are valid");
 }
 
 #[tokio::test(flavor = "multi_thread")]

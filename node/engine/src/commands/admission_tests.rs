@@ -262,7 +262,7 @@ fn change_terms(stage: &mut Stage, change: impl FnOnce(&mut Settings)) {
     change(&mut settings);
     let revision = stage.state.terms_revision() + 1;
     let terms = Terms { revision, display_name: "Carmen".into(), start_time: None, settings };
-    stage.must(Action::ChangeTerms { terms: Box::new(terms) });
+    stage.must(Action::ChangeTerms { terms: Box::new(terms), assumes_no_buyers: false });
 }
 
 fn open_fans_at(stage: &mut Stage, after_ms: u64) {

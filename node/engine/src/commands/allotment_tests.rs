@@ -30,7 +30,7 @@ fn change(stage: &mut Stage, allotments: &[Allotment]) -> Vec<Event> {
         start_time: None,
         settings: allotting(allotments, settings),
     };
-    stage.must(Action::ChangeTerms { terms: Box::new(terms) })
+    stage.must(Action::ChangeTerms { terms: Box::new(terms), assumes_no_buyers: false })
 }
 
 fn access(grade: &str, allotment: &str, is_box_office: bool, seats: SeatChoice) -> Action {

@@ -77,7 +77,7 @@ fn lock_keeps_the_supply_until_the_end() {
         Action::Block { seats: seats(&[0]) },
         Action::ExchangeSeats(Box::new(swap)),
         Action::ReleaseAllotment { id: "club".into() },
-        Action::ChangeTerms { terms: Box::new(terms) },
+        Action::ChangeTerms { terms: Box::new(terms), assumes_no_buyers: false },
         step("other", BallotStep::Lock),
     ] {
         assert_eq!(stage.act(action.clone()), Err(LOCKED), "{action:?}");

@@ -67,7 +67,7 @@ mod tests {
         change(&mut settings);
         let revision = stage.state.terms_revision() + 1;
         let terms = Terms { revision, display_name: "Carmen".into(), start_time: None, settings };
-        Action::ChangeTerms { terms: Box::new(terms) }
+        Action::ChangeTerms { terms: Box::new(terms), assumes_no_buyers: false }
     }
 
     #[test]
@@ -175,7 +175,7 @@ mod tests {
         settings.refunds.closes_at = Some(begins_at);
         let start_time = Some(begins_at);
         let terms = Terms { revision: 1, display_name: "Carmen".into(), start_time, settings };
-        stage.must(Action::ChangeTerms { terms: Box::new(terms) });
+        stage.must(Action::ChangeTerms { terms: Box::new(terms), assumes_no_buyers: false });
         for (passed, expected) in
             [(59_999, Ok(100)), (1, Err(Rejection::RefundDeadlinePassed { closed_at: begins_at }))]
         {
@@ -204,6 +204,19 @@ mod tests {
         stage.must(first);
         assert_eq!(stage.act(second), Err(Rejection::TermsChanged));
         assert_eq!((stage.state.terms_revision(), stage.state.settings().limits.seats_per_hold_max), (1, 1));
+    }
+
+    #[test]
+    fn terms_that_assume_no_buyers_are_outdated_by_the_first_buyer() {
+        let assuming = |stage: &Stage| match changed(stage, |_| {}) {
+            Action::ChangeTerms { terms, .. } => Action::ChangeTerms { terms, assumes_no_buyers: true },
+            other => other,
+        };
+        let mut stage = Stage::new(Limits::default());
+        stage.must(assuming(&stage));
+        let change = assuming(&stage);
+        stage.hold("ann", &[1]);
+        assert_eq!(stage.act(change), Err(Rejection::TermsChanged));
     }
 
     #[test]

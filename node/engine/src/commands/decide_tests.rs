@@ -72,7 +72,7 @@ fn a_repeated_request_is_not_judged_by_later_terms() {
     let mut settings = stage.state.settings().clone();
     settings.limits.seats_per_hold_max = 1;
     let terms = Terms { revision: 1, display_name: "Carmen".into(), start_time: None, settings };
-    stage.must(Action::ChangeTerms { terms: Box::new(terms) });
+    stage.must(Action::ChangeTerms { terms: Box::new(terms), assumes_no_buyers: false });
     assert_eq!(send(&mut stage, &command), answer);
 }
 

@@ -371,7 +371,10 @@ fn decide_events(
         Action::DeletePerformance => delete_performance::decide(state),
         Action::PauseSale { reason, holds_wait } => pause_sale::decide(state, reason, *holds_wait),
         Action::ResumeSale => resume_sale::decide(state),
-        Action::ChangeTerms { terms } => change_terms::decide(state, now, terms),
+        Action::ChangeTerms { assumes_no_buyers: true, .. } if state.has_buyers() => {
+            Err(Rejection::TermsChanged)
+        }
+        Action::ChangeTerms { terms, .. } => change_terms::decide(state, now, terms),
         Action::ReissueTicket { seat } => reissue_ticket::decide(state, now, *seat),
         Action::CheckIn(batch) => check_in::decide(state, now, batch),
         Action::UndoCheckIn { scanner, scan } => undo_check_in::decide(state, now, *scanner, *scan),
@@ -629,6 +632,8 @@ pub enum Action {
     ChangeTerms {
         /// All of them, with the revision that follows the one that they were made from.
         terms: Box<Terms>,
+        /// Whether the terms are right only for a performance without buyers. With buyers, they count as outdated.
+        assumes_no_buyers: bool,
     },
     /// Void the code of a seat's ticket, and issue a new one.
     ReissueTicket { seat: SeatIndex },

@@ -55,7 +55,7 @@ mod tests {
         settings.phases[0].closes_at = closes_at;
         let revision = stage.state.terms_revision() + 1;
         let terms = Terms { revision, display_name: "Carmen".into(), start_time: None, settings };
-        Action::ChangeTerms { terms: Box::new(terms) }
+        Action::ChangeTerms { terms: Box::new(terms), assumes_no_buyers: false }
     }
 
     /// Each way in which seat 1 comes back after the close. Returns the command that frees it.

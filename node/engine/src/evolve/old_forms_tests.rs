@@ -173,7 +173,7 @@ fn change_of_terms_is_answered_with_its_revision_from_form_10_on() {
         let mut stage = stage_in(form, settings.clone());
         let terms =
             Box::new(Terms { revision: 1, display_name: "Carmen".into(), start_time: None, settings });
-        assert_eq!(send(&mut stage, 1, Action::ChangeTerms { terms }), expected);
+        assert_eq!(send(&mut stage, 1, Action::ChangeTerms { terms, assumes_no_buyers: false }), expected);
     }
 }
 

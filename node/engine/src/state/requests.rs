@@ -418,7 +418,7 @@ mod tests {
         settings.limits.request_memory_ms = Millis(2 * limits.request_memory_ms.0);
         let terms = Terms { revision: 1, display_name: "Carmen".into(), start_time: None, settings };
         for stage in [&mut stage, &mut copy] {
-            stage.must(Action::ChangeTerms { terms: Box::new(terms.clone()) });
+            stage.must(Action::ChangeTerms { terms: Box::new(terms.clone()), assumes_no_buyers: false });
             assert!(!is_replayed(stage, 2, join("dan", 2)));
         }
         assert_eq!(copy.state.requests.iter().count(), 2);

@@ -174,6 +174,7 @@ fn next_action(random: &mut StdRng, state: &State, model: &AccessModel) -> Actio
             let (revision, settings) = (state.terms_revision() + 1, settings(random, model.now));
             Action::ChangeTerms {
                 terms: Box::new(Terms { revision, display_name: "".into(), start_time: None, settings }),
+                assumes_no_buyers: false,
             }
         }
         (3..6, _) => Action::ReleaseAllotment { id: (*IDS.choose(random).expect("there are ids")).into() },

@@ -258,7 +258,7 @@ pub(crate) fn action(random: &mut StdRng, model: &Model, buyers: &[BuyerId]) -> 
         model.seats[seat.as_usize()] == Seat::Free && model.room(buyer, 1).is_ok()
     };
     if random.random_bool(0.005) || (random.random_bool(0.05) && model.queue.iter().any(is_withheld)) {
-        return Action::ChangeTerms { terms: Box::new(terms(random, model)) };
+        return Action::ChangeTerms { terms: Box::new(terms(random, model)), assumes_no_buyers: false };
     }
     if random.random_bool(if model.settings.has_waiting_room() { 0.1 } else { 0.001 }) {
         return super::model_admissions::admit(random, buyers);

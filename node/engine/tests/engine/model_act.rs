@@ -115,10 +115,10 @@ impl Model {
             {
                 Err(Rejection::PerformanceCancelled)
             }
-            Action::ChangeTerms { terms } if terms.revision != self.revision + 1 => {
+            Action::ChangeTerms { terms, .. } if terms.revision != self.revision + 1 => {
                 Err(Rejection::TermsChanged)
             }
-            Action::ChangeTerms { terms } => {
+            Action::ChangeTerms { terms, .. } => {
                 self.revision += 1;
                 self.begins_at = terms.start_time;
                 self.shorten_settlements(now);

@@ -35,7 +35,7 @@ fn change_terms(state: &mut State, now: Timestamp, rng: &mut StdRng) {
         .extend(rng.random_bool(0.3).then(|| FormerStart { postponement, ..Default::default() }));
     let terms =
         Terms { revision: 1, display_name: "Carmen".into(), start_time: Some(Timestamp(start)), settings };
-    act(state, now, Action::ChangeTerms { terms: Box::new(terms) });
+    act(state, now, Action::ChangeTerms { terms: Box::new(terms), assumes_no_buyers: false });
 }
 
 /// Each way to ask for a refund, an exchange, a transfer and a resale of a seat.

@@ -115,7 +115,10 @@ mod tests {
             settings.phases = vec![presale, SalePhase { opens_at: ends_at, ..general.clone() }];
             let (display_name, start_time, settings) = ("Carmen".into(), None, settings.clone());
             let terms = Box::new(Terms { revision, display_name, start_time, settings });
-            carmen.submit_and_wait(Action::ChangeTerms { terms }.into(), None).await.expect("they are good");
+            carmen
+                .submit_and_wait(Action::ChangeTerms { terms, assumes_no_buyers: false }.into(), None)
+                .await
+                .expect("they are good");
             assert_eq!(carmen.asks_for_grade(), expected);
         }
         node.drain().await;

@@ -328,7 +328,10 @@ async fn a_buyer_who_is_not_admitted_is_rejected_before_the_inbox() {
         start_time: None,
         settings,
     });
-    shard.submit_and_wait(Action::ChangeTerms { terms }.into(), None).await.expect("they are good");
+    shard
+        .submit_and_wait(Action::ChangeTerms { terms, assumes_no_buyers: false }.into(), None)
+        .await
+        .expect("they are good");
     let best =
         Action::HoldBestAvailable { buyer: "ann".into(), grade: None, count: 1, category: None, zone: None };
     let commands = [hold(2, "ann", 1), command(3, best), join(4, "ann", 0)];
