@@ -17,8 +17,7 @@ pub(crate) fn is_attached(letter: &Letter) -> bool {
 
 /// A performance has one `UID`, and a later file has a higher `SEQUENCE`, so it replaces the entry. None without a start.
 pub(crate) fn write_calendar(letter: &Letter, sender: &MailSender, booking: &str) -> Option<String> {
-    let (performance, seller, [url, description]) =
-        (letter.performance.as_ref()?, &letter.seller, &letter.calendar_texts);
+    let (performance, [url, description]) = (letter.performance.as_ref()?, &letter.calendar_texts);
     let from = parse_mailbox(&sender.from).map(|(_, email)| email_for_smtp(&email)).unwrap_or_default();
     let write_time = |at_ms| to_calendar(Timestamp(at_ms)).strftime("%Y%m%dT%H%M%SZ").to_string();
     let sequence = performance.revision + letter.written_at.saturating_sub(performance.created_at) / 1_000;
@@ -41,11 +40,7 @@ pub(crate) fn write_calendar(letter: &Letter, sender: &MailSender, booking: &str
         .add_property("DTSTAMP", write_time(letter.written_at))
         .add_property("DTSTART", write_time(performance.start?))
         .summary(&performance.title)
-        .location(&join(
-            &[performance.venue.as_str(), &seller.name, &seller.address.replace('\n', ", ")]
-                [..if seller.is_house { 3 } else { 1 }],
-            ", ",
-        ))
+        .location(&join(&[&performance.venue, &performance.address], ", "))
         .description(&if description.is_empty() {
             join(&[booking, &url, &performance.description], "\n\n")
         } else {

@@ -119,15 +119,18 @@ pub(crate) fn write_ticket_pages(language: &Language, letter: &Letter) -> Result
     let write_page = |line: &LetterLine, code: &str| {
         let TableRow { value: price, place, ticket, .. } = writer.describe_line(line)?;
         let facts = [
+            writer.row("seat_note", line.seat.note.clone())?,
             writer.row("ticket", ticket)?,
             writer.row("price", price)?,
             writer.row("booking_reference", reference.clone())?,
             writer.row("name", letter.name.clone())?,
         ];
         let seller = writer.list_seller()?.into_iter().map(|row| format!("{}: {}", row.label, row.value));
+        let LetterPerformance { start, venue, address, .. } = &writer.performance;
+        let subtitles = [writer.time(*start)?, venue.clone(), address.clone()];
         Ok(TicketPage {
             title: writer.performance.title.clone(),
-            subtitles: vec![writer.time(writer.performance.start)?, writer.performance.venue.clone()],
+            subtitles: subtitles.into_iter().filter(|text| !text.is_empty()).collect(),
             place,
             code: code.to_owned(),
             facts: facts
@@ -254,6 +257,7 @@ impl<'l> LetterWriter<'l> {
             self.row("date", self.time(performance.start)?)?,
             self.row("venue", performance.venue.clone())?,
         ];
+        rows.extend(self.row_if_any("address", &performance.address)?);
         if let Some(order) = order {
             rows.push(self.row("booking_reference", order.booking_reference.clone())?);
         }
@@ -274,9 +278,11 @@ impl<'l> LetterWriter<'l> {
         let gifts = tickets.iter().filter(|_| has_tickets && is_gift).map(|ticket| &ticket.line.seat);
         for seat in seats.iter().chain(gifts) {
             rows.push(TableRow { place: self.split_seat(seat)?, ..self.row("seat", self.seat(seat)?)? });
+            rows.extend(self.row_if_any("seat_note", &seat.note)?);
         }
         for ticket in tickets.iter().filter(|_| has_tickets && !is_gift) {
             rows.push(self.describe_line(&ticket.line)?);
+            rows.extend(self.row_if_any("seat_note", &ticket.line.seat.note)?);
         }
         if self.letter.reserved_until.is_some() {
             rows.push(self.row("deadline", self.time(self.letter.reserved_until)?)?);
@@ -296,7 +302,11 @@ impl<'l> LetterWriter<'l> {
         };
         let LetterOrder { lines, booking_fees_minor, discount_minor, total_minor, refunded_minor, .. } =
             order;
-        let mut rows = lines.iter().map(|line| self.describe_line(line)).collect::<Result<Vec<_>, _>>()?;
+        let mut rows = Vec::new();
+        for line in lines {
+            rows.push(self.describe_line(line)?);
+            rows.extend(self.row_if_any("seat_note", &line.seat.note)?);
+        }
         rows.push(self.row("total", self.money(*total_minor)?)?);
         for (label, minor) in [("booking_fees", *booking_fees_minor), ("discount", *discount_minor)] {
             if minor != 0 {
@@ -371,6 +381,10 @@ impl<'l> LetterWriter<'l> {
             value,
             ..TableRow::default()
         })
+    }
+
+    fn row_if_any(&self, label: &'static str, value: &str) -> Result<Option<TableRow>, Error> {
+        (!value.is_empty()).then(|| self.row(label, value.to_owned())).transpose()
     }
 
     fn time(&self, at_ms: Option<u64>) -> Result<String, Error> {

@@ -65,6 +65,33 @@ fn title_stays_text_in_html_headers_and_the_calendar() {
 }
 
 #[test]
+fn place_of_a_date_is_the_address_of_its_hall_and_never_the_sellers() {
+    let (mailer, _) = open_mailer(&[]);
+    let mut letter = sample_in("en", Kind::Confirmation);
+    (letter.seller.name, letter.seller.address) = ("Touring Opera".into(), "Bristol".into());
+    assert!(mailer.write_calendar(&letter).unwrap().contains("LOCATION:Sample hall\r\n"));
+    letter.performance.as_mut().unwrap().address = "Leeds".into();
+    assert!(mailer.write_calendar(&letter).unwrap().contains("LOCATION:Sample hall\\, Leeds\r\n"));
+    let preview = mailer.preview(&letter).unwrap();
+    assert!(preview.text.contains("Address: Leeds") && preview.html.contains("Leeds"), "{}", preview.text);
+    let pages = mailer.write(&letter, |language| write_ticket_pages(language, &letter)).unwrap();
+    assert_eq!(pages[0].subtitles[1..], ["Sample hall", "Leeds"]);
+}
+
+#[test]
+fn seat_note_is_text_in_the_confirmation_and_on_the_ticket() {
+    let (mailer, _) = open_mailer(&[]);
+    let mut letter = sample_in("en", Kind::Confirmation);
+    letter.order.as_mut().unwrap().lines[0].seat.note = "<Pillar>".into();
+    letter.tickets[0].line.seat.note = "<Pillar>".into();
+    let preview = mailer.preview(&letter).unwrap();
+    assert!(preview.text.contains("About this seat: <Pillar>"), "{}", preview.text);
+    assert!(preview.html.contains("&lt;Pillar&gt;"));
+    let pages = mailer.write(&letter, |language| write_ticket_pages(language, &letter)).unwrap();
+    assert_eq!(pages[0].facts[0], ("About this seat".into(), "<Pillar>".into()));
+}
+
+#[test]
 fn files_as_editors_save_them_replace_single_texts_and_add_a_language() {
     let text = "[confirmation]\r\nsubject = 'Billets {{ order.booking_reference }} à {{ order.total_minor | money }}'\r\n";
     let utf_16: Vec<u8> = format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();

@@ -120,6 +120,6 @@ fn read_receipt(order: &LetterOrder) -> Receipt {
     }
 }
 
-fn label_seat(LetterSeat { zone, row, number, is_standing }: &LetterSeat) -> String {
+fn label_seat(LetterSeat { zone, row, number, is_standing, .. }: &LetterSeat) -> String {
     if *is_standing { format!("{zone}, entry {number}") } else { format!("{zone}, row {row}, seat {number}") }
 }

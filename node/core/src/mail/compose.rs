@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_engine::{HoldId, Millis, SeatIndex, State, Timestamp};
+use earlybird_engine::{HoldId, Millis, SeatIndex, SeatNote, State, Timestamp};
 use earlybird_persistence::{MailRow, PerformanceId};
 use earlybird_proto::v1::mail_message::Kind;
 
@@ -27,16 +27,20 @@ const DURABLE_WITHIN: Duration = Duration::from_secs(2);
 pub(super) struct LetterSource {
     pub(super) shard: Arc<Shard>,
     venue: Arc<StoredVenue>,
+    /// A copy, because seats are described while the state is locked.
+    seat_notes: Vec<SeatNote>,
 }
 
 impl LetterSource {
     pub(super) fn describe_seat(&self, seat: SeatIndex) -> LetterSeat {
+        let note = self.seat_notes.iter().find(|note| note.seats.binary_search(&seat.0).is_ok());
         let Some(seat) = self.venue.venue.seat(seat) else { return LetterSeat::default() };
         LetterSeat {
             zone: seat.zone.into(),
             row: seat.row.into(),
             number: seat.label.number.to_string(),
             is_standing: seat.is_standing,
+            note: note.map(|note| note.text.clone()).unwrap_or_default(),
         }
     }
 
@@ -199,7 +203,6 @@ impl Mail {
         })
     }
 
-    /// The letter must have its seller.
     pub(super) async fn describe_performance(
         &self,
         shard: Arc<Shard>,
@@ -209,10 +212,11 @@ impl Mail {
         let venue =
             catalog.venue(&info.venue).await?.ok_or(MailError::Performance(ActivateError::NotFound))?;
         let changes = catalog.venue_changes(&info.venue).await?;
-        let (title, revision) = shard.read_state(|state| {
+        let (title, revision, seat_notes) = shard.read_state(|state| {
             (
                 state.terms().map_or(&info.spec.display_name, |terms| &terms.display_name).to_string(),
                 state.terms_revision(),
+                state.settings().seat_notes().to_vec(),
             )
         });
         let show = self
@@ -235,15 +239,13 @@ impl Mail {
                 .as_ref()
                 .map_or(&venue.venue.display_name, |changes| &changes.display_name)
                 .to_string(),
-            time_zone: changes
-                .map(|changes| changes.time_zone.to_string())
-                .filter(|zone| !zone.is_empty())
-                .unwrap_or_else(|| letter.seller.time_zone.clone()),
+            address: changes.map(|changes| changes.address.replace('\n', ", ")).unwrap_or_default(),
+            time_zone: catalog.find_time_zone(info.id.as_str(), &info.venue).await?,
             start: shard.start_time().map(|at| at.0),
             revision,
             currency: info.settings.currency.to_string(),
         });
-        Ok(LetterSource { shard, venue })
+        Ok(LetterSource { shard, venue, seat_notes })
     }
 
     async fn read_reason(

@@ -197,7 +197,7 @@ impl Mail {
         Ok(())
     }
 
-    /// Lets waiting tickets find their new time. Returns the details of a message if the start has changed.
+    /// Lets waiting tickets find their new time. Returns the details of a message if there is a new start.
     async fn handle_update(
         &self,
         performance: &PerformanceId,
@@ -215,6 +215,6 @@ impl Mail {
                 .await?;
         }
         let (old, new) = (old.start_time, new.start_time);
-        Ok((old != new).then_some(MailDetails::NewStart { old, new }))
+        Ok((new.is_some() && old != new).then_some(MailDetails::NewStart { old, new }))
     }
 }

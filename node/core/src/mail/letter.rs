@@ -73,7 +73,7 @@ pub struct LetterSeller {
     pub tax_number: String,
     pub colour: String,
     pub time_zone: String,
-    /// An organiser's address is an office, and not the place of the performance.
+    /// False for an organiser. An operator's templates can tell the two apart by it.
     pub is_house: bool,
     /// A small JPEG.
     #[serde(skip)]
@@ -102,6 +102,8 @@ pub struct LetterPerformance {
     pub id: String,
     pub title: String,
     pub venue: String,
+    /// That of the venue, in one line; may be empty.
+    pub address: String,
     /// That of the venue, or else of the seller; may be empty.
     pub time_zone: String,
     pub start: Option<u64>,
@@ -156,6 +158,8 @@ pub struct LetterSeat {
     pub row: String,
     pub number: String,
     pub is_standing: bool,
+    /// Such as "Restricted view"; may be empty.
+    pub note: String,
 }
 
 #[derive(Clone, Default, Serialize)]
@@ -188,8 +192,12 @@ impl Letter {
     /// Invented facts, for test messages and for the check of templates. The ticket's code opens no door.
     #[must_use]
     pub fn sample(kind: Kind, now_ms: u64) -> Self {
-        let seat =
-            LetterSeat { zone: "Stalls".into(), row: "A".into(), number: "1".into(), is_standing: false };
+        let seat = LetterSeat {
+            zone: "Stalls".into(),
+            row: "A".into(),
+            number: "1".into(),
+            ..LetterSeat::default()
+        };
         let line = LetterLine {
             seat: seat.clone(),
             price_minor: 50_000,
