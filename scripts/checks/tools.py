@@ -15,6 +15,13 @@ PYTHON_SDK = Path("sdk/python")
 # One finding of tsc: a line, and the indented lines that explain it.
 TSC_FINDING = re.compile(r"^\S.*\n?(?:^ .*\n?)*", re.MULTILINE)
 TYPESCRIPT = (".ts", ".tsx")
+# The fields that have become `optional` since a release, so that they can have a safe default. Their encoding is the
+# same. buf can exempt only whole files.
+OPTIONAL_SINCE_RELEASE = [
+    ("CreateAccessCodesRequest", "frees_when_unused"),
+    ("RefundPolicy", "remaining_seats_must_qualify"),
+    ("TicketType", "box_office_only"),
+]
 
 
 def run(*command: str | Path, folder: Path = ROOT) -> bool:
@@ -97,13 +104,30 @@ def check_proto() -> bool:
     return all(results)
 
 
+def is_compatible(release: Path) -> bool:
+    """Prints each finding of `buf breaking` against a release, except for `OPTIONAL_SINCE_RELEASE`."""
+    command = ["buf", "breaking", "proto", "--against", str(release), "--error-format", "json"]
+    result = subprocess.run(command, cwd=ROOT, check=False, stdout=subprocess.PIPE, text=True)
+    accepted = tuple(
+        f'with name "{field}" on message "{message}" changed cardinality from "optional with implicit presence" '
+        'to "optional with explicit presence".'
+        for message, field in OPTIONAL_SINCE_RELEASE
+    )
+    findings = [json.loads(line) for line in result.stdout.splitlines()]
+    faults = [finding for finding in findings if not finding["message"].endswith(accepted)]
+    for fault in faults:
+        print(f"{fault.get('path', 'proto')}:{fault.get('start_line', 1)}: {fault['message']}", file=sys.stderr)
+    # Without findings, a failure means that buf could not compare the files.
+    return not faults and (result.returncode == 0 or bool(findings))
+
+
 def check_breaking() -> bool:
     """`buf breaking` against the descriptor set of each release."""
     releases = sorted((ROOT / "proto/released").glob("*.binpb"))
     if not releases:
         print("proto/released/ has no descriptor set to compare the API with.", file=sys.stderr)
         return False
-    broken = [release for release in releases if not run("buf", "breaking", "proto", "--against", release)]
+    broken = [release for release in releases if not is_compatible(release)]
     for release in broken:
         print(f"The API is not compatible with release {release.stem}: see above.", file=sys.stderr)
     return not broken
