@@ -231,7 +231,9 @@ fn what_is_told_of_a_sale_counts() {
     index.apply_changes(Vec::new(), vec![sale_row("carmen-2", told(5, 101))]);
     let found = index.search(&ShowQuery { from: at(130), ..query() }, None, 10);
     assert_eq!(ids(&found), ["carmen", "gala"], "an earlier entry changes nothing");
-    assert!(index.has_performance(&"carmen-2".into()) && !index.has_performance(&"tosca".into()));
+    let shows_of = |id| Vec::from_iter(index.list_shows_of(id).map(|show| show.id.as_str()));
+    assert_eq!(shows_of("carmen-2"), ["carmen", "gala"]);
+    assert_eq!(shows_of("miserables-1"), [""; 0]);
 }
 
 #[test]
