@@ -65,6 +65,7 @@ pub mod testing;
 mod ticket_keys;
 mod waiting_rooms;
 
+pub use access_codes::scope::{SCOPE_PERFORMANCES_MAX, ScopeExtension};
 pub use access_codes::{
     AccessCodeKey, AccessCodeRow, AccessCodeStore, AccessCodeTerms, AccessCodeUse, AccessCodeVerdict,
     AccessCodesOutcome, CodeReservation, FreeCodeOutcome, NewAccessCodes,
@@ -87,7 +88,7 @@ pub use base::written;
 pub use booking_prefixes::BookingPrefixStore;
 pub use catalog::{
     AwakePerformances, CancellationRow, CatalogStore, CurrentPerformance, NewPerformance, NewVenue,
-    PerformanceChangesRow, PerformanceEnd, PerformanceRow, VenueRow,
+    PerformanceChangesRow, PerformanceEnd, PerformanceFacts, PerformanceRow, VenueRow,
 };
 pub use clock::ClockStore;
 pub use cluster::{

@@ -18,8 +18,9 @@ async function openInventory(terms, attributes, browser) {
   await showMap(attributes, browser);
 }
 
-const createCode = code => house.client(AccessCodes)
-  .createAccessCodes({ parent: "accessCodeSets/fans", grade: "fan", codes: [code], requestId: randomUUID() });
+const createCode = code => house.client(AccessCodes).createAccessCodes({
+  parent: "accessCodeSets/fans", grade: "fan", codes: [code], freesWhenUnused: false, requestId: randomUUID(),
+});
 
 /** The map ignores a press on a seat until the node has answered. */
 async function release() {
@@ -230,4 +231,27 @@ test("a standing area of another price cannot be picked, and is not called sold 
   assert.doesNotMatch(await panel().innerText(), /Sold out/);
   const painted = await element().evaluate(({ map, state }, seat) => map.skin.styleStanding(state.sale.hall.block[seat]), FLOOR);
   assert.doesNotMatch(JSON.stringify(painted), /Sold out/);
+});
+
+test("a full hall names no number, a concession has a price for anybody, and seats say when they open", async () => {
+  const prices = [{ category: "R", amountMinor: 25_000n }, { category: "Wheelchair", amountMinor: 9_000n }];
+  const releaseTime = { seconds: BigInt(Date.parse("2099-03-01T10:00Z") / 1000) };
+  const allotments = [{ id: "late", seats: range(0, 20), releaseTime }];
+  await openInventory({ ticketTypes: [{ name: "Child", prices }], allotments }, { counts: "few", "time-zone": "UTC" });
+  await panel().getByRole("button", { name: /^R.*On sale from 1 Mar 2099, 10:00/ }).waitFor();
+  await shows("Child from ₩25,000");
+  await shows("Select your seats");
+  assert.equal(await element().getByText(/\d\d left|places left|\b0 left/).count(), 0);
+});
+
+test("a seat's note is in its tip, on its ticket, in the list and in speech", async () => {
+  await openInventory({ seatNotes: [{ seats: [0], text: "Behind a <pillar>" }] });
+  await page.mouse.move(...(await locate(0)));
+  await element().locator(".tip").getByText("Behind a <pillar>").waitFor();
+  await click(0);
+  await panel().locator(".ticket").getByText("Behind a <pillar>").waitFor();
+  await element().evaluate(map => map.reach({ seat: 0, block: 0 }));
+  await hears(/Behind a <pillar>/);
+  await press("List");
+  await element().getByRole("button", { name: /^Row A 1 .*Behind a <pillar>/ }).waitFor();
 });

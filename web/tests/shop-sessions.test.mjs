@@ -32,7 +32,8 @@ test("a guest who signs in keeps the queue number and the admission, for that da
 
 test("a guest who signs in keeps a personal code, and a member's presale uses the member", async () => {
   const [performance, guest] = [await sellPhase({ kind: 1, grades: ["fan", "gold"] }), openBrowser()];
-  await house.api.accessCodes.createAccessCodes({ parent: "accessCodeSets/fans", grade: "fan", buyersMax: 1, codes: ["FAN-CLUB-1"] });
+  const codes = { parent: "accessCodeSets/fans", grade: "fan", freesWhenUnused: false, codes: ["FAN-CLUB-1"] };
+  await house.api.accessCodes.createAccessCodes(codes);
   await guest.open(performance);
   await guest.open(`code/${performance}`, { code: "FAN-CLUB-1" });
   await guest.signIn("bo@example.com");

@@ -163,13 +163,13 @@ pub(crate) struct CampaignTerms {
     /// Days for which a coupon is valid after it is issued
     #[arg(long, value_name = "N")]
     pub(crate) valid_days: u32,
-    /// Maximum number of coupons [default: no limit]
+    /// Maximum number of coupons, or with --promo-code of orders [default: no limit]
     #[arg(long, value_name = "N")]
     pub(crate) stock: Option<u64>,
     /// Maximum number of coupons for one member; 0 for no limit
     #[arg(long, value_name = "N", default_value_t = 1)]
     pub(crate) per_member: u32,
-    /// Limits the coupons to a performance, or to the current dates of a show; may be repeated
+    /// Limits the coupons to a performance, or to a show with its later dates; may be repeated [default: all]
     #[arg(long = "for", value_name = "PERFORMANCE|SHOW", value_parser = names::performance_or_show)]
     pub(crate) targets: Vec<String>,
     /// Lets buyers claim a coupon themselves

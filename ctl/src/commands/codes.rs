@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 use super::pages::{read_all, read_first};
 use super::retry::{call_patiently_until_known, call_until_known};
-use super::target::find_performances;
+use super::target::find_scope;
 use crate::cli::{CodeTerms, CodesCommand, Manner};
 use crate::code_list::{CodeList, ListedCodes, folded_key};
 use crate::confirm::confirm;
@@ -51,10 +51,11 @@ pub(super) async fn codes(on: &Node, manner: Manner, command: CodesCommand) -> R
 
 async fn write_request(on: &Node, terms: CodeTerms) -> Result<CreateAccessCodesRequest, Failure> {
     let CodeTerms { set: parent, grade, buyers: buyers_max, tickets, free_when_unused, targets } = terms;
-    let performances = find_performances(on, &targets).await?;
+    let (show, performances) = find_scope(on, &targets).await?;
     Ok(CreateAccessCodesRequest {
         parent,
         grade,
+        show,
         performances,
         buyers_max,
         tickets_max: tickets.unwrap_or(0),

@@ -14,7 +14,7 @@ use uuid::Uuid;
 
 use super::jobs::print_started;
 use super::pages::read_first;
-use super::target::find_performances;
+use super::target::find_scope;
 use crate::cli::{CampaignTerms, CouponsCommand, Manner, Recipients};
 use crate::confirm::{confirm, confirm_despite};
 use crate::connect::Node;
@@ -43,15 +43,27 @@ async fn create(on: &Node, output: Output, terms: CampaignTerms) -> Result<(), F
     let currency_code = terms.currency.unwrap_or_default().to_ascii_uppercase();
     let amount = terms.amount.map(|amount| parse_amount(&amount, &currency_code)).transpose();
     let amount = amount.map_err(|error| Failure::usage(format!("--amount: {error}")))?;
-    let performances = find_performances(on, &terms.targets).await?;
+    let (show, performances) = find_scope(on, &terms.targets).await?;
+    // Everybody who types a promo code gets a coupon, so its limit counts orders.
+    let (stock, orders_max) = match (&terms.promo_code, terms.stock) {
+        (Some(_), Some(stock)) => {
+            let orders = u32::try_from(stock).ok().filter(|orders| *orders > 0);
+            let refusal =
+                || Failure::usage(format!("--stock: with --promo-code it must be 1 to {}", u32::MAX));
+            (None, orders.ok_or_else(refusal)?)
+        }
+        (_, stock) => (stock, 0),
+    };
     let campaign_id = id_of(&terms.campaign);
     let campaign = Campaign {
         display_name: terms.name.unwrap_or_else(|| campaign_id.clone()),
         discount: amount.map(Discount::AmountMinor).or(terms.basis_points.map(Discount::PercentBasisPoints)),
         currency_code,
         valid_days: terms.valid_days,
-        stock: terms.stock,
+        stock,
+        orders_max,
         per_member_max: terms.per_member,
+        show,
         performances,
         claimable: terms.claimable || terms.promo_code.is_some(),
         promo_code: terms.promo_code.unwrap_or_default(),
@@ -64,7 +76,11 @@ async fn create(on: &Node, output: Output, terms: CampaignTerms) -> Result<(), F
         campaign: Some(campaign),
         request_id: Uuid::new_v4().to_string(),
     };
-    output.print(&CampaignRow::from(on.call(request).await?))
+    let created = on.call(request).await?;
+    if created.performances.is_empty() && !created.promo_code.is_empty() {
+        eprintln!("Without --for, the promo code is valid for every show, also for those of organisers.");
+    }
+    output.print(&CampaignRow::from(created))
 }
 
 async fn issue(on: &Node, manner: Manner, recipients: Recipients) -> Result<(), Failure> {

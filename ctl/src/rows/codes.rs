@@ -5,7 +5,7 @@ use earlybird_tables::{escape_controls, quote_csv_text};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::describe_performances;
+use super::describe_scope;
 use super::times::write_utc;
 use crate::names::{id_of, short};
 use crate::output::{JsonFields, MessageRow, Row, Shown};
@@ -26,6 +26,7 @@ impl JsonFields for AccessCode {
             ("tickets", json!(self.tickets)),
             ("tickets_max", json!(self.tickets_max)),
             ("frees_when_unused", json!(self.frees_when_unused)),
+            ("show", json!(self.show)),
         ]
     }
 }
@@ -56,7 +57,7 @@ impl Row for CodeRow {
             name_state(self).to_owned(),
             buyers,
             buyers_max,
-            describe_performances(&self.performances),
+            describe_scope(&self.show, &self.performances),
             tickets,
         ]
     }

@@ -6,7 +6,7 @@ use earlybird_text::money::format_amount;
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 
-use super::describe_performances;
+use super::describe_scope;
 use super::times::{write_local, write_utc};
 use crate::names::{id_of, short_order};
 use crate::output::{JsonFields, MessageRow, Row};
@@ -39,6 +39,7 @@ impl JsonFields for Campaign {
             ("valid_until", json!(write_utc(self.valid_until))),
             ("end_time", json!(write_utc(self.end_time))),
             ("performances", json!(self.performances)),
+            ("show", json!(self.show)),
         ]
     }
 }
@@ -71,14 +72,20 @@ impl Row for CampaignRow {
         if self.waives_booking_fee && self.discount.is_some() {
             discount += ", no booking fee";
         }
+        let stock = match (self.stock, self.orders_max) {
+            (None, 0) => "no limit".to_owned(),
+            (None, orders) => format!("{orders} orders"),
+            (Some(stock), 0) => stock.to_string(),
+            (Some(stock), orders) => format!("{stock}, {orders} orders"),
+        };
         vec![
             id_of(&self.name),
             self.display_name.clone(),
             discount,
             self.issued.to_string(),
-            self.stock.map_or_else(|| "no limit".to_owned(), |stock| stock.to_string()),
+            stock,
             days.into_iter().chain(until).collect::<Vec<_>>().join(", "),
-            describe_performances(&self.performances),
+            describe_scope(&self.show, &self.performances),
             self.promo_code.clone(),
         ]
     }

@@ -1,3 +1,2 @@
--- Appends a JSON string to an array that is not empty. It is one statement, so two additions at once both count.
-UPDATE access_code_batch SET performances = rtrim(performances, ']') || ',' || $2 || ']'
-WHERE batch_id = $1 AND performances NOT LIKE '%' || $2 || '%'
+-- Replaces the performances of a batch ($2) by a longer list ($3), unless they have changed.
+UPDATE access_code_batch SET performances = $3 WHERE batch_id = $1 AND performances = $2

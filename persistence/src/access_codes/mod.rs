@@ -2,6 +2,7 @@
 
 pub(crate) mod redeem;
 pub(crate) mod rows;
+pub(crate) mod scope;
 pub(crate) mod spellings;
 
 use std::fmt::Debug;
@@ -10,9 +11,10 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 
+use crate::access_codes::scope::ScopeExtension;
 use crate::admin_changes::ChangeRequest;
 use crate::base::error::StoreError;
-use crate::base::ids::{AccessCodeSetId, BuyerId, PerformanceId, UnixMillis};
+use crate::base::ids::{AccessCodeSetId, BuyerId, PerformanceId, ShowId, UnixMillis};
 use crate::base::requests::{Fingerprint, RequestId};
 
 /// Identifies a code among those of all organisers. Codes must stay out of logs, so `Debug` does not show it.
@@ -26,6 +28,8 @@ pub struct AccessCodeTerms {
     pub grade: Box<str>,
     /// Empty for all performances of the organiser.
     pub performances: Vec<PerformanceId>,
+    /// The show whose new dates join `performances`.
+    pub show: Option<ShowId>,
     pub created_at: UnixMillis,
     /// The most tickets in the reservations of each code; 0 for no limit.
     pub tickets_max: u32,
@@ -140,12 +144,8 @@ pub trait AccessCodeStore: Debug + Send + Sync {
     /// The stored codes that are spellings of these keys.
     async fn find_access_codes(&self, keys: &[AccessCodeKey]) -> Result<Vec<AccessCodeRow>, StoreError>;
 
-    /// Adds a performance to all codes that name each of `covered`. It does nothing if `covered` is empty.
-    async fn extend_access_codes(
-        &self,
-        covered: &[PerformanceId],
-        added: &PerformanceId,
-    ) -> Result<(), StoreError>;
+    /// Gives each code the performances that [`ScopeExtension::extend_scope`] returns for it. It may be repeated.
+    async fn extend_access_codes(&self, extension: &ScopeExtension) -> Result<(), StoreError>;
 
     /// Adds codes to a set, all or none. A code that the set already has stays as it is.
     ///
@@ -158,6 +158,17 @@ pub trait AccessCodeStore: Debug + Send + Sync {
     /// # Errors
     /// [`StoreError::Unavailable`].
     async fn has_access_code_request(&self, request: RequestId) -> Result<bool, StoreError>;
+
+    /// The grades of the unrevoked codes that are valid for a performance, sorted, and at most 1,000. `key_prefix` is
+    /// that of the performance's organiser, and empty for the house, whose keys have no hyphen.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`].
+    async fn list_code_grades(
+        &self,
+        performance: &PerformanceId,
+        key_prefix: &str,
+    ) -> Result<Vec<String>, StoreError>;
 
     /// Up to `limit` codes of a set, ordered by key, that follow the given one.
     ///

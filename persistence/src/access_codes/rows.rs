@@ -11,13 +11,13 @@ use crate::access_codes::{
 };
 use crate::base::columns::{corrupt, unsigned};
 use crate::base::error::StoreError;
-use crate::base::ids::UnixMillis;
+use crate::base::ids::{PerformanceId, ShowId, UnixMillis};
 use crate::base::requests::RequestId;
 
 /// Key, set, batch, code, `buyers_max`, `buyers`, the time of revocation and `times_freed`.
 pub(crate) type AccessCodeColumns = (String, String, String, String, i64, i64, Option<i64>, i64);
-/// Batch, grade, performances, the time of creation, `tickets_max` and `frees_when_unused`.
-pub(crate) type AccessTermsColumns = (String, String, String, i64, i64, bool);
+/// Batch, grade, performances, the time of creation, `tickets_max`, `frees_when_unused` and show.
+pub(crate) type AccessTermsColumns = (String, String, String, i64, i64, bool, String);
 
 /// The fields of a code that change, as an answer had them. The default is a new code.
 #[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
@@ -75,13 +75,26 @@ pub(crate) fn to_json(list: &impl Serialize) -> String {
     serde_json::to_string(list).expect("JSON has lists of texts")
 }
 
-pub(crate) fn read_terms(columns: AccessTermsColumns) -> Result<(String, Arc<AccessCodeTerms>), StoreError> {
-    let (batch, grade, performances, created_at, tickets_max, frees_when_unused) = columns;
-    let performances: Vec<String> = serde_json::from_str(&performances)
+pub(crate) fn write_performances(ids: &[PerformanceId]) -> String {
+    to_json(&Vec::from_iter(ids.iter().map(PerformanceId::as_str)))
+}
+
+pub(crate) fn read_performances(batch: &str, column: &str) -> Result<Vec<PerformanceId>, StoreError> {
+    let ids: Vec<String> = serde_json::from_str(column)
         .map_err(|_| corrupt("access_code_batch", format_args!("{batch} has damaged performances")))?;
+    Ok(ids.into_iter().map(Into::into).collect())
+}
+
+pub(crate) fn read_show(column: String) -> Option<ShowId> {
+    (!column.is_empty()).then(|| column.into())
+}
+
+pub(crate) fn read_terms(columns: AccessTermsColumns) -> Result<(String, Arc<AccessCodeTerms>), StoreError> {
+    let (batch, grade, performances, created_at, tickets_max, frees_when_unused, show) = columns;
     let terms = AccessCodeTerms {
         grade: grade.into(),
-        performances: performances.into_iter().map(Into::into).collect(),
+        performances: read_performances(&batch, &performances)?,
+        show: read_show(show),
         created_at: UnixMillis(unsigned(created_at, "access_code_batch")?),
         tickets_max: tickets_max
             .try_into()

@@ -130,7 +130,8 @@ macro_rules! additions {
             "performance_ends",
             "old_snapshots",
             "show_plans",
-            "halls"
+            "halls",
+            "code_shows"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -110,6 +110,17 @@ pub struct CurrentPerformance {
     pub end: PerformanceEnd,
 }
 
+/// A performance with what has become of it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct PerformanceFacts {
+    pub row: PerformanceRow,
+    /// The body of its [`PerformanceChangesRow`].
+    pub changes: Option<Bytes>,
+    pub is_cancelled: bool,
+    /// The seats of orders that are paid, or being paid.
+    pub ordered_seats: u64,
+}
+
 /// Venues and performances.
 #[async_trait]
 pub trait CatalogStore: Debug + Send + Sync {
@@ -169,6 +180,12 @@ pub trait CatalogStore: Debug + Send + Sync {
     /// # Errors
     /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
     async fn performance(&self, id: &PerformanceId) -> Result<Option<PerformanceRow>, StoreError>;
+
+    /// Those of these performances that exist, by id. The caller limits the number of ids.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
+    async fn find_performances(&self, ids: &[PerformanceId]) -> Result<Vec<PerformanceFacts>, StoreError>;
 
     /// Up to `limit` performances by id, those after the given one (exclusive).
     ///

@@ -58,6 +58,14 @@ pub struct CampaignRow {
     pub updated_at: UnixMillis,
 }
 
+impl CampaignRow {
+    /// The time of the last change is the etag, so it grows even if the clock does not.
+    #[must_use]
+    pub fn next_update_time(&self, now: UnixMillis) -> UnixMillis {
+        now.max(UnixMillis(self.updated_at.0 + 1))
+    }
+}
+
 /// Where a coupon stands.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, EnumString)]
 #[strum(serialize_all = "SCREAMING_SNAKE_CASE")]

@@ -7,6 +7,7 @@ use async_trait::async_trait;
 
 use crate::access_codes::redeem::decide_uses;
 use crate::access_codes::rows::{judge_creation, resolve_codes};
+use crate::access_codes::scope::ScopeExtension;
 use crate::access_codes::spellings::Spellings;
 use crate::access_codes::{
     AccessCodeKey, AccessCodeRow, AccessCodeStore, AccessCodeUse, AccessCodeVerdict, AccessCodesOutcome,
@@ -152,16 +153,11 @@ impl AccessCodeStore for MemoryStore {
         .await
     }
 
-    async fn extend_access_codes(
-        &self,
-        covered: &[PerformanceId],
-        added: &PerformanceId,
-    ) -> Result<(), StoreError> {
+    async fn extend_access_codes(&self, extension: &ScopeExtension) -> Result<(), StoreError> {
         self.change("extend_access_codes", |tables| {
-            for row in tables.codes.rows.values_mut().filter(|_| !covered.is_empty()) {
-                let named = &row.terms.performances;
-                if !named.contains(added) && covered.iter().all(|id| named.contains(id)) {
-                    Arc::make_mut(&mut row.terms).performances.push(added.clone());
+            for AccessCodeRow { terms, .. } in tables.codes.rows.values_mut() {
+                if let Some(extended) = extension.extend_scope(terms.show.as_ref(), &terms.performances) {
+                    Arc::make_mut(terms).performances = extended;
                 }
             }
         })
@@ -171,6 +167,23 @@ impl AccessCodeStore for MemoryStore {
     async fn has_access_code_request(&self, request: RequestId) -> Result<bool, StoreError> {
         self.read("has_access_code_request", |tables, _| Ok(tables.codes.created.contains_key(&request.0)))
             .await
+    }
+
+    async fn list_code_grades(
+        &self,
+        performance: &PerformanceId,
+        key_prefix: &str,
+    ) -> Result<Vec<String>, StoreError> {
+        self.read("list_code_grades", |tables, _| {
+            let is_valid = |row: &&AccessCodeRow| {
+                row.revoked_at.is_none()
+                    && row.terms.include(performance)
+                    && row.key.0.strip_prefix(key_prefix).is_some_and(|code| !code.contains('-'))
+            };
+            let grades = tables.codes.rows.values().filter(is_valid).map(|row| row.terms.grade.to_string());
+            Ok(BTreeSet::from_iter(grades).into_iter().take(1_000).collect())
+        })
+        .await
     }
 
     async fn list_access_codes(

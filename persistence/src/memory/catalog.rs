@@ -1,6 +1,6 @@
 //! Venues and performances.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use async_trait::async_trait;
 
@@ -11,7 +11,7 @@ use crate::base::ids::{PerformanceId, UnixMillis, VenueId};
 use crate::base::requests::{CreateOutcome, Fingerprint, RequestId};
 use crate::catalog::{
     CancellationRow, CatalogStore, CurrentPerformance, NewPerformance, NewVenue, PerformanceChangesRow,
-    PerformanceEnd, PerformanceRow, VenueRow, check_batch_size,
+    PerformanceEnd, PerformanceFacts, PerformanceRow, VenueRow, check_batch_size,
 };
 
 use super::MemoryStore;
@@ -119,6 +119,21 @@ impl CatalogStore for MemoryStore {
 
     async fn performance(&self, id: &PerformanceId) -> Result<Option<PerformanceRow>, StoreError> {
         self.read("performance", |tables, _| Ok(tables.catalog.performances.get(id).cloned())).await
+    }
+
+    async fn find_performances(&self, ids: &[PerformanceId]) -> Result<Vec<PerformanceFacts>, StoreError> {
+        self.read("find_performances", |tables, _| {
+            let rows =
+                BTreeSet::from_iter(ids).into_iter().filter_map(|id| tables.catalog.performances.get(id));
+            let describe = |row: &PerformanceRow| PerformanceFacts {
+                row: row.clone(),
+                changes: tables.performance_changes.get(&row.id).cloned(),
+                is_cancelled: tables.catalog.cancellations.contains_key(&row.id),
+                ordered_seats: tables.order_seats.keys().filter(|(of, _)| *of == row.id).count() as u64,
+            };
+            Ok(rows.map(describe).collect())
+        })
+        .await
     }
 
     async fn list_performances(

@@ -8,9 +8,11 @@ use sqlx::Connection as _;
 
 use crate::access_codes::redeem::{ReservationColumns, decide_uses};
 use crate::access_codes::rows::{
-    AccessCodeColumns, AccessTermsColumns, judge_creation, name_batch, read_code, read_terms, resolve_codes,
-    restore_known_codes, to_json, write_known_codes,
+    AccessCodeColumns, AccessTermsColumns, judge_creation, name_batch, read_code, read_performances,
+    read_show, read_terms, resolve_codes, restore_known_codes, to_json, write_known_codes,
+    write_performances,
 };
+use crate::access_codes::scope::ScopeExtension;
 use crate::access_codes::spellings::Spellings;
 use crate::access_codes::{
     AccessCodeKey, AccessCodeRow, AccessCodeStore, AccessCodeUse, AccessCodeVerdict, AccessCodesOutcome,
@@ -20,7 +22,7 @@ use crate::admin_changes::queries;
 use crate::admin_changes::{ChangeOutcome, ChangeRequest};
 use crate::base::columns::saturating;
 use crate::base::error::StoreError;
-use crate::base::ids::{AccessCodeSetId, PerformanceId, UnixMillis};
+use crate::base::ids::{AccessCodeSetId, PerformanceId, ShowId, UnixMillis};
 use crate::base::requests::RequestId;
 
 for_both_stores!(
@@ -41,30 +43,28 @@ for_both_stores!(
             })
         }
 
-        async fn extend_access_codes(
-            &self,
-            covered: &[PerformanceId],
-            added: &PerformanceId,
-        ) -> Result<(), StoreError> {
-            on!(self.workers, |connection| async {
-                // An id has no character that JSON or LIKE treats specially.
-                let quote = |id: &PerformanceId| to_json(&id.as_str());
-                let Some(first) = covered.first() else { return Ok(()) };
-                let sql = "SELECT batch_id, performances FROM access_code_batch WHERE performances LIKE $1";
-                let query = sqlx::query_as::<_, (String, String)>(sql).bind(format!("%{}%", quote(first)));
-                for (batch, named) in query.fetch_all(&mut *connection).await? {
-                    if covered.iter().all(|id| named.contains(&quote(id))) {
-                        let query = sqlx::query(include_str!("../../sql/shared/extend_access_codes.sql"));
-                        let query = query.bind(batch).bind(quote(added));
-                        query.execute(&mut *connection).await?;
-                    }
-                }
-                Ok(())
-            })
+        async fn extend_access_codes(&self, extension: &ScopeExtension) -> Result<(), StoreError> {
+            on!(self.workers, |connection| extend_access_codes(connection, extension))
         }
 
         async fn has_access_code_request(&self, request: RequestId) -> Result<bool, StoreError> {
             Ok(on!(self.readers, |connection| find_request(connection, request))?.is_some())
+        }
+
+        async fn list_code_grades(
+            &self,
+            performance: &PerformanceId,
+            key_prefix: &str,
+        ) -> Result<Vec<String>, StoreError> {
+            on!(self.readers, |connection| async {
+                // An id has no character that JSON or LIKE treats specially.
+                let query = sqlx::query_scalar(include_str!("../../sql/shared/list_code_grades.sql"))
+                    .bind(format!("%{}%", to_json(&performance.as_str())))
+                    .bind(key_prefix);
+                let mut grades: Vec<String> = query.fetch_all(&mut *connection).await?;
+                grades.sort();
+                Ok(grades)
+            })
         }
 
         async fn list_access_codes(
@@ -153,6 +153,36 @@ for_both_stores!(
         }
     }
 
+    /// Reads the batches again if another caller has extended one of them meanwhile.
+    async fn extend_access_codes(
+        connection: &mut SqlConnection,
+        extension: &ScopeExtension,
+    ) -> Result<(), StoreError> {
+        // An id has no character that JSON or LIKE treats specially.
+        let pattern = extension.originals.first().map(|id| format!("%{}%", to_json(&id.as_str())));
+        loop {
+            let query = sqlx::query_as(include_str!("../../sql/shared/access_code_scopes.sql"))
+                .bind(extension.show.as_str())
+                .bind(pattern.as_deref());
+            let batches: Vec<(String, String, String)> = query.fetch_all(&mut *connection).await?;
+            let mut is_complete = true;
+            for (batch, column, show) in batches {
+                let named = read_performances(&batch, &column)?;
+                let Some(extended) = extension.extend_scope(read_show(show).as_ref(), &named) else {
+                    continue;
+                };
+                let query = sqlx::query(include_str!("../../sql/shared/extend_access_codes.sql"))
+                    .bind(batch)
+                    .bind(column)
+                    .bind(write_performances(&extended));
+                is_complete &= query.execute(&mut *connection).await?.rows_affected() == 1;
+            }
+            if is_complete {
+                return Ok(());
+            }
+        }
+    }
+
     /// Reads the terms of codes. They are not joined, because thousands of codes can share a long list of performances.
     async fn add_terms(
         connection: &mut SqlConnection,
@@ -233,16 +263,16 @@ for_both_stores!(
     ) -> Result<AccessCodesOutcome, StoreError> {
         let (request, fingerprint) = new.request;
         let (batch, fingerprint) = (name_batch(request), fingerprint.0.cast_signed());
-        let performances: Vec<&str> = new.terms.performances.iter().map(PerformanceId::as_str).collect();
         let mut transaction = connection.begin().await?;
         let insert = sqlx::query(include_str!("../../sql/shared/insert_access_code_batch.sql"))
             .bind(batch.as_str())
             .bind(fingerprint)
             .bind(&*new.terms.grade)
-            .bind(to_json(&performances))
+            .bind(write_performances(&new.terms.performances))
             .bind(saturating(new.terms.created_at.0))
             .bind(i64::from(new.terms.tickets_max))
-            .bind(new.terms.frees_when_unused);
+            .bind(new.terms.frees_when_unused)
+            .bind(new.terms.show.as_ref().map_or("", ShowId::as_str));
         let is_retry = insert.execute(&mut *transaction).await?.rows_affected() == 0;
         let spellings =
             find_spellings(&mut transaction, new.codes.iter().map(|(key, _)| key).collect()).await?;

@@ -13,7 +13,7 @@ use crate::base::json_rows::encode_rows;
 use crate::base::requests::{CreateOutcome, RequestId};
 use crate::catalog::{
     CancellationRow, CatalogStore, CurrentPerformance, NewPerformance, NewVenue, PerformanceChangesRow,
-    PerformanceEnd, PerformanceRow, VenueRow, check_batch_size, rows,
+    PerformanceEnd, PerformanceFacts, PerformanceRow, VenueRow, check_batch_size, rows,
 };
 use crate::journal::JournalStore as _;
 use crate::shared::replays::confirm_earlier;
@@ -98,6 +98,24 @@ for_both_stores!(
         async fn performance(&self, id: &PerformanceId) -> Result<Option<PerformanceRow>, StoreError> {
             let query = sqlx::query_as(include_str!("../../sql/shared/performance.sql")).bind(id.as_str());
             run!(self.readers, query.fetch_optional)?.map(rows::performance).transpose()
+        }
+
+        async fn find_performances(
+            &self,
+            ids: &[PerformanceId],
+        ) -> Result<Vec<PerformanceFacts>, StoreError> {
+            let query =
+                sqlx::query(include_str!(concat!("../../sql/", dialect!(), "/find_performances.sql")))
+                    .bind(encode_rows(ids.iter().map(PerformanceId::as_str)));
+            let read = |row: SqlRow| {
+                Ok(PerformanceFacts {
+                    row: rows::performance(sqlx::FromRow::from_row(&row)?)?,
+                    changes: row.try_get::<Option<Vec<u8>>, _>("changes")?.map(Into::into),
+                    is_cancelled: row.try_get("is_cancelled")?,
+                    ordered_seats: row.try_get("ordered_seats").map(i64::unsigned_abs)?,
+                })
+            };
+            run!(self.readers, query.fetch_all)?.into_iter().map(read).collect()
         }
 
         async fn list_performances(

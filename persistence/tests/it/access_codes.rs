@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use earlybird_persistence::{
     AccessCodeKey, AccessCodeRow, AccessCodeTerms, AccessCodeUse, AccessCodeVerdict, AccessCodesOutcome,
-    Fingerprint, NewAccessCodes, UnixMillis, new_alias,
+    Fingerprint, NewAccessCodes, PerformanceId, ScopeExtension, UnixMillis, new_alias,
 };
 use earlybird_text::codes::FOLDED_LETTERS;
 use tokio::task::JoinSet;
@@ -22,6 +22,7 @@ pub(crate) fn new_codes(request: u8, set: &str, buyers_max: u32, keys: &[&str]) 
         terms: AccessCodeTerms {
             grade: "fan".into(),
             performances: vec!["carmen".into(), "aida".into()],
+            show: None,
             created_at: UnixMillis(request.into()),
             tickets_max: 0,
             frees_when_unused: false,
@@ -63,6 +64,24 @@ pub(crate) async fn list(fixture: &Fixture, set: &str) -> Vec<AccessCodeRow> {
 
 fn texts(rows: &[AccessCodeRow]) -> Vec<&str> {
     rows.iter().map(|row| &*row.code).collect()
+}
+
+pub(crate) async fn grades_are_those_of_the_valid_codes_of_a_date(fixture: &Fixture) {
+    for (request, set, grade, code, dates) in [
+        (1, "fans", "fan", "aaa", vec!["carmen".into()]),
+        (2, "staff", "crew", "bbb", Vec::new()),
+        (3, "press", "press", "ccc", vec!["carmen-2".into()]),
+        (4, "blue--fans", "blue", "blue--ddd", Vec::new()),
+        (5, "former", "former", "eee", Vec::new()),
+    ] {
+        let mut new = new_codes(request, set, 1, &[code]);
+        (new.terms.grade, new.terms.performances) = (grade.into(), dates);
+        create(fixture, &new).await;
+    }
+    let store = &fixture.store;
+    store.revoke_access_code(&"former".into(), &key("eee"), UnixMillis(9)).await.unwrap();
+    assert_eq!(store.list_code_grades(&"carmen".into(), "").await.unwrap(), ["crew", "fan"]);
+    assert_eq!(store.list_code_grades(&"blue--tour".into(), "blue--").await.unwrap(), ["blue"]);
 }
 
 pub(crate) async fn access_codes_are_added_all_or_none(fixture: &Fixture) {
@@ -185,19 +204,41 @@ pub(crate) async fn spellings_with_one_folded_form_are_one_access_code(fixture: 
     assert_eq!(revoked.map(|row| row.key), Some(key(&letters)));
 }
 
+fn list_ids(ids: &[&str]) -> Vec<PerformanceId> {
+    ids.iter().map(|id| (*id).into()).collect()
+}
+
+async fn read_scope(fixture: &Fixture, code: &str) -> Vec<PerformanceId> {
+    let found = fixture.store.find_access_codes(&[key(code)]).await.expect("the store answers");
+    found[0].terms.performances.clone()
+}
+
 pub(crate) async fn only_codes_for_all_covered_dates_get_the_added_date(fixture: &Fixture) {
     create(fixture, &new_codes(1, "fans", 1, &["one"])).await;
     for (covered, added) in
         [(&["aida", "carmen"][..], "car"), (&["aida"], "car"), (&["aida", "carm"], "tosca"), (&[], "norma")]
     {
-        fixture
-            .store
-            .extend_access_codes(&Vec::from_iter(covered.iter().map(|id| (*id).into())), &added.into())
-            .await
-            .unwrap();
+        let (originals, copies) = (list_ids(covered), list_ids(&[added]));
+        let extension = ScopeExtension { show: "operas".into(), dates: copies.clone(), originals, copies };
+        fixture.store.extend_access_codes(&extension).await.unwrap();
     }
-    let found = fixture.store.find_access_codes(&[key("one"), key("two")]).await.unwrap();
-    let named: Vec<&str> =
-        found.iter().flat_map(|row| &row.terms.performances).map(|id| id.as_str()).collect();
-    assert_eq!(named, ["carmen", "aida", "car"]);
+    assert_eq!(read_scope(fixture, "one").await, list_ids(&["carmen", "aida", "car"]));
+}
+
+pub(crate) async fn codes_of_a_show_get_the_dates_that_callers_add_at_once(fixture: &Fixture) {
+    for (request, show) in [(1, "operas"), (2, "plays")] {
+        let mut new = new_codes(request, "fans", 1, &[show]);
+        new.terms.show = Some(show.into());
+        create(fixture, &new).await;
+    }
+    let add = async |date: &str| {
+        let dates = list_ids(&["aida", date]);
+        let extension = ScopeExtension { show: "operas".into(), dates, originals: vec![], copies: vec![] };
+        fixture.store.extend_access_codes(&extension).await.unwrap();
+    };
+    tokio::join!(add("norma"), add("tosca"), add("norma"));
+    let mut named = read_scope(fixture, "operas").await;
+    named.sort();
+    assert_eq!(named, list_ids(&["aida", "carmen", "norma", "tosca"]));
+    assert_eq!(read_scope(fixture, "plays").await, list_ids(&["carmen", "aida"]));
 }

@@ -98,6 +98,21 @@ pub(crate) async fn performances_are_listed_by_id(fixture: &Fixture) {
     assert_eq!(ids(store.list_performances(Some(&"c".into()), 2).await.unwrap()), [""; 0]);
 }
 
+pub(crate) async fn performances_are_found_with_their_cancellations_and_ordered_seats(fixture: &Fixture) {
+    let (store, writer) = (&fixture.store, fixture.writer(5).await);
+    store.create_venue(&venue("hall", 1, 1)).await.unwrap();
+    for (id, request) in [("a", 2), ("b", 3), ("c", 4)] {
+        store.create_performance(&performance(id, "hall", request, 1)).await.unwrap();
+    }
+    store.append(&writer.seats("a", 1, &[(7, 1), (7, 2)])).await.unwrap();
+    let (cancelled_at, cancelled_by, reason) = (UnixMillis(1), "ops".into(), "ill".into());
+    let cancellation = CancellationRow { performance: "c".into(), cancelled_at, cancelled_by, reason };
+    store.note_cancellation(&cancellation).await.unwrap();
+    let found = store.find_performances(&["c", "missing", "a"].map(Into::into)).await.unwrap();
+    let facts = found.iter().map(|facts| (facts.row.id.as_str(), facts.is_cancelled, facts.ordered_seats));
+    assert_eq!(Vec::from_iter(facts), [("a", false, 2), ("c", true, 0)]);
+}
+
 pub(crate) async fn a_cancellation_is_noted_once(fixture: &Fixture) {
     let store = &fixture.store;
     let row = |id: &str, at: u64, reason: &str| CancellationRow {

@@ -91,7 +91,9 @@ conformance! {
         },
         access_codes::{
             access_codes_are_added_all_or_none,
+            grades_are_those_of_the_valid_codes_of_a_date,
             only_codes_for_all_covered_dates_get_the_added_date,
+            codes_of_a_show_get_the_dates_that_callers_add_at_once,
             retry_returns_the_access_codes_that_were_generated_first,
             access_code_is_bound_to_its_first_buyers,
             racing_batches_keep_to_buyers_max,
@@ -172,6 +174,7 @@ conformance! {
             venues_are_listed_by_id,
             performances_are_listed_by_id,
             a_cancellation_is_noted_once,
+            performances_are_found_with_their_cancellations_and_ordered_seats,
             a_performance_changes_with_its_journal,
             what_administrators_change_is_listed_latest_first,
             racing_creations_create_once,

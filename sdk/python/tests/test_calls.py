@@ -69,7 +69,7 @@ def test_change_without_a_request_id_is_not_repeated_after_a_lost_reply(connect,
 
 def test_access_code_is_redeemed_again_after_a_lost_reply(connect, relay, admin, performance, pool, unique):
     parent = f"accessCodeSets/{unique}"
-    admin.access_codes.create_access_codes(parent=parent, grade="fan", codes=[unique])
+    admin.access_codes.create_access_codes(parent=parent, grade="fan", codes=[unique], frees_when_unused=False)
     client = connect(relay.url)
     client.catalog.get_performance(name=performance)
     relay.losing.set()

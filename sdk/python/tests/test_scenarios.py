@@ -25,7 +25,8 @@ def test_purchase(client, performance, provider, unique):
 def test_access_code_opens_an_allotment_and_the_box_office_sells(client, unique):
     allotments = [{"id": "fan-club", "seats": [0, 1, 2], "grades": ["fan"]}]
     performance, parent = create_performance(client, unique, "club", allotments=allotments), f"accessCodeSets/{unique}"
-    code = client.access_codes.create_access_codes(parent=parent, grade="fan", count=1).access_codes[0].code
+    created = client.access_codes.create_access_codes(parent=parent, grade="fan", count=1, frees_when_unused=False)
+    code = created.access_codes[0].code
     assert client.access_codes.redeem_access_code(performance=performance, buyer_id="ann", code=code).grade == "fan"
     with pytest.raises(earlybird.AccessCodeUsed):
         client.access_codes.redeem_access_code(performance=performance, buyer_id="bob", code=code)

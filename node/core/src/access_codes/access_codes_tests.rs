@@ -21,6 +21,7 @@ async fn open_store(buyers_max: u32) -> (Arc<SqliteStore>, TempDir) {
             created_at: UnixMillis(1),
             tickets_max: 0,
             frees_when_unused: false,
+            show: None,
         },
         buyers_max,
         codes: vec![(stored_code_key("fans", "fan2027"), "FAN-2027".into())],

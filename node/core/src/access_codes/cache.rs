@@ -120,6 +120,7 @@ mod tests {
             created_at: UnixMillis(0),
             tickets_max: 0,
             frees_when_unused: false,
+            show: None,
         };
         cache.keep_verdicts(
             reading,

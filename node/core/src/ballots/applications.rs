@@ -11,6 +11,7 @@ use earlybird_text::names::find_name;
 use super::Ballots;
 use super::cache::BallotView;
 use super::error::BallotError;
+use super::rules::describe_date;
 use super::stored::{BallotStage, StoredBallot, id_in};
 
 const RECEIPTS: Range<u64> = 100_000_000_000_000..1_000_000_000_000_000;
@@ -206,14 +207,15 @@ fn check_dates(view: &BallotView, row: &ApplicationRow) -> Result<(), BallotErro
     for (index, option) in
         row.choices.iter().map(|option| &view.ballot.body.options[usize::from(*option)]).enumerate()
     {
-        let (date, id) = (&view.dates[option.date as usize], view.ballot.performance_at(option.date));
+        let date = &view.dates[option.date as usize];
+        let named = || describe_date(&date.outline);
         let what = match date.seats.get(option.category as usize).copied().unwrap_or(0) {
-            _ if date.is_cancelled => format!("{id} is cancelled"),
+            _ if date.is_cancelled => format!("{} is cancelled", named()),
             _ if row.seats > date.seats_per_buyer_max => {
-                format!("{id} allows a buyer at most {} seats", date.seats_per_buyer_max)
+                format!("{} allows a buyer at most {} seats", named(), date.seats_per_buyer_max)
             }
             seats if seats < row.seats => {
-                format!("the ballot has {seats} seats of {} in {id}", option.category_name)
+                format!("the ballot has {seats} seats of {} in {}", option.category_name, named())
             }
             _ => continue,
         };

@@ -5,12 +5,15 @@ use std::time::Duration;
 
 use earlybird_engine::{Allotment, Layout};
 use earlybird_persistence::{PerformanceId, StoreError};
+use earlybird_proto::names::of_performance;
+use earlybird_proto::v1;
 use quick_cache::sync::Cache;
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
 use super::Ballots;
 use super::error::BallotError;
+use super::rules::{outline_date, outline_missing_date};
 use super::stored::{BallotDemand, StoredBallot};
 
 const VIEW_KEPT_FOR: Duration = Duration::from_secs(1);
@@ -23,9 +26,9 @@ pub(super) struct BallotDate {
     pub categories: Vec<String>,
     /// By category: the seats of the allotment that the ballot could give.
     pub seats: Vec<u32>,
-    /// None if it lacks the allotment.
-    pub has_release_time: Option<bool>,
     pub seats_per_buyer_max: u32,
+    /// As the rules read it.
+    pub outline: v1::Performance,
 }
 
 pub(super) struct BallotView {
@@ -92,21 +95,26 @@ impl Ballots {
 
     async fn read_date(&self, id: &PerformanceId, allotment: &str) -> Result<BallotDate, StoreError> {
         let Some(info) = self.parts.catalog.performance(id).await? else {
-            return Ok(BallotDate { is_cancelled: true, ..BallotDate::default() });
+            let outline = outline_missing_date(&of_performance(id));
+            return Ok(BallotDate { is_cancelled: true, outline, ..BallotDate::default() });
         };
         let changes = self.parts.catalog.changes(id, id).await?.pop().map(|(_, changes)| changes);
-        let settings = changes
-            .as_ref()
-            .and_then(|changes| changes.terms.as_ref())
-            .map_or(&*info.settings, |terms| &terms.settings);
+        let (display_name, start, settings) =
+            match changes.as_ref().and_then(|changes| changes.terms.as_ref()) {
+                Some(terms) => (&terms.display_name, terms.start_time, &terms.settings),
+                None => (&info.spec.display_name, info.spec.start_time, &*info.settings),
+            };
         let allotment = settings.allotments().iter().find(|known| known.id == allotment);
-        let is_deleted = changes.as_ref().is_some_and(|changes| changes.is_deleted);
+        let is_cancelled = changes.as_ref().is_some_and(|changes| changes.is_deleted)
+            || !self.parts.cancellations.cancellations(id, id).await?.is_empty();
+        let mut outline = outline_date(id.as_str(), display_name, start, settings);
+        outline.cancellation = is_cancelled.then(Default::default);
         Ok(BallotDate {
-            is_cancelled: is_deleted || !self.parts.cancellations.cancellations(id, id).await?.is_empty(),
+            is_cancelled,
             categories: info.spec.categories.iter().map(ToString::to_string).collect(),
             seats: count_seats(&info.layout, allotment),
-            has_release_time: allotment.map(|allotment| allotment.release_at_ms.is_some()),
             seats_per_buyer_max: settings.limits.seats_per_buyer_max,
+            outline,
         })
     }
 }

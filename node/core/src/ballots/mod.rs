@@ -19,6 +19,7 @@ mod draw;
 mod error;
 mod intake;
 mod record;
+pub mod rules;
 mod settings;
 mod status;
 mod steps;

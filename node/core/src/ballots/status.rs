@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use data_encoding::HEXLOWER;
 use earlybird_draw::ballot::Application;
-use earlybird_persistence::{BallotStore, StoreError, UnixMillis};
+use earlybird_persistence::{BallotStore, PAGE_ROWS_MAX, StoreError, UnixMillis};
 use earlybird_proto::time::timestamp;
 use earlybird_proto::v1::{self, ballot_status::State};
 use tokio::time::{Instant, timeout};
@@ -14,7 +14,7 @@ use super::Ballots;
 use super::cache::BallotView;
 use super::error::BallotError;
 use super::record::read_list_page;
-use super::stored::{BallotDemand, BallotStage, StoredBallot, StoredRound};
+use super::stored::{BallotDemand, BallotStage, StoredBallot, StoredRound, id_in};
 
 /// A count of the applications serves so many times as long as it took, so counting takes a small share of the store's time.
 const COUNT_SERVES_FOR: u32 = 50;
@@ -71,6 +71,52 @@ impl Ballots {
             .collect()
     }
 
+    /// A ballot as the store has it now, without its options, and whether it has changed since its creation.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn find(&self, id: &str) -> Result<Option<(v1::Ballot, bool)>, BallotError> {
+        match StoredBallot::read(&*self.parts.store, id).await {
+            Err(BallotError::NotFound) => Ok(None),
+            found => found.map(|ballot| Some((self.describe(&ballot), ballot.version > 1))),
+        }
+    }
+
+    /// The ballots that are neither finished nor cancelled, without their options.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn list_unfinished(&self) -> Result<Vec<v1::Ballot>, BallotError> {
+        let mut ballots = self.list(("", ""), true, PAGE_ROWS_MAX).await?;
+        ballots
+            .retain(|ballot| ballot.status.as_ref().is_some_and(|status| status.state() != State::Cancelled));
+        Ok(ballots)
+    }
+
+    /// Whether all dates of a ballot are drafts. Such a ballot does not exist for buyers.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn has_only_drafts(&self, ballot: &v1::Ballot) -> Result<bool, BallotError> {
+        for name in &ballot.performances {
+            if !self.parts.catalog.is_draft(&id_in(name).into()).await? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// # Errors
+    /// [`BallotError::NotFound`] also for a ballot that [has only drafts](Self::has_only_drafts).
+    pub async fn require_published(&self, id: &str) -> Result<(), BallotError> {
+        let view = self.read_view(id).await?;
+        if self.has_only_drafts(&view.ballot.body.settings).await? {
+            Err(BallotError::NotFound)
+        } else {
+            Ok(())
+        }
+    }
+
     pub(super) fn describe(&self, ballot: &StoredBallot) -> v1::Ballot {
         let (body, now) = (&ballot.body, self.parts.clock.now());
         let state = match body.stage() {
@@ -98,6 +144,7 @@ impl Ballots {
             groups: body.groups.iter().sum(),
             groups_together: body.groups_together.iter().sum(),
             obstacle: body.obstacle.clone(),
+            shop_url: String::new(),
         };
         v1::Ballot { status: Some(status), ..body.settings.clone() }
     }

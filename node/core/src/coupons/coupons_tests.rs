@@ -135,6 +135,7 @@ fn terms() -> Terms {
         performances: Vec::new(),
         claimable_by: ClaimableBy::Everyone,
         promo_code: None,
+        show: None,
         discounted_seats_max: 0,
         waives_booking_fee: false,
         orders_max: None,

@@ -30,6 +30,9 @@ pub struct Terms {
     pub categories: Vec<Box<str>>,
     /// Ids of the performances that coupons are valid for; empty for all. How the ids of an organiser begin stands for all of its.
     pub performances: Vec<Box<str>>,
+    /// The id of the show whose new dates join `performances`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub show: Option<Box<str>>,
     /// Campaigns that were stored before this field existed can be claimed by nobody.
     #[serde(default)]
     pub claimable_by: ClaimableBy,
@@ -116,6 +119,13 @@ pub struct Price<'a> {
 }
 
 impl Terms {
+    /// The bytes to store.
+    #[must_use]
+    pub fn encode(&self) -> Vec<u8> {
+        // Terms consist of texts and numbers, which always serialise.
+        serde_json::to_vec(self).unwrap_or_default()
+    }
+
     /// First moment at which a coupon that is issued now may not be used any more.
     #[must_use]
     pub fn expires_at(&self, issued_at: UnixMillis) -> UnixMillis {
@@ -244,6 +254,7 @@ mod tests {
             performances: Vec::new(),
             claimable_by: ClaimableBy::Nobody,
             promo_code: None,
+            show: None,
             discounted_seats_max: 0,
             waives_booking_fee: false,
             orders_max: None,

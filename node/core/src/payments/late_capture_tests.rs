@@ -28,6 +28,7 @@ async fn issue_coupon(node: &Node) -> CouponId {
         performances: Vec::new(),
         claimable_by: ClaimableBy::Nobody,
         promo_code: None,
+        show: None,
         discounted_seats_max: 0,
         waives_booking_fee: false,
         orders_max: None,

@@ -42,6 +42,7 @@ pub use error::WaitingRoomError;
 pub use parts::bucket_of_room;
 pub use rooms::WaitingRooms;
 pub(crate) use rooms::WaitingRoomsSetup;
+pub use settings::check_room;
 
 #[cfg(test)]
 mod cluster_tests;

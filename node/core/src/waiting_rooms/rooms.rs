@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_persistence::{
-    AccessCodeUse, BuyerId, NewWaitingRoom, PerformanceId, WaitingRoomId, WaitingRoomStore,
+    AccessCodeUse, BuyerId, NewWaitingRoom, PerformanceId, Sequence, WaitingRoomId, WaitingRoomStore,
 };
 use earlybird_proto::v1::entrant::State;
 use earlybird_proto::{names, v1};
@@ -150,7 +150,7 @@ impl WaitingRooms {
     }
 
     /// Refuses a draw that the configured relay could never decide. An outage may be over by the draw, so it is only logged.
-    async fn check_relay(&self, room: &str) -> RoomResult<()> {
+    pub async fn check_relay(&self, room: &str) -> RoomResult<()> {
         let Some(beacon) = &self.parts.beacon else { return Ok(()) };
         let Err(fault) = beacon.check_relay().await else { return Ok(()) };
         tracing::warn!(room, %fault, "the beacon's relay could not decide a draw now");
@@ -164,6 +164,19 @@ impl WaitingRooms {
     /// Reads the settings of a room from the store, on any node.
     pub async fn get_room(&self, room: &str) -> RoomResult<v1::WaitingRoom> {
         Ok(self.parts.read_room(&room.into()).await?.to_wire())
+    }
+
+    /// Whether a buyer has ever entered a room. It reads the room's log, so it works on any node.
+    pub async fn has_entrants(&self, room: &str) -> RoomResult<bool> {
+        let (log, mut after) = (self.parts.read_room(&room.into()).await?.log, Sequence(0));
+        loop {
+            let page = self.parts.store.room_batches(log, after).await?;
+            let Some(last) = page.last() else { return Ok(false) };
+            if page.iter().any(|batch| !batch.buyers.is_empty()) {
+                return Ok(true);
+            }
+            after = last.sequence;
+        }
     }
 
     /// Lists up to `limit` rooms after the id `after`, of one organiser or of all, on any node.

@@ -103,6 +103,14 @@ fn span_within(
     ((0..1_000_000_000).contains(&wire.nanos) && (min_ms..=max_ms).contains(&span_ms)).then_some(span_ms)
 }
 
+/// The settings of a room as the node would store them, with their defaults.
+///
+/// # Errors
+/// The first invalid field.
+pub fn check_room(settings: v1::WaitingRoom) -> Result<v1::WaitingRoom, WaitingRoomError> {
+    Ok(RoomSettings::from_wire(settings)?.to_wire())
+}
+
 impl RoomSettings {
     /// Checks the settings of a request, and fills in the defaults.
     pub(super) fn from_wire(wire: v1::WaitingRoom) -> RoomResult<Self> {

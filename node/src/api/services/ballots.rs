@@ -46,6 +46,20 @@ fn hide_obstacle(caller: &Caller, ballot: &mut v1::Ballot) {
 }
 
 impl Api {
+    /// As [`see_ballot`], but a ballot whose dates are all drafts exists only for staff.
+    async fn see_published_ballot<'n>(
+        &self,
+        caller: &Caller,
+        field: &'static str,
+        name: &'n str,
+    ) -> Result<&'n str, Problem> {
+        let id = see_ballot(caller, field, name)?;
+        if !caller.sees_drafts() {
+            self.node.ballots.require_published(id).await?;
+        }
+        Ok(id)
+    }
+
     pub(super) async fn create_ballot(
         &self,
         caller: &Caller,
@@ -86,7 +100,7 @@ impl Api {
         caller: &Caller,
         request: v1::GetBallotRequest,
     ) -> Result<v1::Ballot, Problem> {
-        let id = see_ballot(caller, "name", &request.name)?;
+        let id = self.see_published_ballot(caller, "name", &request.name).await?;
         let mut ballot = self.node.ballots.get(id).await?;
         hide_obstacle(caller, &mut ballot);
         ballot.status.get_or_insert_default().shop_url = self.node.mail.write_ballot_url(id);
@@ -109,8 +123,14 @@ impl Api {
         let next_page_token =
             ballots.get(size).map(|next| BALLOTS.page_token("", &id_of(&next.name))).unwrap_or_default();
         ballots.truncate(size);
-        ballots.iter_mut().for_each(|ballot| hide_obstacle(caller, ballot));
-        Ok(v1::ListBallotsResponse { ballots, next_page_token })
+        let mut shown = Vec::with_capacity(ballots.len());
+        for mut ballot in ballots {
+            if caller.sees_drafts() || !self.node.ballots.has_only_drafts(&ballot).await? {
+                hide_obstacle(caller, &mut ballot);
+                shown.push(ballot);
+            }
+        }
+        Ok(v1::ListBallotsResponse { ballots: shown, next_page_token })
     }
 
     pub(super) async fn apply(
@@ -120,8 +140,8 @@ impl Api {
     ) -> Result<v1::Application, Problem> {
         let v1::ApplyRequest { ballot, buyer_id, seats, choices, grade } = request;
         caller.may_act_for(&buyer_id)?;
-        let (id, buyer, ballots) =
-            (see_ballot(caller, "ballot", &ballot)?, validate::buyer(buyer_id)?, &self.node.ballots);
+        let (buyer, ballots) = (validate::buyer(buyer_id)?, &self.node.ballots);
+        let id = self.see_published_ballot(caller, "ballot", &ballot).await?;
         let grade = match ballots.asks_for_grade(id).await? {
             true => self.resolve_grade(caller, "", &buyer, grade, "", None).await?,
             false => None,
@@ -205,7 +225,7 @@ impl Api {
         request: v1::GetBallotRecordRequest,
     ) -> Result<v1::GetBallotRecordResponse, Problem> {
         let v1::GetBallotRecordRequest { name, page_token } = request;
-        let id = see_ballot(caller, "name", &name)?;
+        let id = self.see_published_ballot(caller, "name", &name).await?;
         let parse = |key: String| -> Option<RecordCursor> {
             key.split_once(' ').and_then(|(part, after)| part.parse().ok().zip(after.parse().ok()))
         };

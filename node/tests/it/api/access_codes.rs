@@ -31,6 +31,7 @@ pub(super) fn import(codes: &[&str], buyers_max: u32) -> v1::CreateAccessCodesRe
         parent: SET.into(),
         grade: "VIP".into(),
         buyers_max,
+        frees_when_unused: Some(false),
         codes: codes.iter().map(|code| (*code).to_owned()).collect(),
         request_id: request_id(),
         ..Default::default()

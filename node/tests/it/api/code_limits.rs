@@ -16,7 +16,7 @@ use crate::support::Options;
 const CODE: &str = "FAN-2027";
 
 fn personal_code(tickets_max: u32) -> v1::CreateAccessCodesRequest {
-    v1::CreateAccessCodesRequest { tickets_max, frees_when_unused: true, ..import(&[CODE], 1) }
+    v1::CreateAccessCodesRequest { tickets_max, frees_when_unused: Some(true), ..import(&[CODE], 1) }
 }
 
 async fn open_with_code(plan: Plan, tickets_max: u32) -> House {

@@ -56,6 +56,7 @@ async fn erase_guest(plan: Plan) -> House {
         parent: "accessCodeSets/fans".into(),
         grade: "fan".into(),
         codes: vec!["FAN".into()],
+        frees_when_unused: Some(false),
         request_id: request_id(),
         ..Default::default()
     };

@@ -181,6 +181,7 @@ async fn prices_in_the_status_include_the_booking_fee() {
         }),
         update_mask: Some(prost_types::FieldMask { paths: vec!["booking_fee_minor".into()] }),
         request_id: request_id(),
+        ..Default::default()
     };
     house.admin.update_performance(update).await.expect("a fee");
     let has_fee = |status: &v1::WaitingRoomStatus| {
@@ -260,6 +261,7 @@ async fn a_presale_room_takes_members_and_access_codes() {
             parent: format!("accessCodeSets/{grade}"),
             grade: grade.into(),
             buyers_max: 1,
+            frees_when_unused: Some(false),
             codes: vec![format!("{grade}code")],
             request_id: request_id(),
             ..Default::default()
@@ -383,6 +385,7 @@ async fn a_fan_room_admits_for_the_fans_allotment() {
         }),
         update_mask: Some(prost_types::FieldMask { paths: vec!["allotments".into()] }),
         request_id: request_id(),
+        ..Default::default()
     };
     house.admin.update_performance(update).await.expect("an allotment");
     queue.enter(&["ann"]).await.expect("she enters");

@@ -261,7 +261,7 @@ async fn a_counter_sale_is_exchanged_and_handed_back() {
 #[tokio::test]
 async fn code_is_freed_and_has_its_limits() {
     let counter = Counter::open().await;
-    counter.json("codes add guests GUEST-2027 --grade fan").await;
+    counter.json("codes add guests GUEST-2027 --grade fan --free-when-unused=false").await;
     let redeem = async |buyer: &str| {
         let body =
             json!({"performance": "performances/carmen-premiere", "buyerId": buyer, "code": "GUEST-2027"});
@@ -274,8 +274,21 @@ async fn code_is_freed_and_has_its_limits() {
 
     let added = counter.json("codes add club KIRMIZI --grade fan --tickets 4 --free-when-unused").await;
     assert_eq!((&added[0]["tickets_max"], &added[0]["frees_when_unused"]), (&json!(4), &json!(true)));
+    assert_eq!(counter.column("codes add club MAVI-2 --grade fan", "frees_when_unused").await, json!([true]));
     let list = counter.write("club.csv", "code,state\nkırmızı,REVOKED\nMAVI-1,UNUSED\n");
     assert_eq!(counter.json(&format!("codes import club {list} --grade fan")).await["newly_revoked"], 1);
+}
+
+#[tokio::test]
+async fn codes_for_a_show_follow_it_and_the_stock_of_a_promo_code_counts_orders() {
+    let counter = Counter::open().await;
+    let create =
+        "coupons create half --percent 50 --valid-days 9 --promo-code HALF --stock 3 --for shows/carmen";
+    let created = counter.json(create).await;
+    let fields = ["show", "stock", "orders_max"].map(|field| created[field].clone());
+    assert_eq!(json!(fields), json!(["shows/carmen", null, 3]));
+    let add = "codes add guests GUEST-1 --grade fan --for shows/carmen";
+    assert_eq!(counter.column(add, "show").await, json!(["shows/carmen"]));
 }
 
 #[tokio::test]

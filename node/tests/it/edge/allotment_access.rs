@@ -2,6 +2,8 @@
 
 use earlybird_proto::Reason;
 use earlybird_proto::v1;
+use earlybird_proto::v1::admin_client::AdminClient;
+use earlybird_proto::v1::ballots_client::BallotsClient;
 use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::coupons_client::CouponsClient;
 use earlybird_proto::v1::seating_client::SeatingClient;
@@ -121,4 +123,47 @@ async fn a_cashier_claims_for_a_customer_only_with_a_promo_code() {
     }
     let coupon = coupons.claim_coupon(with(&till, typed)).await.expect("a coupon").into_inner();
     assert_eq!((coupon.campaign.as_str(), coupon.member_id.as_str()), ("campaigns/spring", "ann"));
+}
+
+#[tokio::test]
+async fn ballot_on_a_draft_exists_only_for_staff_until_the_date_is_published() {
+    let (server, admin, ann) = (server().await, token("ops", "admin"), token("ann", "buyer"));
+    let mut catalog = CatalogClient::new(server.channel()).max_encoding_message_size(usize::MAX);
+    catalog.import_venue(with(&admin, import("club", CLUB))).await.expect("a good plan");
+    let mut request = performance("night");
+    let terms = request.performance.get_or_insert_default();
+    terms.allotments = vec![v1::Allotment { id: "fans".into(), seats: vec![0, 1], ..Default::default() }];
+    terms.draft = true;
+    catalog.create_performance(with(&admin, request)).await.expect("a good performance");
+    let (mut ballots, name) = (BallotsClient::new(server.channel()), "ballots/fans".to_owned());
+    let ballot = v1::Ballot {
+        display_name: "Secret gig".into(),
+        performances: vec![NAME.into()],
+        allotment: "fans".into(),
+        close_time: Some((std::time::SystemTime::now() + std::time::Duration::from_secs(3_600)).into()),
+        ..Default::default()
+    };
+    let request = v1::CreateBallotRequest { name: name.clone(), ballot: Some(ballot), validate_only: false };
+    ballots.create_ballot(with(&admin, request)).await.expect("a good ballot");
+
+    let get = v1::GetBallotRequest { name: name.clone(), with_payments: false };
+    for (token, count) in [(&admin, 1), (&ann, 0), (&token("web", "bff"), 0)] {
+        let page =
+            ballots.list_ballots(with(token, v1::ListBallotsRequest::default())).await.expect("a page");
+        assert_eq!(page.into_inner().ballots.len(), count);
+        assert_eq!(ballots.get_ballot(with(token, get.clone())).await.is_ok(), count == 1);
+    }
+    let application =
+        v1::ApplyRequest { ballot: name, buyer_id: "ann".into(), seats: 1, ..Default::default() };
+    let status = ballots.apply(with(&ann, application)).await.expect_err("it is hidden");
+    assert_eq!(reason(&status).1, Reason::BallotNotFound);
+
+    let publish = v1::UpdatePerformanceRequest {
+        performance: Some(v1::Performance { name: NAME.into(), ..Default::default() }),
+        update_mask: Some(prost_types::FieldMask { paths: vec!["draft".into()] }),
+        request_id: request_id(),
+        ..Default::default()
+    };
+    AdminClient::new(server.channel()).update_performance(with(&admin, publish)).await.expect("a draft");
+    ballots.get_ballot(with(&ann, get)).await.expect("its date is on sale");
 }

@@ -19,6 +19,7 @@ id = "hall"
 time_zone = "Asia/Seoul"
 
 [defaults]
+sign_in_required = false
 currency_code = "KRW"
 prices = [{ category = "Stalls", amount_minor = 50_000 }]
 allotments = [{ id = "fans", seats = ["A/1-4"] }]
@@ -335,6 +336,10 @@ async fn loser_is_told_once_and_so_is_the_applicant_of_a_cancelled_ballot() {
 async fn win_of_a_late_draw_ends_before_the_start_and_has_only_the_buyers_ticket_types() {
     let Some(theatre) = Theatre::open_ballot(Options::default(), "").await else { return };
     let start = jiff::Timestamp::now() + Duration::from_secs(86_400);
+    let ballot = json!({"close_time": start.to_string()});
+    theatre
+        .call("Ballots/UpdateBallot", json!({"name": BALLOT, "ballot": ballot, "update_mask": "closeTime"}))
+        .await;
     let types = json!([{"name": "staff", "box_office_only": true, "prices": [{"category": "Stalls", "amount_minor": 1_000}]}]);
     theatre
         .update_performance(

@@ -3,6 +3,10 @@
 mod create;
 mod reply;
 
+pub(super) use create::{
+    check_grade, check_imported, check_performances, describe_promo_clash, fill_in_defaults,
+};
+
 use earlybird_core::access_codes::{describe_use, stored_code_key};
 use earlybird_core::runtime::time::to_store;
 use earlybird_persistence::{AccessCodeKey, AccessCodeSetId, FreeCodeOutcome};
@@ -76,6 +80,16 @@ impl Api {
         let wanted = describe_use(&shard.performance().id, &buyer.0, &key, true);
         let grade = self.node.access_codes.use_code(wanted).await?;
         Ok(v1::RedeemAccessCodeResponse { grade: grade.0.into() })
+    }
+
+    pub(super) async fn get_access_code_grades(
+        &self,
+        caller: &Caller,
+        request: v1::GetAccessCodeGradesRequest,
+    ) -> Result<v1::AccessCodeGrades, Problem> {
+        let id = caller.see_performance("performance", &request.performance)?;
+        let AccessCodeKey(key_prefix) = stored_code_key(id, "");
+        Ok(v1::AccessCodeGrades { grades: self.node.store.list_code_grades(&id.into(), &key_prefix).await? })
     }
 
     pub(super) async fn revoke_access_code(

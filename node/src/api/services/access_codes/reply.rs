@@ -17,6 +17,7 @@ pub(super) fn wire_access_code(row: &AccessCodeRow, with_performances: bool) -> 
         code: row.code.to_string(),
         grade: row.terms.grade.to_string(),
         performances: performances.map(names::of_performance).collect(),
+        show: row.terms.show.as_ref().map(names::of_show).unwrap_or_default(),
         buyers_max: row.buyers_max,
         buyers: row.buyers,
         tickets_max: row.terms.tickets_max,

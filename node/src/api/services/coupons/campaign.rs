@@ -3,7 +3,8 @@
 use earlybird_core::coupons::{ClaimableBy, Discount, Terms, Validity, decode_terms, is_organiser_prefix};
 use earlybird_core::runtime::time::{from_store, to_store};
 use earlybird_persistence::{
-    CampaignId, CampaignRow, CreateOutcome, Fingerprint, NewCampaign, RequestId, UnixMillis,
+    CampaignId, CampaignRow, CreateOutcome, Fingerprint, NewCampaign, RequestId, SCOPE_PERFORMANCES_MAX,
+    UnixMillis,
 };
 use earlybird_proto::v1::{self, campaign::Discount as WireDiscount};
 
@@ -13,6 +14,7 @@ use super::{CouponMethod, hash_request};
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
+use crate::api::services::show_scope::{add_stored_dates, catch_up};
 use crate::api::wire::names;
 use crate::api::wire::time::{parse_time, wire_time};
 use crate::api::wire::validate::{self, AMOUNT_MINOR_MAX};
@@ -22,8 +24,6 @@ const BASIS_POINTS_MAX: u32 = 10_000;
 const VALID_DAYS_MAX: u32 = 3_650;
 const STOCK_MAX: u64 = 1_000_000_000;
 const NAMES_MAX: usize = 100;
-/// As many as a show has, so that a campaign follows its show to each new date.
-const PERFORMANCES_MAX: usize = 1_000;
 
 impl Api {
     pub(in crate::api::services) async fn create_campaign(
@@ -48,12 +48,20 @@ impl Api {
             let first = [request, sent].into_iter().find(|first| hash(first) == row.campaign.fingerprint);
             return wire_first_answer(first.ok_or_else(Problem::request_id_reused)?, row);
         }
-        check_own_performances(caller, &sent.campaign_id, sent.campaign.as_ref())?;
-        let new = new_campaign(request.clone(), (request_id, hash(&request)), now)?;
+        let mut scoped = request.clone();
+        let v1::Campaign { show, performances, .. } = scoped.campaign.get_or_insert_default();
+        add_stored_dates(&self.node, caller, ("campaign.show", show), performances).await?;
+        check_own_performances(caller, &scoped.campaign_id, scoped.campaign.as_ref())?;
+        let new = new_campaign(scoped, (request_id, hash(&request)), now)?;
         let row = CampaignRow { campaign: new, issued: 0, updated_at: now };
         self.check_code_is_free(&row.campaign).await?;
+        self.check_code_is_no_access_code(&row.campaign, None).await?;
         match self.node.store.create_campaign(&row.campaign).await? {
-            CreateOutcome::Created => Ok(wire_campaign(&row)?),
+            CreateOutcome::Created => {
+                let created = wire_campaign(&row)?;
+                catch_up(&self.node, &created.show, &created.performances).await?;
+                Ok(created)
+            }
             CreateOutcome::Replayed(row) => Ok(wire_first_answer(request, row)?),
             CreateOutcome::RequestIdReused => Err(Problem::request_id_reused()),
             CreateOutcome::AlreadyExists => {
@@ -77,23 +85,76 @@ impl Api {
 
 /// The campaign as `request` has created it. After an update only the request has the first terms. If today's checks refuse it, the
 /// stored terms take their place.
-fn wire_first_answer(request: v1::CreateCampaignRequest, row: CampaignRow) -> Result<v1::Campaign, Problem> {
+fn wire_first_answer(
+    mut request: v1::CreateCampaignRequest,
+    row: CampaignRow,
+) -> Result<v1::Campaign, Problem> {
     let NewCampaign { request_id, fingerprint, created_at, .. } = row.campaign;
     let campaign = if row.updated_at == created_at {
         row.campaign
     } else {
-        new_campaign(request, (request_id, fingerprint), created_at).unwrap_or(row.campaign)
+        // The request does not have the dates of its show.
+        if let Some(first) = request.campaign.as_mut().filter(|first| !first.show.is_empty()) {
+            first.performances = wire_campaign(&row)?.performances;
+        }
+        build_campaign(request, (request_id, fingerprint), created_at, Violations::default())
+            .unwrap_or(row.campaign)
     };
     wire_campaign(&CampaignRow { campaign, issued: 0, updated_at: created_at })
 }
 
-/// Checks every field, and lists all invalid ones in one error.
-pub(super) fn new_campaign(
+/// Whether it is valid for all performances, or for all those of an organiser.
+pub(in crate::api::services) fn is_unlimited(campaign: &v1::Campaign) -> bool {
+    campaign.performances.is_empty() || campaign.performances.iter().any(|name| name.ends_with("--"))
+}
+
+/// Whether buyers who only type the promo code can use up the campaign.
+pub(in crate::api::services) fn lacks_order_limit(campaign: &v1::Campaign) -> bool {
+    !campaign.promo_code.is_empty() && campaign.stock.is_some() && campaign.orders_max == 0
+}
+
+/// A stored campaign that has no limit on orders may stay so.
+pub(super) fn check_order_limit(before: Option<&v1::Campaign>, after: &v1::Campaign, wrong: &mut Violations) {
+    if lacks_order_limit(after) && !before.is_some_and(lacks_order_limit) {
+        let what = "counts buyers who only type the promo code; set orders_max, which counts orders";
+        wrong.add("campaign.stock", what);
+    }
+}
+
+/// The fields of a stored campaign with these values, as the node would show them. Invalid values stay as they are.
+pub(in crate::api::services) fn normalize_campaign(
+    stored: &CampaignRow,
+    values: v1::Campaign,
+) -> v1::Campaign {
+    let NewCampaign { id, request_id, fingerprint, created_at, .. } = &stored.campaign;
+    let request = v1::CreateCampaignRequest {
+        campaign_id: id.to_string(),
+        campaign: Some(values.clone()),
+        request_id: String::new(),
+    };
+    build_campaign(request, (*request_id, *fingerprint), *created_at, Violations::default())
+        .and_then(|campaign| wire_campaign(&CampaignRow { campaign, ..stored.clone() }))
+        .unwrap_or(values)
+}
+
+/// Checks every field, and lists all invalid ones in one error. `performances` must have the dates of `show` already.
+pub(in crate::api::services) fn new_campaign(
     request: v1::CreateCampaignRequest,
-    (request_id, fingerprint): (RequestId, Fingerprint),
+    stamp: (RequestId, Fingerprint),
     now: UnixMillis,
 ) -> Result<NewCampaign, Problem> {
     let mut wrong = Violations::default();
+    request.campaign.iter().for_each(|campaign| check_order_limit(None, campaign, &mut wrong));
+    build_campaign(request, stamp, now, wrong)
+}
+
+/// The checks that every stored campaign passes. The error also lists what is `wrong` already.
+pub(super) fn build_campaign(
+    request: v1::CreateCampaignRequest,
+    (request_id, fingerprint): (RequestId, Fingerprint),
+    now: UnixMillis,
+    mut wrong: Violations,
+) -> Result<NewCampaign, Problem> {
     wrong.check_field(names::chosen_id("campaign_id", &request.campaign_id));
     let wire = request.campaign.unwrap_or_default();
     wrong.check_field(validate::display_name("campaign.display_name", &wire.display_name));
@@ -117,8 +178,7 @@ pub(super) fn new_campaign(
     }
     wrong.into_result(Reason::InvalidCampaign)?;
     let promo_key = terms.promo_key(&request.campaign_id);
-    // Terms consist of texts and numbers, which always serialise.
-    let terms = serde_json::to_vec(&terms).unwrap_or_default().into();
+    let terms = terms.encode().into();
     Ok(NewCampaign {
         id: CampaignId::from(request.campaign_id),
         request_id,
@@ -166,6 +226,7 @@ fn check_terms(wire: &v1::Campaign, wrong: &mut Violations) -> Terms {
         validity: check_validity(wire, valid_from, wrong),
         categories: check_categories(&wire.categories, wrong),
         performances: check_performances(&wire.performances, wrong),
+        show: check_show(wire, wrong),
         claimable_by: check_claimable_by(wire, wrong),
         promo_code: check_promo_code(wire, wrong),
         discounted_seats_max: wire.discounted_seats_max,
@@ -260,9 +321,9 @@ fn check_categories(wire: &[String], wrong: &mut Violations) -> Vec<Box<str>> {
 }
 
 fn check_performances(wire: &[String], wrong: &mut Violations) -> Vec<Box<str>> {
-    check_count("campaign.performances", wire, PERFORMANCES_MAX, wrong);
+    check_count("campaign.performances", wire, SCOPE_PERFORMANCES_MAX, wrong);
     let mut found = Vec::new();
-    for (index, name) in wire.iter().enumerate().take(PERFORMANCES_MAX) {
+    for (index, name) in wire.iter().enumerate().take(SCOPE_PERFORMANCES_MAX) {
         // All of an organiser.
         if let Some(own) = name.strip_prefix("performances/").filter(|id| is_organiser_prefix(id)) {
             found.push(own.into());
@@ -277,6 +338,13 @@ fn check_performances(wire: &[String], wrong: &mut Violations) -> Vec<Box<str>> 
         }
     }
     found
+}
+
+fn check_show(wire: &v1::Campaign, wrong: &mut Violations) -> Option<Box<str>> {
+    if wire.show.is_empty() {
+        return None;
+    }
+    wrong.check_field(names::show("campaign.show", &wire.show)).map(Into::into)
 }
 
 fn check_claimable_by(wire: &v1::Campaign, wrong: &mut Violations) -> ClaimableBy {
@@ -311,7 +379,7 @@ fn check_count(field: &str, names: &[String], max: usize, wrong: &mut Violations
     }
 }
 
-pub(super) fn wire_campaign(row: &CampaignRow) -> Result<v1::Campaign, Problem> {
+pub(in crate::api::services) fn wire_campaign(row: &CampaignRow) -> Result<v1::Campaign, Problem> {
     let CampaignRow { campaign, issued, updated_at } = row;
     let terms = decode_terms(row)?;
     let at = |at: UnixMillis| Some(wire_time(from_store(at)));
@@ -358,6 +426,7 @@ pub(super) fn wire_campaign(row: &CampaignRow) -> Result<v1::Campaign, Problem> 
         waives_booking_fee: terms.waives_booking_fee,
         orders_max: terms.orders_max.unwrap_or(0),
         orders: 0,
+        show: terms.show.as_deref().map(names::of_show).unwrap_or_default(),
     })
 }
 

@@ -9,10 +9,11 @@ use earlybird_text::codes::folded_key;
 use super::campaign::new_campaign;
 use super::no_campaign;
 use super::organiser::{check_own_performances, confine_campaign};
-use super::update::{FIELDS, change_fields};
+use super::update::{FIELDS, change_fields, drop_unnamed_scope};
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
+use crate::api::services::show_scope::add_stored_dates;
 use crate::api::wire::{names, validate};
 
 impl Api {
@@ -26,11 +27,16 @@ impl Api {
             (names::campaign("campaign.name", &wanted.name)?.to_owned(), folded_key(&wanted.promo_code));
         caller.may_see(&id)?;
         let present = self.node.store.campaign(&id.as_str().into()).await?;
+        if request.update_mask.is_some() {
+            drop_unnamed_scope(&mut wanted, request.update_mask.as_ref());
+        }
+        add_stored_dates(&self.node, caller, ("campaign.show", &wanted.show), &mut wanted.performances)
+            .await?;
         if present.is_none() || caller.organiser().is_some() || !self.predates_organisers(&id).await? {
             check_own_performances(caller, &id, Some(&wanted))?;
             confine_campaign(&id, Some(&mut wanted));
         }
-        let row = match (request.update_mask, present) {
+        let row = match (request.update_mask, &present) {
             (None, None) => {
                 let creation = v1::CreateCampaignRequest {
                     campaign_id: id.clone(),
@@ -50,12 +56,13 @@ impl Api {
                 ));
             }
             (mask, present) => change_fields(
-                &present.ok_or_else(no_campaign)?,
+                present.as_ref().ok_or_else(no_campaign)?,
                 &wanted,
                 &validate::update_mask(mask, &FIELDS)?,
                 now,
             )?,
         };
+        self.check_code_is_no_access_code(&row.campaign, present.as_ref().map(|row| &row.campaign)).await?;
         let Some(key) = &row.campaign.promo_key else { return Ok(v1::ValidateCampaignResponse {}) };
         let (planned, stored) =
             (request.planned_campaigns, self.node.store.campaign_by_promo_key(key).await?);

@@ -7,9 +7,15 @@ mod issue;
 mod organiser;
 mod promo_code;
 mod quote;
+mod select;
 mod update;
 
+pub(super) use campaign::{is_unlimited, lacks_order_limit, new_campaign, normalize_campaign, wire_campaign};
 pub(super) use coupon::wire_coupon;
+pub(super) use organiser::{check_own_performances, confine_campaign};
+pub(super) use promo_code::{describe_access_clash, find_access_key, list_promo_codes};
+pub(super) use select::select_campaigns;
+pub(super) use update::{FIELDS as CAMPAIGN_FIELDS, change_fields};
 
 use earlybird_persistence::{CampaignId, Fingerprint};
 use earlybird_proto::v1;

@@ -12,17 +12,18 @@ use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
 
-/// Replaces "all performances" with all performances of the campaign's organiser.
-pub(super) fn confine_campaign(id: &str, campaign: Option<&mut v1::Campaign>) {
+/// Replaces "all performances" with all performances of the campaign's organiser. A show brings its own dates.
+pub(in crate::api::services) fn confine_campaign(id: &str, campaign: Option<&mut v1::Campaign>) {
     if let (Some(organiser), Some(campaign)) = (organiser_of_campaign(id), campaign)
         && campaign.performances.is_empty()
+        && campaign.show.is_empty()
     {
         campaign.performances.push(names::of_performance(names::organiser_prefix(organiser)));
     }
 }
 
 /// Refuses performances of others than the campaign's organiser.
-pub(super) fn check_own_performances(
+pub(in crate::api::services) fn check_own_performances(
     caller: &Caller,
     id: &str,
     campaign: Option<&v1::Campaign>,
@@ -41,7 +42,7 @@ pub(super) fn check_own_performances(
 
 impl Api {
     /// Whether a stored campaign has `--` in its id, but is not confined to the organiser that this would name.
-    pub(super) async fn predates_organisers(&self, id: &str) -> Result<bool, Problem> {
+    pub(in crate::api::services) async fn predates_organisers(&self, id: &str) -> Result<bool, Problem> {
         let Some(organiser) = organiser_of_campaign(id) else { return Ok(false) };
         let terms = self.node.coupons.terms(&id.into()).await?;
         Ok(terms.is_some_and(|terms| !terms.is_confined_to(organiser)))

@@ -3,14 +3,14 @@
 use earlybird_core::coupons::CouponError;
 use earlybird_core::runtime::time::to_store;
 use earlybird_persistence::{
-    CampaignId, CampaignRow, ChangeOutcome, ChangeRequest, CouponState, NewCampaign, PAGE_ROWS_MAX,
-    PerformanceId, UnixMillis,
+    CampaignId, CampaignRow, ChangeOutcome, ChangeRequest, CouponState, NewCampaign, UnixMillis,
 };
 use earlybird_proto::v1;
 use prost::Message as _;
+use prost_types::FieldMask;
 use uuid::Uuid;
 
-use super::campaign::{new_campaign, wire_campaign};
+use super::campaign::{build_campaign, check_order_limit, is_unlimited, wire_campaign};
 use super::coupon::wire_coupon;
 use super::organiser::{check_own_performances, confine_campaign};
 use super::{no_campaign, no_coupon, see_campaign};
@@ -18,12 +18,13 @@ use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::services::changes::{self, ChangeMethod};
+use crate::api::services::show_scope::{add_missing, add_stored_dates, catch_up};
 use crate::api::wire::time::parse_time;
 use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
 /// What the mask may name.
-pub(super) const FIELDS: [&str; 12] = [
+pub(in crate::api::services) const FIELDS: [&str; 13] = [
     "display_name",
     "valid_until",
     "valid_days",
@@ -36,6 +37,7 @@ pub(super) const FIELDS: [&str; 12] = [
     "claim_grades",
     "promo_code",
     "orders_max",
+    "show",
 ];
 
 impl Api {
@@ -44,8 +46,9 @@ impl Api {
         caller: &Caller,
         mut sent: v1::UpdateCampaignRequest,
     ) -> Result<v1::Campaign, Problem> {
-        if let Some(campaign) = &sent.campaign {
+        if let Some(campaign) = &mut sent.campaign {
             see_campaign(caller, "campaign.name", &campaign.name)?;
+            drop_unnamed_scope(campaign, sent.update_mask.as_ref());
         }
         let (request_id, now) = (std::mem::take(&mut sent.request_id), self.node.clock.now());
         let name = sent.campaign.as_ref().map(|campaign| campaign.name.clone()).unwrap_or_default();
@@ -58,58 +61,23 @@ impl Api {
         if let Some(answer) = self.find_first_answer(&name, &[read(&confined)?, read(&sent)?]).await? {
             return Ok(answer);
         }
-        let request = if caller.organiser().is_some() || !self.predates_organisers(id).await? {
-            check_own_performances(caller, id, sent.campaign.as_ref())?;
-            confined
-        } else {
-            sent
-        };
+        let is_confined = caller.organiser().is_some() || !self.predates_organisers(id).await?;
+        let request = if is_confined { confined } else { sent };
         let change = read(&request)?;
+        let mut wanted = request.campaign.unwrap_or_default();
+        add_stored_dates(&self.node, caller, ("campaign.show", &wanted.show), &mut wanted.performances)
+            .await?;
+        if is_confined {
+            check_own_performances(caller, id, Some(&wanted))?;
+        }
         let fields = validate::update_mask(request.update_mask, &FIELDS)?;
-        let wanted = request.campaign.unwrap_or_default();
         let apply = |present: &CampaignRow| {
             changes::check_etag(&name, &wanted.etag, &wire_campaign(present)?.etag)?;
             change_fields(present, &wanted, &fields, change.at)
         };
-        self.change_campaign(&name, &change, apply).await
-    }
-
-    /// Adds a date to the caller's campaigns that name each of `covered`.
-    pub(in crate::api::services) async fn extend_campaigns(
-        &self,
-        caller: &Caller,
-        covered: &[PerformanceId],
-        added: &PerformanceId,
-    ) -> Result<(), Problem> {
-        let (added, mut after) =
-            (names::of_performance(added), caller.list_after(None).map(CampaignId::from));
-        let extend = |present: &CampaignRow| {
-            let mut wanted = wire_campaign(present)?;
-            if !wanted.performances.is_empty() && !wanted.performances.contains(&added) {
-                wanted.performances.push(added.clone());
-            }
-            change_fields(present, &wanted, &["performances".to_owned()], to_store(self.node.clock.now()))
-        };
-        loop {
-            let mut page = self.node.store.list_campaigns(after.as_ref(), PAGE_ROWS_MAX).await?;
-            page.retain(|row| caller.sees(row.campaign.id.as_str()));
-            let Some(last) = page.last().filter(|_| !covered.is_empty()) else { return Ok(()) };
-            after = Some(last.campaign.id.clone());
-            for row in &page {
-                let v1::Campaign { name, performances, .. } = wire_campaign(row)?;
-                if !performances.contains(&added)
-                    && covered.iter().all(|id| performances.contains(&names::of_performance(id)))
-                {
-                    let change = changes::read_request(
-                        ChangeMethod::UpdateCampaign,
-                        &Uuid::new_v4().to_string(),
-                        &added,
-                        self.node.clock.now(),
-                    )?;
-                    self.change_campaign(&name, &change, extend).await?;
-                }
-            }
-        }
+        let changed = self.change_campaign(&name, &change, apply).await?;
+        catch_up(&self.node, &wanted.show, &changed.performances).await?;
+        Ok(changed)
     }
 
     pub(in crate::api::services) async fn end_campaign(
@@ -134,7 +102,7 @@ impl Api {
             // A repetition without a request id leaves the etag as it is.
             if present.campaign.ends_at != ends_at {
                 (changed.campaign.ends_at, changed.updated_at) =
-                    (ends_at, next_update_time(present, change.at));
+                    (ends_at, present.next_update_time(change.at));
             }
             Ok(changed)
         };
@@ -178,6 +146,7 @@ impl Api {
             }
             let changed = changed?;
             self.check_code_is_free(&changed.campaign).await?;
+            self.check_code_is_no_access_code(&changed.campaign, Some(&present.campaign)).await?;
             let answer = self.show_campaign(&changed).await?.encode_to_vec();
             let outcome = store.update_campaign(change, &changed, present.updated_at, &answer).await;
             if changes::is_made(outcome?)? {
@@ -215,8 +184,19 @@ impl Api {
     }
 }
 
-/// The campaign after its next change, with these fields of `wanted`.
-pub(super) fn change_fields(
+/// Clears a `show` that the mask does not name. If it names only the show, the show's dates alone are added.
+pub(super) fn drop_unnamed_scope(wanted: &mut v1::Campaign, mask: Option<&FieldMask>) {
+    let names = |field| mask.is_some_and(|mask| mask.paths.iter().any(|path| path == field));
+    if !names("show") {
+        wanted.show.clear();
+    } else if !names("performances") {
+        wanted.performances.clear();
+    }
+}
+
+/// The campaign after its next change, with these fields of `wanted`. If they set a `show`, the `performances` of
+/// `wanted` have its dates, and are added to the present ones.
+pub(in crate::api::services) fn change_fields(
     present: &CampaignRow,
     wanted: &v1::Campaign,
     fields: &[String],
@@ -225,9 +205,18 @@ pub(super) fn change_fields(
     let shown = wire_campaign(present)?;
     let mut changed = shown.clone();
     changed.copy_fields(wanted, fields);
+    let names = |name| fields.iter().any(|field| field == name);
+    if names("show") && !changed.show.is_empty() {
+        changed.performances.clone_from(&shown.performances);
+        add_missing(&mut changed.performances, &wanted.performances);
+    } else if names("performances") && is_unlimited(&changed) {
+        changed.show.clear();
+    }
     check_promises(&shown, &changed)?;
+    let mut wrong = Violations::default();
+    check_order_limit(Some(&shown), &changed, &mut wrong);
     // `EndCampaign` ends a campaign at any time, also before it has opened. That stays so if the times are not to change.
-    let keeps_times = !fields.iter().any(|field| field == "open_time" || field == "end_time");
+    let keeps_times = !names("open_time") && !names("end_time");
     if keeps_times {
         changed.end_time = None;
     }
@@ -237,16 +226,11 @@ pub(super) fn change_fields(
         campaign: Some(changed),
         request_id: String::new(),
     };
-    let mut campaign = new_campaign(checked, (*request_id, *fingerprint), *created_at)?;
+    let mut campaign = build_campaign(checked, (*request_id, *fingerprint), *created_at, wrong)?;
     if keeps_times {
         campaign.ends_at = *ends_at;
     }
-    Ok(CampaignRow { campaign, issued: present.issued, updated_at: next_update_time(present, now) })
-}
-
-/// The time of the last change is the etag, so it grows even if the clock does not.
-fn next_update_time(present: &CampaignRow, now: UnixMillis) -> UnixMillis {
-    now.max(UnixMillis(present.updated_at.0 + 1))
+    Ok(CampaignRow { campaign, issued: present.issued, updated_at: present.next_update_time(now) })
 }
 
 /// Whoever has a coupon keeps what it is good for.
@@ -264,7 +248,10 @@ fn check_promises(before: &v1::Campaign, after: &v1::Campaign) -> Result<(), Pro
     };
     let is_kept = |performance: &String| after.performances.iter().any(|kept| has(kept, performance));
     let is_for_all = after.performances.is_empty();
-    if !is_for_all && (before.performances.is_empty() || !before.performances.iter().all(is_kept)) {
+    if is_unlimited(before) && !after.show.is_empty() && after.show != before.show {
+        let what = "cannot limit a campaign that is valid for all performances; end it, and create another";
+        wrong.add("campaign.show", what);
+    } else if !is_for_all && (before.performances.is_empty() || !before.performances.iter().all(is_kept)) {
         wrong.add(
             "campaign.performances",
             "must include all current values, because issued coupons are valid for them",

@@ -4,6 +4,7 @@ use earlybird_core::coupons::decode_terms;
 use earlybird_persistence::{Fingerprint, RequestId};
 use prost_types::Timestamp as Time;
 
+use super::super::campaign::new_campaign;
 use super::*;
 
 const NOW: UnixMillis = UnixMillis(1_500_000);
@@ -94,4 +95,27 @@ fn what_is_changed_is_checked_as_in_a_new_campaign() {
     let times = v1::Campaign { open_time: at(1_000), end_time: at(1_200), ..Default::default() };
     let past = change(&times, &["open_time", "end_time"]).expect("it may be over");
     assert_eq!(past.campaign.ends_at, Some(UnixMillis(1_200_000)));
+}
+
+#[test]
+fn promo_code_with_a_stock_needs_a_limit_on_orders_unless_it_is_stored_without() {
+    let with_code =
+        v1::Campaign { promo_code: "SUMMER".into(), ..wire_campaign(&present()).expect("a campaign") };
+    let creation = v1::CreateCampaignRequest {
+        campaign_id: "summer".into(),
+        campaign: Some(v1::Campaign { end_time: None, ..with_code.clone() }),
+        request_id: String::new(),
+    };
+    let stamp = (RequestId([1; 16]), Fingerprint(1));
+    let created = new_campaign(creation.clone(), stamp, NOW).map(drop);
+    for refused in [created, change(&with_code, &["promo_code"]).map(drop)] {
+        assert!(refused.expect_err("typing would use it up").message.starts_with("campaign.stock"));
+    }
+    let limited = v1::Campaign { orders_max: 3, ..with_code };
+    change(&limited, &["promo_code", "orders_max"]).expect("it counts orders");
+
+    let campaign = build_campaign(creation, stamp, NOW, Violations::default()).expect("a stored campaign");
+    let more = v1::Campaign { stock: Some(200), ..Default::default() };
+    change_fields(&CampaignRow { campaign, ..present() }, &more, &["stock".to_owned()], NOW)
+        .expect("it stays editable");
 }

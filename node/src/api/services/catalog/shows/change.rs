@@ -1,22 +1,23 @@
 //! Creates, changes and deletes shows, each once for a `request_id`.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashSet;
 
-use earlybird_core::catalog::{CategorySeats, ListedSale, ShowDate, ShowSpec};
-use earlybird_engine::{Allotment, Millis, Sequence, Settings};
-use earlybird_persistence::{ChangeRequest, PerformanceId, ShowChange, ShowId, VenueId};
+use earlybird_core::catalog::{ShowDate, ShowSpec};
+use earlybird_engine::Millis;
+use earlybird_persistence::{ChangeRequest, PerformanceId, ScopeExtension, ShowChange, ShowId};
 use earlybird_proto::v1;
 use url::Url;
 
+use super::stored_dates::DATES_MAX;
 use super::{CatalogService, see_show, show_not_found, wire_show};
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::services::changes::{self, ChangeMethod};
+use crate::api::services::show_scope::{describe_extension, extend_scopes};
 use crate::api::wire::time::parse_span;
 use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
-const DATES_MAX: usize = 1_000;
 const POSTER_URL_CHARS_MAX: usize = 1_000;
 const DESCRIPTION_CHARS_MAX: usize = 5_000;
 const AGE_MAX: u32 = 99;
@@ -24,7 +25,7 @@ const RUNNING_TIME_MIN: Millis = Millis(60_000);
 const RUNNING_TIME_MAX: Millis = Millis(24 * 3_600_000);
 
 /// What the mask of an update may name.
-const FIELDS: [&str; 10] = [
+pub(in crate::api::services::catalog) const FIELDS: [&str; 10] = [
     "title",
     "artist",
     "genre",
@@ -67,9 +68,12 @@ impl CatalogService {
         Err(Problem::new(Reason::ShowExists, message))
     }
 
+    /// Every method adds a date to a show through this function, which also gives the date to the show's codes. With a
+    /// `copier`, the new dates are copies, and also join the codes that name every other date of the show.
     pub(in crate::api::services::catalog) async fn change_show(
         &self,
         mut request: v1::UpdateShowRequest,
+        copier: Option<&Caller>,
     ) -> Result<v1::Show, Problem> {
         drop_server_fields(request.show.get_or_insert_default());
         let now = self.node.clock.now();
@@ -87,14 +91,24 @@ impl CatalogService {
             let mut changed = wire_show(&present);
             changed.copy_fields(&wanted, &fields);
             let spec = self.check_show(&changed, &present.spec.dates).await?;
-            // 2. Write it, unless somebody else was faster.
-            let follows = revision_of(&wanted.etag, present.revision);
-            if self.write_show(&id, change, Some(follows), Some(&spec)).await? {
-                return changes::answer_once(&*self.node.store, &change, self.read_show(&id)).await;
-            }
-            if !wanted.etag.is_empty() {
+            if revision_of(&wanted.etag, present.revision) != present.revision {
                 break;
             }
+            // 2. Write it, unless somebody else was faster. `show_scope.rs` says why the codes are extended twice.
+            let extension = find_extension(&id, &present.spec.dates, &spec.dates, copier.is_some());
+            if let Some(extension) = &extension {
+                extend_scopes(&self.node, extension, copier).await?;
+            }
+            if self.write_show(&id, change, Some(present.revision), Some(&spec)).await? {
+                if let Some(extension) = &extension {
+                    extend_scopes(&self.node, extension, copier).await?;
+                }
+                return changes::answer_once(&*self.node.store, &change, self.read_show(&id)).await;
+            }
+        }
+        // Another attempt of this request may have changed the etag.
+        if changes::is_repeated(&*self.node.store, &change).await? {
+            return changes::answer_once(&*self.node.store, &change, self.read_show(&id)).await;
         }
         Err(etag_mismatch())
     }
@@ -168,29 +182,10 @@ impl CatalogService {
         Ok(is_made)
     }
 
-    /// Checks every field of a show. Dates that it had before stay as they are, but for the names of their venues.
+    /// Checks every field of a show that had the dates `before`.
     async fn check_show(&self, wire: &v1::Show, before: &[ShowDate]) -> Result<ShowSpec, Problem> {
         let mut wrong = Violations::default();
-        wrong.check_field(validate::display_name("show.title", &wire.title));
-        for (field, text) in
-            [("show.artist", &wire.artist), ("show.genre", &wire.genre), ("show.organiser", &wire.organiser)]
-        {
-            wrong.check_field(validate::optional_text(field, text));
-        }
-        if !wire.poster_url.is_empty() && !is_web_address(&wire.poster_url) {
-            let accepted = format!(
-                "must be an https:// or http:// address of at most {POSTER_URL_CHARS_MAX} characters"
-            );
-            wrong.add("show.poster_url", accepted);
-        }
-        let running_time = wire.running_time.as_ref().and_then(|time| {
-            let span = parse_span(time, RUNNING_TIME_MIN, RUNNING_TIME_MAX, "1 minute to 24 hours");
-            wrong.check_value("show.running_time", span)
-        });
-        if wire.age_min > AGE_MAX {
-            wrong.add("show.age_min", format!("must be at most {AGE_MAX}"));
-        }
-        wrong.check_field(validate::lines("show.description", &wire.description, DESCRIPTION_CHARS_MAX));
+        check_show_fields(wire, &mut wrong);
         self.check_picture("show.poster", &wire.poster, &mut wrong).await?;
         let dates = self.check_dates(&wire.dates, before, &mut wrong).await?;
         wrong.into_result(Reason::InvalidField)?;
@@ -200,110 +195,64 @@ impl CatalogService {
             genre: wire.genre.as_str().into(),
             poster_url: wire.poster_url.as_str().into(),
             organiser: wire.organiser.as_str().into(),
-            running_time,
+            running_time: parse_running_time(wire).unwrap_or_default(),
             age_min: wire.age_min,
             description: wire.description.clone(),
             poster: wire.poster.clone(),
             dates,
         })
     }
+}
 
-    async fn check_dates(
-        &self,
-        wire: &[v1::ShowDate],
-        before: &[ShowDate],
-        wrong: &mut Violations,
-    ) -> Result<Vec<ShowDate>, Problem> {
-        if wire.len() > DATES_MAX {
-            wrong.add("show.dates", format!("has {} entries; at most {DATES_MAX} are accepted", wire.len()));
-            return Ok(Vec::new());
-        }
-        let before: HashMap<&str, &ShowDate> = before.iter().map(|date| (&*date.performance, date)).collect();
-        let (mut dates, mut named) = (Vec::with_capacity(wire.len()), HashSet::new());
-        for (index, date) in wire.iter().enumerate() {
-            let path = format!("show.dates[{index}]");
-            let id = names::performance("performance", &date.performance);
-            let id = id.map_err(|problem| problem.inside_message(&path));
-            let Some(id) = wrong.check_field(id) else { continue };
-            if !named.insert(id) {
-                wrong.add(format!("{path}.performance"), format!("performances/{id} is named twice"));
-                continue;
-            }
-            let found = match before.get(id).copied() {
-                Some(known) => {
-                    let venue_name = self.name_of_venue(&VenueId::from(&*known.venue)).await?;
-                    Some(ShowDate { venue_name, ..known.clone() })
-                }
-                None => self.read_date(&PerformanceId::from(id)).await?,
-            };
-            match found {
-                Some(date) => dates.push(date),
-                None => wrong.add(format!("{path}.performance"), format!("there is no performances/{id}")),
-            }
-        }
-        Ok(dates)
+/// Checks the fields of a show that need nothing stored, which are all but `poster` and `dates`.
+pub(in crate::api::services::catalog) fn check_show_fields(wire: &v1::Show, wrong: &mut Violations) {
+    wrong.check_field(validate::display_name("show.title", &wire.title));
+    for (field, text) in
+        [("show.artist", &wire.artist), ("show.genre", &wire.genre), ("show.organiser", &wire.organiser)]
+    {
+        wrong.check_field(validate::optional_text(field, text));
     }
+    if !wire.poster_url.is_empty() && !is_web_address(&wire.poster_url) {
+        let accepted =
+            format!("must be an https:// or http:// address of at most {POSTER_URL_CHARS_MAX} characters");
+        wrong.add("show.poster_url", accepted);
+    }
+    wrong.check_value("show.running_time", parse_running_time(wire));
+    if wire.age_min > AGE_MAX {
+        wrong.add("show.age_min", format!("must be at most {AGE_MAX}"));
+    }
+    wrong.check_field(validate::lines("show.description", &wire.description, DESCRIPTION_CHARS_MAX));
+}
 
-    /// A performance as lists show it, from the store; none if there is none, or it was deleted. Its owner tells of it as soon as it is sold.
-    async fn read_date(&self, id: &PerformanceId) -> Result<Option<ShowDate>, Problem> {
-        let (catalog, store) = (&self.node.catalog, &self.node.store);
-        let Some(info) = catalog.performance(id).await? else { return Ok(None) };
-        // The journal is looked at first: what is found behind its end is told again.
-        let heads = store.heads(std::slice::from_ref(id)).await?;
-        let sequence = Sequence(heads.first().map_or(0, |(_, last)| last.0));
-        let changes = catalog.changes(id, id).await?.pop().map(|(_, changes)| changes).unwrap_or_default();
-        if changes.is_deleted {
-            return Ok(None);
-        }
-        let (settings, start_time) = match &changes.terms {
-            Some(terms) => (terms.settings.clone(), terms.start_time),
-            None => (info.spec.settings.clone(), info.spec.start_time),
-        };
-        let (capacity, seats) = (info.spec.capacity, CategorySeats::count(&info.layout));
-        let taken = u32::try_from(store.count_seats_of_orders(id).await?).unwrap_or(capacity);
-        let free_seats = self.count_public_seats(id, &settings, capacity, taken).await;
-        let is_cancelled = !store.cancellations(id, id).await?.is_empty();
-        Ok(Some(ShowDate {
-            performance: id.as_str().into(),
-            venue: info.venue.as_str().into(),
-            venue_name: self.name_of_venue(&info.venue).await?,
-            currency: settings.currency.clone(),
-            capacity,
-            sale: ListedSale {
-                is_cancelled,
-                ..ListedSale::new(sequence, &seats, &settings, start_time, free_seats, self.node.clock.now())
-            },
-        }))
-    }
+fn parse_running_time(wire: &v1::Show) -> Result<Option<Millis>, String> {
+    let parse = |time| parse_span(time, RUNNING_TIME_MIN, RUNNING_TIME_MAX, "1 minute to 24 hours");
+    wire.running_time.as_ref().map(parse).transpose()
+}
 
-    /// The free seats of the public sale. Orders do not tell how many allotted seats are free, so only the owner node counts them exactly.
-    /// Another node estimates, until the owner reports the next change.
-    async fn count_public_seats(
-        &self,
-        id: &PerformanceId,
-        settings: &Settings,
-        capacity: u32,
-        sold: u32,
-    ) -> u32 {
-        if !settings.allotments().is_empty()
-            && let Ok(shard) = self.node.directory.get_shard(id).await
-        {
-            return shard.read_state(|state| state.public_counts().free);
-        }
-        let now = self.node.clock.now();
-        let unreleased =
-            settings.allotments().iter().filter(|one| one.release_at().is_none_or(|due| now < due));
-        capacity.saturating_sub(sold.max(unreleased.map(Allotment::capacity).sum()))
+/// What the codes of a show gain by a change of its dates; none if it gains no date. For `are_copies`, see
+/// [`CatalogService::change_show`].
+fn find_extension(
+    id: &ShowId,
+    before: &[ShowDate],
+    after: &[ShowDate],
+    are_copies: bool,
+) -> Option<ScopeExtension> {
+    let known: HashSet<&str> = before.iter().map(|date| &*date.performance).collect();
+    let ids = || after.iter().map(|date| &*date.performance);
+    let added: Vec<PerformanceId> = ids().filter(|id| !known.contains(id)).map(Into::into).collect();
+    if added.is_empty() {
+        return None;
     }
-
-    /// The name of a venue for people, as it is now.
-    async fn name_of_venue(&self, id: &VenueId) -> Result<Box<str>, Problem> {
-        if let Some(changes) = self.node.catalog.venue_changes(id).await? {
-            return Ok(changes.display_name.clone());
-        }
-        let imported = self.node.catalog.summarize_venue(id).await?;
-        Ok(imported.map(|venue| venue.display_name.clone()).unwrap_or_default())
+    let mut extension = describe_extension(id, ids());
+    if are_copies {
+        // A code need not name a cancelled date, unless the copy replaces the only ones.
+        let shown = || before.iter().filter(|date| !date.sale.is_deleted);
+        let is_called_off = shown().all(|date| date.sale.is_cancelled);
+        let originals = shown().filter(|date| is_called_off || !date.sale.is_cancelled);
+        (extension.originals, extension.copies) =
+            (originals.map(|date| (&*date.performance).into()).collect(), added);
     }
+    Some(extension)
 }
 
 /// Of each date only the performance is read.
