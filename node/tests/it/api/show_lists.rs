@@ -74,8 +74,7 @@ async fn show_is_listed_with_more_dates_than_a_search_returns() {
     let other = create_date(&house, "m", Some(200)).await;
     create_show(&house, "aida", &run).await;
     create_show(&house, "tosca", std::slice::from_ref(&other)).await;
-    let cancel =
-        v1::CancelPerformanceRequest { name: run[1].clone(), request_id: request_id(), ..Default::default() };
+    let cancel = v1::CancelPerformanceRequest { name: run[1].clone(), ..Default::default() };
     house.admin.clone().cancel_performance(cancel).await.expect("it is cancelled");
 
     let first = eventually("the cancellation is listed", async || {
@@ -130,12 +129,12 @@ async fn summaries_exist_without_a_show_and_load_no_performance() {
         list_summaries(&house).await,
         [v1::SaleSummary { free_seats: SEATS - 4, held_seats: Some(1), ..sold }]
     );
+    // The gauge lags, so it must rise before its fall says that the performance is at rest.
+    let has_loaded =
+        async |count| (house.metric("earlybird_performances_active").await == count).then_some(());
+    eventually("it is in memory", async || has_loaded(1.0).await).await;
     house.seating.clone().release_hold(release_request(&hold)).await.expect("it is held");
-    create_date(&house, "tosca", Some(1)).await;
-    let expected = [sold, v1::SaleSummary { free_seats: SEATS, sold_seats: Some(0), ..sold }];
-    let is_at_rest =
-        async |house: &House| (house.metric("earlybird_performances_active").await == 0.0).then_some(());
-    eventually("both are at rest", async || is_at_rest(&house).await).await;
+    eventually("it is at rest", async || has_loaded(0.0).await).await;
 
     // An older release has stored a summary without figures, which a crash has left ahead of the journal.
     let mut house = house;
@@ -158,10 +157,11 @@ async fn summaries_exist_without_a_show_and_load_no_performance() {
     stored.close().await;
     drop(stored);
     let house = house.restart().await;
-    eventually("both are at rest again", async || is_at_rest(&house).await).await;
+    create_date(&house, "tosca", Some(1)).await;
 
     let loads = house.metric(LOADS).await;
-    assert_eq!(list_summaries(&house).await, expected);
+    let unsold = v1::SaleSummary { free_seats: SEATS, sold_seats: Some(0), ..sold };
+    assert_eq!(list_summaries(&house).await, [sold, unsold]);
     let endpoint = format!("http://{}", house.server.grpc());
     let mut command = workspace_program("earlybirdctl");
     let printed = command.args(["--endpoint", &endpoint, "--output", "json", "list"]).output().await.unwrap();

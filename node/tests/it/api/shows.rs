@@ -96,6 +96,8 @@ async fn check_creation(shows: &mut ShowsClient<Channel>) -> v1::Show {
         capacity: SEATS,
         cancelled: false,
         draft: false,
+        sold_seats: None,
+        attendance: None,
     };
     assert_eq!((created.name.as_str(), &created.dates), (SHOW, &vec![expected]));
     assert_eq!(shows.create_show(create.clone()).await.expect("the same answer").into_inner(), created);
@@ -139,6 +141,7 @@ async fn check_venue(house: &House, shows: &mut ShowsClient<Channel>) {
         venue: Some(venue),
         update_mask: mask("display_name"),
         request_id: request_id(),
+        ..Default::default()
     };
     CatalogClient::new(house.server.channel()).update_venue(rename).await.expect("a good name");
     let show = v1::Show { name: SHOW.into(), age_min: 9, ..Default::default() };

@@ -39,13 +39,9 @@ impl CatalogService {
         Ok(wire_show(&found.ok_or_else(|| show_not_found(id))?))
     }
 
-    /// Removes the figures of staff from the reply to a buyer, and counts its dates. A buyer who has listed too much
-    /// by them is refused the next time.
-    fn limit_for_buyers(&self, caller: &Caller, shows: &mut [v1::Show]) {
+    /// Counts the dates that a caller is told. A buyer who has listed too much by them is refused the next time.
+    fn count_dates(&self, caller: &Caller, shows: &[v1::Show]) {
         if let Some(buyer) = caller.buyer() {
-            for date in shows.iter_mut().flat_map(|show| &mut show.dates) {
-                (date.sold_seats, date.attendance) = (None, None);
-            }
             let dates = shows.iter().map(|show| show.dates.len()).sum();
             drop(self.listings.add_dates(buyer, dates, Instant::now()));
         }
@@ -84,6 +80,16 @@ fn wire_show(show: &ListedShow) -> v1::Show {
     }
 }
 
+/// A show without deleted dates, with the figures that staff see of each date.
+fn wire_with_figures(listed: &ListedShow) -> v1::Show {
+    let mut show = wire_show(listed);
+    for (shown, date) in show.dates.iter_mut().zip(&listed.spec.dates) {
+        shown.sold_seats = date.sale.figures.map(|figures| figures.sold_seats);
+        shown.attendance = date.sale.figures.map(|figures| figures.attendance);
+    }
+    show
+}
+
 fn wire_date(date: &ShowDate) -> v1::ShowDate {
     v1::ShowDate {
         performance: names::of_performance(&date.performance),
@@ -97,8 +103,8 @@ fn wire_date(date: &ShowDate) -> v1::ShowDate {
         capacity: date.capacity,
         cancelled: date.sale.is_cancelled,
         draft: date.sale.is_draft,
-        sold_seats: date.sale.figures.map(|figures| figures.sold_seats),
-        attendance: date.sale.figures.map(|figures| figures.attendance),
+        sold_seats: None,
+        attendance: None,
     }
 }
 
@@ -120,7 +126,7 @@ impl CatalogService {
                 return Err(show_not_found(&id));
             }
         }
-        self.limit_for_buyers(caller, std::slice::from_mut(&mut show));
+        self.count_dates(caller, std::slice::from_ref(&show));
         Ok(show)
     }
 
@@ -163,7 +169,9 @@ impl CatalogService {
         let page = self.node.shows.list(filter, after.map(ShowId::from), size).await?;
 
         let (mut shows, mut bytes) = (Vec::new(), 0);
-        for show in page.shows.iter().map(wire_show) {
+        for show in
+            page.shows.iter().map(if caller.buyer().is_some() { wire_show } else { wire_with_figures })
+        {
             bytes += show.encoded_len();
             if bytes > PAGE_BYTES_MAX && !shows.is_empty() {
                 break;
@@ -174,7 +182,7 @@ impl CatalogService {
         let last = page.shows[..shows.len()].last().filter(|_| has_more);
         let next_page_token =
             last.map(|last| ALL_SHOWS.page_token(&list, last.id.as_str())).unwrap_or_default();
-        self.limit_for_buyers(caller, &mut shows);
+        self.count_dates(caller, &shows);
         Ok(v1::ListShowsResponse { shows, next_page_token })
     }
 
@@ -198,8 +206,8 @@ impl CatalogService {
         let after = after.as_deref().and_then(ShowPlace::parse);
         let mut found = self.node.shows.search(&query, after.as_ref(), size + 1).await?;
         let next_page_token = SHOWS.cut_page(&list, &mut found, size, |found| found.place.to_string());
-        let mut shows: Vec<v1::Show> = found.iter().map(|found| wire_show(&found.show)).collect();
-        self.limit_for_buyers(caller, &mut shows);
+        let shows: Vec<v1::Show> = found.iter().map(|found| wire_show(&found.show)).collect();
+        self.count_dates(caller, &shows);
         Ok(v1::SearchShowsResponse { shows, next_page_token })
     }
 }
