@@ -35,6 +35,7 @@ inputs:
       - earlybird.v1.HoldAck
       - earlybird.v1.FreeSeats
       - earlybird.v1.SeatCounts
+      - earlybird.v1.SaleSummary
 plugins:
   - local: protoc-gen-es
     out: src/api

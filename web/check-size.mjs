@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 
 const ELEMENTS = [
-  { name: "seat map", file: "dist/element/earlybird-seat-map.js", kbMax: 65 },
+  { name: "seat map", file: "dist/element/earlybird-seat-map.js", kbMax: 66 },
   { name: "waiting room", file: "dist/waiting-room/earlybird-waiting-room.js", kbMax: 14 },
 ];
 

@@ -1,13 +1,17 @@
-//! The facts that are the same for all buyers: performances, venues, shows and seat counts. All are cached.
+//! The facts that are the same for all buyers: performances, venues, shows and ballots. No read loads a sale.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_proto::names::organiser_of;
+use earlybird_proto::time::timestamp;
 use earlybird_proto::v1::{self, seat_price::Price};
+use earlybird_templates::to_zoned_datetime;
 use minijinja::value::Object;
 use minijinja::{Value, context};
+use prost_types::Timestamp;
+use tonic::Code;
 
 use crate::cache::Cache;
 use crate::node::{NodeClient, Outcome, ShopError};
@@ -15,8 +19,8 @@ use crate::sellers::SellerCache;
 use crate::settings::Settings;
 use crate::values::{has_come, now_ms, show, to_ms};
 
-/// An event's own page keeps the facts that seldom change this many times longer than its seat counts.
-const SELDOM: u32 = 60;
+/// The pages of one date keep the facts that seldom change this many times longer than its terms.
+pub(crate) const SELDOM: u32 = 5;
 const PRICE_COLOURS: usize = 4;
 
 pub(crate) struct Catalogue {
@@ -25,29 +29,18 @@ pub(crate) struct Catalogue {
     pub(crate) sellers: SellerCache,
     /// The venues that the log has named for their time zone.
     warned: parking_lot::Mutex<BTreeSet<String>>,
-    all_performances: Cache<Vec<Arc<v1::Performance>>>,
     performances: Cache<v1::Performance>,
     venues: Cache<v1::Venue>,
     places: Cache<Places>,
-    shows: Cache<Vec<Arc<v1::Show>>>,
-    seat_maps: Cache<v1::SeatMap>,
+    shows: Cache<v1::Show>,
+    code_grades: Cache<v1::AccessCodeGrades>,
     running_ballots: Cache<Vec<v1::Ballot>>,
     ballots: Cache<v1::Ballot>,
 }
 
-/// The seats of a venue by index, and their numbers by category and by whether they are companion seats.
+/// The seats of a venue by index.
 #[derive(Debug)]
-pub(crate) struct Places(pub(crate) Vec<v1::Seat>, BTreeMap<(String, bool), usize>);
-
-impl Places {
-    fn new(seats: Vec<v1::Seat>) -> Self {
-        let mut counts = BTreeMap::new();
-        for seat in &seats {
-            *counts.entry((seat.category.clone(), seat.companion_of.is_some())).or_default() += 1;
-        }
-        Self(seats, counts)
-    }
-}
+pub(crate) struct Places(pub(crate) Vec<v1::Seat>);
 
 impl Object for Places {
     fn get_value(self: &Arc<Self>, index: &Value) -> Option<Value> {
@@ -60,7 +53,7 @@ impl Object for Places {
 }
 
 /// A performance at its venue.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub(crate) struct Event {
     pub(crate) performance: Arc<v1::Performance>,
     pub(crate) venue: Arc<v1::Venue>,
@@ -75,37 +68,38 @@ impl Catalogue {
             warned: Default::default(),
             node,
             age_max,
-            all_performances: Cache::default(),
             performances: Cache::default(),
             venues: Cache::default(),
             places: Cache::default(),
             shows: Cache::default(),
-            seat_maps: Cache::default(),
+            code_grades: Cache::default(),
             running_ballots: Cache::default(),
             ballots: Cache::default(),
         }
     }
 
-    /// Those that are not over.
-    pub(crate) async fn list_performances(&self) -> Outcome<Arc<Vec<Arc<v1::Performance>>>> {
-        let from_time = Some(earlybird_proto::time::timestamp(now_ms()));
-        let ask = |page_token| v1::ListPerformancesRequest { page_size: 1_000, page_token, from_time };
-        self.all_performances
-            .get(
-                "",
-                self.age_max,
-                self.node.list_all(ask, |page| {
-                    (
-                        page.performances.into_iter().filter(|date| !date.draft).map(Arc::new).collect(),
-                        page.next_page_token,
-                    )
-                }),
-            )
-            .await
+    /// The published performances that are not over, with their summaries.
+    pub(crate) async fn list_performances(&self) -> Outcome<Vec<v1::Performance>> {
+        let ask = |page_token| v1::ListPerformancesRequest {
+            page_size: 1_000,
+            page_token,
+            from_time: Some(timestamp(now_ms())),
+            with_summaries: true,
+            ..Default::default()
+        };
+        let mut performances =
+            self.node.list_all(ask, |page| (page.performances, page.next_page_token)).await?;
+        performances.retain(|performance| !performance.draft);
+        Ok(performances)
     }
 
     pub(crate) async fn read_performance(&self, name: &str) -> Outcome<Arc<v1::Performance>> {
-        self.read_aged_performance(name, self.age_max).await
+        // A node without tokens takes the shop for staff, and shows it drafts.
+        let read = async {
+            let found = self.node.call(v1::GetPerformanceRequest { name: name.into() }).await?;
+            if found.draft { Err(ShopError::not_found()) } else { Ok(found) }
+        };
+        self.performances.get(name, self.age_max, read).await
     }
 
     pub(crate) async fn read_event(&self, name: &str) -> Outcome<Event> {
@@ -113,88 +107,20 @@ impl Catalogue {
     }
 
     pub(crate) async fn add_venue(&self, performance: Arc<v1::Performance>) -> Outcome<Event> {
-        self.add_aged_venue(performance, self.age_max).await
-    }
-
-    /// The facts of an event's own page. Most often this is one call, because the seat map tells when the performance has changed.
-    pub(crate) async fn read_event_page(
-        &self,
-        name: &str,
-    ) -> Outcome<(Event, Arc<v1::SeatMap>, Option<Arc<v1::Show>>)> {
-        let (seat_map, seldom) = (self.read_seat_map(name).await?, self.age_max * SELDOM);
-        let mut performance = self.read_aged_performance(name, seldom).await?;
-        if performance.etag != seat_map.performance_etag
-            || performance.cancellation.is_some() != seat_map.cancelled
-        {
-            performance = self.read_performance(name).await?;
-        }
-        let show = find_show(&self.list_aged_shows(seldom).await, name);
-        Ok((self.add_aged_venue(performance, seldom).await?, seat_map, show))
-    }
-
-    /// Without the states of the seats.
-    pub(crate) async fn read_seat_map(&self, name: &str) -> Outcome<Arc<v1::SeatMap>> {
-        let read = async {
-            let seat_map = self.node.call(v1::GetSeatMapRequest { performance: name.into() }).await?;
-            Ok(v1::SeatMap { states: Default::default(), ..seat_map })
-        };
-        self.seat_maps.get(name, self.age_max, read).await
-    }
-
-    /// The shows with dates to come; none if they cannot be read.
-    pub(crate) async fn list_shows(&self) -> Arc<Vec<Arc<v1::Show>>> {
-        self.list_aged_shows(self.age_max).await
-    }
-
-    /// The ballots that have neither finished nor been cancelled; none if they cannot be read.
-    pub(crate) async fn list_ballots(&self, is_for_event_page: bool) -> Arc<Vec<v1::Ballot>> {
-        let ask = |page_token| v1::ListBallotsRequest { unfinished_only: true, page_size: 100, page_token };
-        let is_on =
-            |ballot: &v1::Ballot| ballot.status.as_ref().is_some_and(|status| status.next_time.is_some());
-        let read = self
-            .node
-            .list_all(ask, |page| (page.ballots.into_iter().filter(is_on).collect(), page.next_page_token));
-        self.running_ballots
-            .get("", self.age_max * if is_for_event_page { SELDOM } else { 1 }, read)
-            .await
-            .unwrap_or_default()
-    }
-
-    pub(crate) async fn read_ballot(&self, name: &str) -> Outcome<Arc<v1::Ballot>> {
-        self.ballots
-            .get(
-                name,
-                self.age_max,
-                self.node.call(v1::GetBallotRequest { name: name.into(), with_payments: false }),
-            )
-            .await
-    }
-
-    async fn list_aged_shows(&self, age_max: Duration) -> Arc<Vec<Arc<v1::Show>>> {
-        let ask = |page_token| v1::SearchShowsRequest { page_size: 100, page_token, ..Default::default() };
-        let read = self
-            .node
-            .list_all(ask, |page| (page.shows.into_iter().map(Arc::new).collect(), page.next_page_token));
-        self.shows.get("", age_max, read).await.unwrap_or_default()
-    }
-
-    async fn read_aged_performance(&self, name: &str, age_max: Duration) -> Outcome<Arc<v1::Performance>> {
-        // A node without tokens takes the shop for staff, and shows it drafts.
-        let read = async {
-            let found = self.node.call(v1::GetPerformanceRequest { name: name.into() }).await?;
-            if found.draft { Err(ShopError::not_found()) } else { Ok(found) }
-        };
-        self.performances.get(name, age_max, read).await
-    }
-
-    async fn add_aged_venue(&self, performance: Arc<v1::Performance>, age_max: Duration) -> Outcome<Event> {
-        let name = &performance.venue;
-        let venue = self
-            .venues
-            .get(name, age_max, self.node.call(v1::GetVenueRequest { name: name.clone() }))
-            .await?;
+        let (venue, time_zone) = self.read_venue(&performance).await?;
         // The seats of a venue never change.
-        let places = self.places.get(name, Duration::MAX, self.read_places(name)).await?;
+        let places = self.places.get(&venue.name, Duration::MAX, self.read_places(&venue.name)).await?;
+        Ok(Event { performance, venue, places, time_zone })
+    }
+
+    /// The venue of a performance, and the time zone in which pages show its times.
+    pub(crate) async fn read_venue(
+        &self,
+        performance: &v1::Performance,
+    ) -> Outcome<(Arc<v1::Venue>, String)> {
+        let name = &performance.venue;
+        let read = self.node.call(v1::GetVenueRequest { name: name.clone() });
+        let venue = self.venues.get(name, self.age_max * SELDOM, read).await?;
         let mut time_zone = venue.time_zone.clone();
         if time_zone.is_empty() {
             let seller = self.sellers.read(organiser_of(id_of(&performance.name)).unwrap_or_default()).await;
@@ -202,11 +128,81 @@ impl Catalogue {
             let in_mail = if seller.stored.time_zone.is_empty() { "UTC" } else { &seller.stored.time_zone };
             if !time_zone.ends_with(in_mail) && self.warned.lock().insert(name.clone()) {
                 tracing::warn!(
-                    "{name} has no time zone, so pages use {time_zone}, but mail and tickets {in_mail}. Run: earlybirdctl seller --time-zone {time_zone}"
+                    "{name} has no time zone, so pages use {time_zone}, but mail and tickets {in_mail}. \
+                     Run: earlybirdctl seller --time-zone {time_zone}"
                 );
             }
         }
-        Ok(Event { performance, venue, places, time_zone })
+        Ok((venue, time_zone))
+    }
+
+    /// The shows with dates to come, without their `dates`.
+    pub(crate) async fn list_shows(&self) -> Outcome<Vec<v1::Show>> {
+        let ask = |page_token| v1::ListShowsRequest {
+            from_time: Some(timestamp(now_ms())),
+            page_size: 1_000,
+            page_token,
+            ..Default::default()
+        };
+        let shows = self.node.list_all(ask, |page| (page.shows, page.next_page_token)).await?;
+        Ok(shows.into_iter().map(|show| v1::Show { dates: Vec::new(), ..show }).collect())
+    }
+
+    /// A show without its `dates`. None if it does not exist, or has no published date.
+    pub(crate) async fn find_show(&self, name: &str) -> Outcome<Option<Arc<v1::Show>>> {
+        let read = async {
+            let show = self.node.call(v1::GetShowRequest { name: name.into() }).await?;
+            if show.dates.iter().all(|date| date.draft) {
+                return Err(ShopError::not_found());
+            }
+            Ok(v1::Show { dates: Vec::new(), ..show })
+        };
+        match self.shows.get(name, self.age_max * SELDOM, read).await {
+            Err(error) if error.code == Code::NotFound => Ok(None),
+            show => show.map(Some),
+        }
+    }
+
+    /// The first show that has the performance as a date.
+    pub(crate) async fn find_show_of(&self, performance: &v1::Performance) -> Outcome<Option<Arc<v1::Show>>> {
+        match performance.shows.first() {
+            Some(name) => self.find_show(name).await,
+            None => Ok(None),
+        }
+    }
+
+    /// The grades for which a performance has access codes.
+    pub(crate) async fn read_code_grades(&self, performance: &str) -> Outcome<Arc<v1::AccessCodeGrades>> {
+        let read = self.node.call(v1::GetAccessCodeGradesRequest { performance: performance.into() });
+        self.code_grades.get(performance, self.age_max * SELDOM, read).await
+    }
+
+    /// The ballots that have neither finished nor been cancelled.
+    pub(crate) async fn list_ballots(&self) -> Outcome<Arc<Vec<v1::Ballot>>> {
+        let ask = |page_token| v1::ListBallotsRequest { unfinished_only: true, page_size: 100, page_token };
+        let is_on =
+            |ballot: &v1::Ballot| ballot.status.as_ref().is_some_and(|status| status.next_time.is_some());
+        let read = self
+            .node
+            .list_all(ask, |page| (page.ballots.into_iter().filter(is_on).collect(), page.next_page_token));
+        self.running_ballots.get("", self.age_max, read).await
+    }
+
+    /// A ballot is not found until one of its dates is published.
+    pub(crate) async fn read_ballot(&self, name: &str) -> Outcome<Arc<v1::Ballot>> {
+        let read = async {
+            let ballot =
+                self.node.call(v1::GetBallotRequest { name: name.into(), with_payments: false }).await?;
+            for date in &ballot.performances {
+                match self.read_performance(date).await {
+                    Ok(_) => return Ok(ballot),
+                    Err(error) if error.code == Code::NotFound => {}
+                    Err(error) => return Err(error),
+                }
+            }
+            Err(ShopError::not_found())
+        };
+        self.ballots.get(name, self.age_max, read).await
     }
 
     async fn read_places(&self, venue: &str) -> Outcome<Places> {
@@ -216,12 +212,8 @@ impl Catalogue {
             page_token,
             ..Default::default()
         };
-        Ok(Places::new(self.node.list_all(ask, |page| (page.seats, page.next_page_token)).await?))
+        Ok(Places(self.node.list_all(ask, |page| (page.seats, page.next_page_token)).await?))
     }
-}
-
-pub(crate) fn find_show(shows: &[Arc<v1::Show>], performance: &str) -> Option<Arc<v1::Show>> {
-    shows.iter().find(|show| show.dates.iter().any(|date| date.performance == performance)).cloned()
 }
 
 /// `performances/a` of `performances/a/orders/1`.
@@ -256,6 +248,7 @@ impl Event {
         };
         context! {
             venue => self.venue.display_name.as_str(),
+            address => self.venue.address.as_str(),
             time_zone => self.time_zone.as_str(),
             has_standing => !self.venue.standing_areas.is_empty(),
             places => Value::from_dyn_object(Arc::clone(&self.places)),
@@ -270,6 +263,11 @@ impl Event {
         let policy = self.performance.refund_policy.as_ref();
         !policy.is_some_and(|policy| policy.buyers_forbidden)
             && !has_come(policy.and_then(|policy| policy.close_time).or(self.performance.start_time))
+    }
+
+    /// A time as RFC 3339, with the venue's offset.
+    pub(crate) fn write_time(&self, time: Option<Timestamp>) -> Option<String> {
+        Some(to_zoned_datetime(to_ms(time)?, &self.time_zone).strftime("%Y-%m-%dT%H:%M:%S%:z").to_string())
     }
 
     fn price_of_category(&self, category: &str) -> i64 {
@@ -302,33 +300,5 @@ impl Event {
                 own.get(&index).copied().unwrap_or_else(|| self.price_of_category(&seat.category))
             })
             .collect()
-    }
-
-    /// The lowest price of a seat that can be bought alone, with its booking fee. A list asks for each date, so it does not read all seats.
-    pub(crate) fn find_lowest_price(&self) -> Option<i64> {
-        let (Places(seats, counts), is_released) =
-            (&*self.places, has_come(self.performance.companion_release_time));
-        let mut counts = BTreeMap::from_iter(
-            counts.iter().map(|((category, is_companion), count)| ((&**category, *is_companion), *count)),
-        );
-        let mut prices = Vec::new();
-        for (seat, price) in
-            self.list_own_prices().into_iter().filter_map(|(index, price)| Some((seats.get(index)?, price)))
-        {
-            counts.entry((&seat.category, seat.companion_of.is_some())).and_modify(|count| *count -= 1);
-            prices.push((price, seat.companion_of.is_some()));
-        }
-        counts.retain(|_, count| *count > 0);
-        prices.extend(
-            counts
-                .into_keys()
-                .map(|(category, is_companion)| (self.price_of_category(category), is_companion)),
-        );
-        let lowest = prices
-            .into_iter()
-            .filter(|(_, is_companion)| is_released || !is_companion)
-            .map(|(price, _)| price)
-            .min();
-        lowest.map(|price| price.saturating_add(self.performance.booking_fee_minor))
     }
 }

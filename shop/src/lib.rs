@@ -25,6 +25,7 @@ mod openid;
 mod pages;
 mod payment_keys;
 mod priorities;
+mod programme;
 mod routes;
 mod sellers;
 mod server;

@@ -1,10 +1,8 @@
 //! The public keys of the provider's accounts: the house's, and those of organisers.
 
 use anyhow::ensure;
+use earlybird_text::money::TOSS_CURRENCIES;
 use serde::{Deserialize, Serialize};
-
-/// Without Stripe, other currencies are paid by `BeginPayment` and `SettlePayment`.
-const TOSS_CURRENCIES: [&str; 3] = ["KRW", "USD", "JPY"];
 
 #[derive(Clone, Default, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
@@ -45,6 +43,7 @@ pub(crate) struct PaymentAccount<'s> {
 }
 
 impl PaymentAccount<'_> {
+    /// Without Stripe, other currencies are paid by `BeginPayment` and `SettlePayment`.
     pub(crate) fn takes_online(&self, currency: &str) -> bool {
         self.uses_stripe || TOSS_CURRENCIES.contains(&currency)
     }

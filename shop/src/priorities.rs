@@ -27,7 +27,8 @@ impl Priority {
             (true, "pay" | "contact") | (_, "paid" | "returned" | "payment" | "cancel-payment") => {
                 Self::Payment
             }
-            (_, "" | "events" | "queue") | (false, "ballots" | "record") => Self::Visitor,
+            (_, "" | "events" | "shows" | "queue") | (false, "ballots" | "record") => Self::Visitor,
+            (_, "feed.json" | "sitemap.xml" | "robots.txt") => Self::Visitor,
             _ if path == "/sign-in" || path == "/performances/{performance}" && !has_offer => Self::Visitor,
             _ => Self::Checkout,
         }

@@ -6,8 +6,8 @@ use crate::answer::Answer;
 use crate::assets::BUILT_IN_FILES;
 use crate::node::Outcome;
 use crate::pages::{
-    account, ballots, brand, checkout, contact, correction, entrance, event, exchanges, listing, orders,
-    payment, payment_progress, refunds, resale, seats, share, sign_in, tickets, transfers, waitlist,
+    account, ballots, brand, checkout, contact, correction, entrance, event, exchanges, feed, listing,
+    orders, payment, payment_progress, refunds, resale, seats, share, sign_in, tickets, transfers, waitlist,
 };
 use crate::visit::Visit;
 
@@ -44,6 +44,10 @@ macro_rules! define_routes {
 pub(crate) const ROUTES: &[Route] = define_routes! {
     GET "/" Public listing::show_events,
     GET "/events/{performance}" Public event::show_event,
+    GET "/shows/{show}" Public event::show_show,
+    GET "/feed.json" Public feed::send_feed,
+    GET "/sitemap.xml" Public feed::send_sitemap,
+    GET "/robots.txt" Public feed::send_robots,
     GET "/pictures/{picture}" Public brand::send_picture,
     GET "/seller-style" Public brand::send_style,
     GET "/terms" Public event::show_document,

@@ -180,8 +180,8 @@ async fn answer(shop: Arc<Shop>, route: Option<&'static Route>, head: Parts, bod
         let target = head.uri.path_and_query().map_or("/", |target| target.as_str());
         return Answer::go_to(&format!("{}{target}", settings.url)).into_response(&head.headers);
     }
-    // A venue may have its own folder `pictures/`.
-    if (route.is_none() || path.starts_with("/pictures/"))
+    // A venue may have its own `robots.txt`, or a folder such as `pictures/`.
+    if route.is_none_or(|route| route.audience == Audience::Public)
         && let Some(file) = find_file(
             &shop.files,
             &shop.hashed_folder,

@@ -1,6 +1,7 @@
 //! The state that all visits share.
 
 use std::collections::HashMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::ensure;
@@ -16,10 +17,11 @@ use crate::cache::Cache;
 use crate::catalogue::Catalogue;
 use crate::clients::TrustedProxies;
 use crate::cookies::Signer;
-use crate::node::NodeClient;
+use crate::node::{NodeClient, Outcome};
 use crate::openid::IdentityProvider;
 use crate::payment_keys::{PaymentAccount, PaymentKeys};
 use crate::priorities::RequestQueues;
+use crate::programme::Programme;
 use crate::settings::{Settings, SignInRule, Simulator, read_secret};
 use crate::texts::{BUILT_IN_TEXTS, read_texts};
 
@@ -33,6 +35,7 @@ pub(crate) struct Shop {
     pub(crate) is_simulated: bool,
     pub(crate) node: NodeClient,
     pub(crate) catalogue: Catalogue,
+    programme: Cache<Programme>,
     pub(crate) bank: Option<SimulatedBank>,
     pub(crate) signer: Option<Signer>,
     pub(crate) identity_providers: Vec<IdentityProvider>,
@@ -71,6 +74,7 @@ impl Shop {
             simulates_stripe: simulator == Some(Simulator::Stripe),
             is_simulated: simulator.is_some(),
             catalogue: Catalogue::new(node.clone(), cache_age_max, &settings),
+            programme: Cache::default(),
             bank: (simulator == Some(Simulator::Toss)).then(|| SimulatedBank::new(node.clone())),
             signer: secret.as_deref().map(Signer::new),
             identity_providers: settings
@@ -94,6 +98,10 @@ impl Shop {
             node,
             settings,
         })
+    }
+
+    pub(crate) async fn read_programme(&self, age_max: Duration) -> Outcome<Arc<Programme>> {
+        self.programme.get("", age_max, Box::pin(Programme::read(&self.catalogue))).await
     }
 
     /// The account of the performance in a path, or else the house's.
@@ -132,5 +140,10 @@ impl Shop {
             "" => String::new(),
             name => format!("{}/{name}", self.settings.url),
         }
+    }
+
+    /// The address of a show's poster for other websites, which may load it from any host.
+    pub(crate) fn find_public_poster(&self, show: &v1::Show) -> Option<String> {
+        [self.find_poster(show), show.poster_url.clone()].into_iter().find(|address| !address.is_empty())
     }
 }

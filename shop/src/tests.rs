@@ -168,7 +168,7 @@ fn korean_has_every_text_but_the_shared_ones() {
         (list_keys(BUILT_IN_TEXTS.languages[0].1), list_keys(BUILT_IN_TEXTS.languages[1].1));
     assert_eq!(
         Vec::from_iter(english.symmetric_difference(&korean)),
-        ["formats.number", "formats.symbol", "words.calendar_entry"]
+        ["formats.number", "formats.symbol", "words.calendar_entry", "words.how_to_pay"]
     );
 }
 

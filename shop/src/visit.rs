@@ -88,12 +88,12 @@ impl Visit {
         }
     }
 
-    /// The seller of the performance or the ballot in the path, or else the house.
+    /// The seller of the performance, the show or the ballot in the path, or else the house.
     pub(crate) async fn find_seller(&mut self) {
         let id = self
             .path
             .split('/')
-            .skip_while(|part| !["performances", "events", "ballots"].contains(part))
+            .skip_while(|part| !["performances", "events", "shows", "ballots"].contains(part))
             .nth(1);
         let organiser =
             if self.path == "/terms" { self.form.find("organiser") } else { id.and_then(organiser_of) };
@@ -188,6 +188,15 @@ impl Visit {
 
     /// Serves a page that is the same for all buyers of a language.
     pub(crate) async fn share(&self, write: impl Future<Output = Outcome<Answer>>) -> Outcome<Answer> {
+        self.share_variant("", write).await
+    }
+
+    /// The same for a page that depends on its query, for which `variant` stands.
+    pub(crate) async fn share_variant(
+        &self,
+        variant: &str,
+        write: impl Future<Output = Outcome<Answer>>,
+    ) -> Outcome<Answer> {
         let age_max = self.shop.cache_age_max;
         let write = async {
             let rule = format!("public, max-age=0, s-maxage={}", age_max.as_secs());
@@ -197,7 +206,7 @@ impl Visit {
             .shop
             .public_pages
             .get(
-                &format!("{} {} {}", self.language.tag, self.seller.stored.organiser, self.path),
+                &format!("{} {} {} {variant}", self.language.tag, self.seller.stored.organiser, self.path),
                 age_max,
                 write,
             )

@@ -1,6 +1,8 @@
 // Paying in the provider's own window, with a stand-in for its script.
 
 import assert from "node:assert/strict";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { MoneyOutcome } from "../api/earlybird/v1/orders_pb.js";
@@ -12,6 +14,7 @@ import { checkPage, openShopHouse, PLANS } from "./house.mjs";
 const LATE_SET = "performances/late-set";
 
 let browser;
+let files;
 let house;
 let page;
 /** The provider of the shop whose checkout is open. */
@@ -19,12 +22,19 @@ let provider;
 
 before(async () => {
   browser = await openBrowser();
-  house = await openShopHouse({ tossClientKey: "test_gck_stand_in" });
+  files = await mkdtemp(join(tmpdir(), "earlybird-window-"));
+  await writeFile(join(files, "en.toml"), 'words.how_to_pay = "Call 0117 496 0000 with your card."');
+  house = await openShopHouse({
+    tossClientKey: "test_gck_stand_in",
+    config: `cache_ms = 0\nfiles_dir = "${files}"`,
+    nodeSettings: () => ({ EARLYBIRD_PAYMENTS__OWN_SERVICE: "true" }),
+  });
   page = await openWithWindow();
 });
 after(async () => {
   await browser?.close();
   await house?.close();
+  await rm(files, { recursive: true });
 });
 
 // What a buyer does in the window is in `outcome`: pays, or ends it with one of the provider's codes.
@@ -83,8 +93,20 @@ test("in a shop that takes real money, an order in euros waits for a cashier", a
   await holdTwoSeats("EUR");
   await page.getByRole("button", { name: "Reserve for €51.10" }).click();
   await page.getByRole("heading", { name: /^Pay the organiser by / }).waitFor();
+  await page.getByText("Call 0117 496 0000 with your card.").waitFor();
   await house.api.orders.settlePayment({ name: new URL(page.url()).pathname.slice(1), outcome: MoneyOutcome.MOVED });
   await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
+});
+
+test("without the venue's instructions, a date in euros takes no order", async () => {
+  const performance = await sell(house.api, join(PLANS, "club.json"), "unpayable", "Gala", { currencyCode: "EUR" });
+  const buyer = new HttpBrowser(house);
+  const checkout = await buyer.checkOut(performance, [0]);
+  // The venue has given its instructions only in English.
+  const refused = await buyer.prefer("ko").press(checkout, /^Reserve for/);
+  assert.equal(refused.status, 503);
+  assert.match(refused.words, /온라인으로 결제할 수 없습니다/);
+  assert.deepEqual((await house.api.orders.listOrders({ parent: performance })).orders, []);
 });
 
 test("whoever does not pay in the provider's window hears why, and can try again", async () => {

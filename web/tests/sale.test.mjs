@@ -35,7 +35,10 @@ const api = {
 };
 
 beforeEach(() => {
-  performance = { name: "performances/tonight", venue: venue.name, etag: "0", prices: pricesOf(plan, 1_000n), seatPrices: [], bookingFeeMinor: 0n, phases: [] };
+  performance = {
+    name: "performances/tonight", venue: venue.name, etag: "0", prices: pricesOf(plan, 1_000n), seatPrices: [],
+    bookingFeeMinor: 0n, phases: [], seatNotes: [], allotments: [],
+  };
   seatsRead = 0;
 });
 

@@ -24,7 +24,8 @@ before(async () => {
   shop = await openShopHouse();
   folder = await mkdtemp(join(tmpdir(), "earlybird-samples-"));
   printed = execFileSync(join(PROGRAMS, "local-shop"), ["--apply-samples", shop.node, shop.url, folder], { encoding: "utf8" });
-  await eventually("both shows", async () => (await (await fetch(shop.url)).text()).match(/class="show"/g)?.length === 2);
+  const countShows = async () => (await (await fetch(shop.url)).text()).match(/<h2><a href="\/shows/g)?.length;
+  await eventually("both shows", async () => (await countShows()) === 2);
   run = (await shop.api.shows.getShow({ name: "shows/paper-orchard" })).dates.map(date => date.performance);
 });
 after(async () => {
@@ -72,17 +73,20 @@ async function exchange(buyer, order, oldLabels, newLabels) {
   return buyer.press(await buyer.open(`exchange/${order.path}?${query}`), "Confirm exchange");
 }
 
-test("the list has posters and a compact calendar, which fit a phone", async () => {
+test("the list has posters, and it fits a phone as a calendar and a show's page do", async () => {
   await visit(shop.url);
   assert.deepEqual(await page.locator(".show img").evaluateAll(all => all.map(each => each.naturalWidth > 0)), [true, true]);
-  assert.ok((await page.locator(".show", { has: page.locator(".calendar") }).boundingBox()).height < 1_000);
   await page.setViewportSize(PHONE.viewport);
   await inspect("list-phone");
+  for (const [name, path] of [["calendar-phone", "?q=orchard"], ["show-phone", "shows/neon-tide"]]) {
+    await page.goto(`${shop.url}/${path}`);
+    await inspect(name);
+  }
 });
 
 test("the calendar has each date in its column, and a search finds a day", async () => {
   const guest = new HttpBrowser(shop);
-  const list = await guest.open("/");
+  const list = await guest.open("/?q=orchard");
   const listLinks = (shown, column) => shown.list("tr").flatMap(week => week.list("td")[column]?.list("a") ?? []);
   const saturdays = listLinks(list, 5);
   assert.deepEqual([list.list("table").flatMap(month => month.list("a")).length, saturdays.length], [12, 4]);
@@ -91,13 +95,14 @@ test("the calendar has each date in its column, and a search finds a day", async
   const found = await guest.press(list, "Search", { date });
   assert.deepEqual([found.listWords("h2"), found.list("div", "dates")[0].list("a").length], [["The Paper Orchard"], 2]);
   assert.match((await guest.open("/?date=<never>")).words, /No events match your search/);
-  assert.equal(listLinks(await guest.open("/?language=ko"), 6).length, 4, "Korean weeks begin on Sunday");
+  assert.equal(listLinks(await guest.open("/?q=orchard&language=ko"), 6).length, 4, "Korean weeks begin on Sunday");
 });
 
 test("a fan buys the first entry numbers in the presale, with the printed codes", async () => {
   const [accessCode, promoCode] = printed.trim().split("\n").map(line => line.match(/code: +(\S+)/)[1]);
   const fan = new HttpBrowser(shop);
-  assert.match((await fan.open("/")).find("a", "Members-only presale").attributes.href, /second-night$/);
+  const presale = (await fan.open("shows/neon-tide")).find("li", "Members-only presale");
+  assert.match(presale.find("a", "Book").attributes.href, /second-night$/);
   const refused = await enterCode(fan, SECOND_NIGHT, "<guess>");
   assert.match(refused.alert, /This code is not valid/);
   await visit("about:blank", PLAIN_PHONE);

@@ -48,8 +48,8 @@ test("paused and members-only sales are marked in the list", async () => {
   await createPerformance("fans", { phases: [{ ...phases[0], kind: SalePhase_Kind.PRESALE, grades: ["vip"] }] });
   await shop.api.admin.pauseSale({ performance: await createPerformance("stopped"), reason: "A fire drill" });
   const list = await reloadUntil(new HttpBrowser(shop), "/", /Sales paused/);
-  assert.match(list.find("a", "stopped").words, /Sales paused/);
-  assert.match(list.find("a", "fans").words, /Members-only presale/);
+  assert.match(list.find("li", "stopped").words, /Sales paused/);
+  assert.match(list.find("li", "fans").words, /Members-only presale/);
   assert.equal(list.list("strong", "status").length, 2);
 });
 
@@ -78,5 +78,6 @@ test("a show with 30 dates is listed in a calendar", async () => {
 test("searches at one time each get their own dates and language", async () => {
   const read = async query => (await fetch(`${shop.url}/?${query}`)).text();
   const pages = await Promise.all(["q=tosca", "q=tosca&date=2035-05-02", "q=tosca&language=ko"].map(read));
-  assert.deepEqual(pages.map(html => [html.match(/href="[^"]*tosca-\d+"/g).length, html.includes("May 2035")]), [[30, true], [1, true], [30, false]]);
+  const facts = pages.map(html => [html.match(/href="[^"]*tosca-\d+"/g).length, html.includes("May 2035")]);
+  assert.deepEqual(facts, [[30, true], [1, true], [30, false]]);
 });

@@ -68,13 +68,13 @@ test("a member signs in on a phone, queues, pays with 3-D Secure, gets the mail,
 
   await visit(house.url, { ...PHONE, deviceScaleFactor: 1 });
   await inspect("list", "Events");
-  await page.getByRole("link", { name: /Gala/ }).click();
+  await page.getByRole("link", { name: /^Gala/ }).click();
   await page.getByText("A great night. <script>alert(1)</script>").waitFor();
   await inspect("event", "Gala </script>");
   assert.equal(await page.locator(".brand").textContent(), NAME);
   assert.equal(await page.locator('[property="og:title"]').getAttribute("content"), "Gala </script>");
   const structured = JSON.parse(await page.locator('[type="application/ld+json"]').textContent());
-  assert.deepEqual([structured.offers.price, structured.location.address], ["101000", "1 Example Street"]);
+  assert.deepEqual([structured.offers.price, structured.location.address], ["101000", null]);
   await page.getByRole("link", { name: "Choose seats" }).click();
   await inspect("sign-in", "Sign in");
   await inbox.signIn(page, MEMBER);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { appendFileSync, cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { before, test } from "node:test";
@@ -16,6 +16,8 @@ import { concert, sell, sellThroughRoom } from "./sales.mjs";
 
 const RELEASED = join(import.meta.dirname, "../../node/tests/released/templates");
 const SHOP = join(import.meta.dirname, "../../shop");
+const TEMPLATES = execFileSync("tar", ["-tzf", join(RELEASED, "shop-templates.tar.gz")], { encoding: "utf8" })
+  .match(/[\w-]+\.html/g);
 const FRAME = ["layout.html", "parts.html"];
 /** Parts of other pages, and pages that need a refusal or a further cookie. The shop only checks their syntax. */
 const UNVISITED = ["address", "duplicate", "event-row", "old-link", "retry", "waitlist"].map(name => `${name}.html`);
@@ -33,7 +35,8 @@ before(async () => {
   buyerId = await createAccount(api);
   const [club, inDays] = [join(PLANS, "club.json"), days => timestampFromDate(new Date(Date.now() + days * 86_400_000))];
   const terms = {
-    transferPolicy: {}, resalePolicy: {}, exchangesMax: 2, depositTtl: { seconds: 86_400n }, allotments: [{ id: "fans", seats: [50, 51] }],
+    transferPolicy: {}, resalePolicy: {}, returnPolicy: {},
+    exchangesMax: 2, depositTtl: { seconds: 86_400n }, allotments: [{ id: "fans", seats: [50, 51] }],
     taxRates: [{ name: "VAT", basisPoints: 1000 }], defaultTaxRate: "VAT",
   };
   await sell(api, club, "gala", "Gala", async prices => ({ ...(await concert(prices)), ...terms }));
@@ -69,17 +72,16 @@ before(async () => {
 });
 
 /**
- * Reads all pages from a shop with the released texts, and those of the released templates that `isKept` accepts. The
- * layout gets a mark and `ending`. A page without the mark has failed, and is the built-in one.
+ * Opens a shop with the released texts, and those of the released templates that `isKept` accepts. The layout gets a
+ * mark and `ending`. A page without the mark has failed, and is the built-in one. Returns the shop's address.
  */
-async function readPages(isKept, ending = "", languages = ["en", "ko"]) {
+async function openWithTemplates(isKept, ending = "") {
   const folder = mkdtempSync(join(tmpdir(), "earlybird-templates-"));
   opened.push(() => rmSync(folder, { recursive: true }));
   for (const archive of ["shop-templates", "shop-texts"]) {
     execFileSync("tar", ["-xzf", join(RELEASED, `${archive}.tar.gz`)], { cwd: folder });
   }
-  const templates = readdirSync(folder).filter(name => name.endsWith(".html"));
-  for (const name of templates) {
+  for (const name of TEMPLATES) {
     if (!isKept(name)) cpSync(join(SHOP, "templates", name), join(folder, name));
     if (!FRAME.includes(name)) appendFileSync(join(folder, name), `{% set probed_page = "${name}" %}`);
   }
@@ -88,11 +90,16 @@ async function readPages(isKept, ending = "", languages = ["en", "ko"]) {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   const PORT = String(await findFreePort());
   await openShop({ NODE: house.node, BROWSERS: house.browsers, SHOP_URL: house.url, PORT }, "earlybird-shop", "--config", join(folder, "settings"), "--simulate-payments");
-  const [pages, unused] = [[], new Set(templates)];
+  return `http://127.0.0.1:${PORT}`;
+}
+
+async function readPages(isKept, ending = "", languages = ["en", "ko"]) {
+  const [shop, pages, unused] = [await openWithTemplates(isKept, ending), [], new Set(TEMPLATES)];
   for (const language of languages) {
     for (const path of paths) {
       const identity = path.startsWith("sign-in") ? `address=${signValue("address", "ann@example.com")}` : writeSession(buyerId);
-      const page = await (await fetch(`http://127.0.0.1:${PORT}/${path}`, { headers: { cookie: `language=${language}; ${identity}` }, redirect: "manual" })).text();
+      const headers = { cookie: `language=${language}; ${identity}` };
+      const page = await (await fetch(`${shop}/${path}`, { headers, redirect: "manual" })).text();
       assert.ok(page.includes("<samp>"), `/${path} in ${language} has the venue's templates`);
       unused.delete(page.match(/<samp>(.*?)</)[1]);
       pages.push(page);
@@ -106,6 +113,12 @@ test("released texts, pages and frames each work beside today's other templates"
   for (const isKept of [() => false, name => FRAME.includes(name), name => !FRAME.includes(name)]) {
     await readPages(isKept);
   }
+});
+
+test("a show's page works in the released frame, and a released row keeps its calendar", async () => {
+  const shop = await openWithTemplates(() => true);
+  assert.match(await (await fetch(`${shop}/shows/gala`)).text(), /When to book.*<samp>/s);
+  assert.match(await (await fetch(shop)).text(), /<li class="show">.*class="calendar"/s);
 });
 
 test("released templates work together, and every documented variable is defined", async () => {

@@ -50,7 +50,7 @@ async function openCheckoutInBrowser() {
 test("two seats are bought with a coupon, after a declined card, and one is given back", async () => {
   await page.goto(house.url);
   await checkPage(page);
-  await page.getByRole("link", { name: /Late set/ }).click();
+  await page.getByRole("link", { name: /Book.*Late set/ }).click();
   await page.getByText("Prices include a booking fee of ₩2,000").waitFor();
   await page.getByText(localStart).first().waitFor();
   const isScrolling = await page.evaluate(() => document.documentElement.scrollHeight > innerHeight);
@@ -201,9 +201,10 @@ test("the dates of a show stand together", async () => {
   await shows.createShow({ showId: "tosca", show, requestId: randomUUID() });
   const guest = new HttpBrowser(house);
   // Other nodes, and the search, are some seconds behind.
-  const listed = await eventually("show", async () => (await guest.open("/")).list("div", "dates")[0]);
-  assert.match((await guest.open("/")).words, /Tosca Ensemble · Opera · 150 minutes · Ages 12\+/);
-  const links = listed.list("a");
+  await eventually("show", async () => (await guest.open("/")).listWords("h2").includes("Tosca"));
+  const list = await guest.open("/");
+  assert.match(list.words, /Tosca Ensemble · Opera · 150 minutes · Ages 12\+ 1 May 2035 – 2 May 2035 · 2 dates/);
+  const links = (await guest.follow(list, "Book : Tosca")).list("section", "dates")[0].list("a");
   assert.equal(links.length, 2);
   assert.equal((await guest.open(links[1].attributes.href)).heading, "Tosca, night 2");
 });

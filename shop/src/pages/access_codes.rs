@@ -1,7 +1,10 @@
 //! A buyer's access codes. The node checks a code, and a cookie keeps it for the seat map, the checkout and exchanges.
 
+use std::time::Duration;
+
 use data_encoding::BASE64URL_NOPAD;
 use earlybird_proto::v1;
+use tokio::time::timeout;
 
 use super::coupons::keep_promo_code;
 use crate::answer::Answer;
@@ -14,6 +17,8 @@ use crate::visit::Visit;
 /// The cookie keeps the codes of this many performances, which fits its 4 KB.
 const KEPT_MAX: usize = 8;
 const CODE_CHARS_MAX: usize = 64;
+/// The seat map must open while the store does not answer.
+const GRADES_TIME_MAX: Duration = Duration::from_millis(500);
 /// After these reasons, a kept code is useless. After others, it may work again.
 const REFUSALS: [&str; 3] = ["ACCESS_CODE_INVALID", "ACCESS_CODE_USED", "INVALID_FIELD"];
 
@@ -32,9 +37,24 @@ pub(super) fn takes_codes(performance: &v1::Performance) -> bool {
 
 /// False once the presales are over, if nothing else needs a grade.
 fn asks_for_grade(performance: &v1::Performance) -> bool {
-    list_coming_phases(performance).iter().any(|phase| !phase.grades.is_empty())
-        || performance.allotments.iter().any(|allotment| !allotment.grades.is_empty())
-        || performance.ticket_types.iter().any(|ticket_type| !ticket_type.grades.is_empty())
+    list_needed_grades(performance).next().is_some()
+}
+
+fn list_needed_grades(performance: &v1::Performance) -> impl Iterator<Item = &String> {
+    let of_phases = list_coming_phases(performance).into_iter().flat_map(|phase| &phase.grades);
+    let of_allotments = performance.allotments.iter().flat_map(|allotment| &allotment.grades);
+    of_phases.chain(of_allotments).chain(performance.ticket_types.iter().flat_map(|kind| &kind.grades))
+}
+
+/// Whether a code exists that can still open something. True if the node does not tell.
+pub(super) async fn has_useful_codes(visit: &Visit, performance: &v1::Performance) -> bool {
+    let is_useful =
+        |grade: &String| list_needed_grades(performance).any(|needed| needed.eq_ignore_ascii_case(grade));
+    asks_for_grade(performance)
+        && match timeout(GRADES_TIME_MAX, visit.shop.catalogue.read_code_grades(&performance.name)).await {
+            Ok(Ok(of_codes)) => of_codes.grades.iter().any(is_useful),
+            _ => true,
+        }
 }
 
 pub(super) async fn find_access(visit: &Visit, buyer: &str, performance: &v1::Performance) -> Access {

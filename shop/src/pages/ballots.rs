@@ -114,6 +114,7 @@ pub(crate) async fn change_application(visit: &Visit) -> Outcome<Answer> {
         return Ok(Answer::go_to(&add_query("/sign-in", &[("next", &visit.path)])));
     };
     let (ballot, buyer_id, form) = (of_ballot(id_of(&visit.path)), buyer.to_owned(), &visit.form);
+    visit.shop.catalogue.read_ballot(&ballot).await?;
     if form.find("withdraw").is_some() {
         let outcome = visit.shop.node.call(v1::WithdrawApplicationRequest { ballot, buyer_id }).await;
         return Ok(Answer::go_to(&add_query(
@@ -147,6 +148,7 @@ pub(crate) async fn change_application(visit: &Visit) -> Outcome<Answer> {
 pub(crate) async fn send_record(visit: &Visit) -> Outcome<Answer> {
     let id = id_of(&visit.path);
     let write = async {
+        visit.shop.catalogue.read_ballot(&of_ballot(id)).await?;
         let ask = |page_token| v1::GetBallotRecordRequest { name: of_ballot(id), page_token };
         let pages = visit.shop.node.list_all(ask, |page| (vec![page.text], page.next_page_token)).await;
         let pages =
@@ -162,7 +164,7 @@ pub(crate) async fn send_record(visit: &Visit) -> Outcome<Answer> {
 /// The visitor's applications in running ballots, each with its ballot; none if they cannot be read.
 pub(super) async fn list_applications(visit: &Visit) -> Vec<Value> {
     let (Some(buyer), mut rows) = (find_applicant(visit), Vec::new()) else { return Vec::new() };
-    let (ballots, node) = (visit.shop.catalogue.list_ballots(false).await, &visit.shop.node);
+    let (ballots, node) = (visit.shop.catalogue.list_ballots().await.unwrap_or_default(), &visit.shop.node);
     let former = visit.account.as_ref().and_then(|account| account.former.as_deref());
     for buyer in if ballots.is_empty() { Vec::new() } else { [buyer].into_iter().chain(former).collect() } {
         let request =
@@ -180,14 +182,6 @@ pub(super) async fn list_applications(visit: &Visit) -> Vec<Value> {
         }
     }
     rows
-}
-
-/// The first running ballot that sells seats of a performance.
-pub(super) fn find_ballot(ballots: &[v1::Ballot], performance: &str) -> Option<Value> {
-    ballots
-        .iter()
-        .find(|ballot| ballot.performances.iter().any(|name| name == performance))
-        .map(|ballot| show("Ballot", ballot))
 }
 
 fn name_failure(error: &ShopError) -> &str {

@@ -67,7 +67,7 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
         }
     };
     quote.ticket_types.retain(|kind| {
-        !kind.box_office_only && (kind.grades.is_empty() || kind.grades.contains(&access.grade))
+        !kind.box_office_only() && (kind.grades.is_empty() || kind.grades.contains(&access.grade))
     });
     let alias = visit.choose_alias(buyer);
     let account = shop.choose_account(&visit.path);
@@ -85,6 +85,14 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
             "payment_unavailable",
             context! { note => "failures.PAYMENT_SET_UP" },
         );
+    }
+    if quote.payable_minor > 0 && !has_way_to_pay(visit, currency)? {
+        tracing::error!(
+            "{} cannot be paid: the provider takes no {currency}, and how_to_pay is empty",
+            performance.name
+        );
+        let values = context! { note => "no_way_to_pay" };
+        return visit.tell(StatusCode::SERVICE_UNAVAILABLE, "payment_unavailable", values);
     }
     let uses_toss_window = !account.uses_stripe && !shop.is_simulated && account.takes_online(currency);
     let toss = uses_toss_window.then(|| {
@@ -107,6 +115,13 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
         toss,
     };
     visit.render("checkout.html", values)
+}
+
+/// A currency that the provider does not take needs the venue's own instructions.
+pub(super) fn has_way_to_pay(visit: &Visit, currency: &str) -> Outcome<bool> {
+    Ok(visit.shop.is_simulated
+        || visit.shop.choose_account(&visit.path).takes_online(currency)
+        || !visit.translate("how_to_pay", context! {})?.trim().is_empty())
 }
 
 /// Applies a coupon or a promo code, and shows the checkout again.

@@ -1,26 +1,35 @@
-//! The public pages beside the list: an event, the terms and the privacy notice.
+//! The public pages beside the list: a show, a date, the terms and the privacy notice.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use earlybird_proto::names::of_performance;
-use earlybird_proto::v1::{self, sale_phase::Kind};
-use earlybird_templates::to_zoned_datetime;
-use earlybird_text::money::format_amount;
+use earlybird_proto::v1;
+use jiff::civil::Date;
 use minijinja::{Value, context};
-use serde_json::json;
 
+use super::dates::{describe_date, describe_run};
+use super::notice::{Notice, list_prices};
+use super::structured_data::{describe_event, write_script};
 use crate::answer::Answer;
-use crate::catalogue::{Event, id_of, list_coming_phases};
-use crate::documents::{Document, render_document, render_plain_text};
+use crate::catalogue::{SELDOM, id_of, list_coming_phases};
+use crate::documents::{render_document, render_plain_text};
 use crate::node::{Outcome, ShopError};
-use crate::values::{has_come, show, to_ms};
+use crate::programme::ListedDate;
+use crate::values::show;
 use crate::visit::Visit;
 
-/// The seats that are left are named from this number down, or from a tenth of the house.
-const FEW_SEATS: u32 = 10;
+/// The page of a show with more dates lists one month at a time.
+const DATES_AT_ONCE_MAX: usize = 31;
 
 pub(crate) async fn show_event(visit: &Visit) -> Outcome<Answer> {
     visit.share(Box::pin(write_event_page(visit))).await
+}
+
+pub(crate) async fn show_show(visit: &Visit) -> Outcome<Answer> {
+    let month = format!("{}-01", visit.form.text("month")).parse::<Date>().ok();
+    let variant = month.map(|month| month.to_string()).unwrap_or_default();
+    visit.share_variant(&variant, Box::pin(write_show_page(visit, month))).await
 }
 
 pub(crate) async fn show_document(visit: &Visit) -> Outcome<Answer> {
@@ -33,104 +42,83 @@ pub(crate) async fn show_document(visit: &Visit) -> Outcome<Answer> {
 }
 
 async fn write_event_page(visit: &Visit) -> Outcome<Answer> {
-    let name = of_performance(id_of(&visit.path));
-    let (event, seat_map, of_show) = visit.shop.catalogue.read_event_page(&name).await?;
-    let description = find_description(visit, &name, of_show.as_deref())
-        .and_then(|path| render_document(&path).inspect_err(|error| tracing::error!("{error}")).ok());
-    let (url, poster) = (
-        format!("{}{}", visit.shop.settings.url, visit.path),
-        of_show.as_ref().map_or("", |show| &show.poster_url),
-    );
-    let stored = of_show.as_ref().filter(|show| !show.description.is_empty());
-    let description = description.or_else(|| stored.map(|show| render_plain_text(&show.description)));
-    let shown_poster = of_show.as_ref().map(|show| visit.shop.find_poster(show)).unwrap_or_default();
-    let poster = if shown_poster.is_empty() { poster } else { &shown_poster };
-    let fee = event.performance.booking_fee_minor;
-    let prices = event
-        .list_seat_prices()
-        .into_iter()
-        .zip(&event.places.0)
-        .map(|(price, seat)| (price.saturating_add(fee), seat.category.as_str()));
-    let prices: Vec<Value> = prices
-        .collect::<BTreeSet<_>>()
-        .into_iter()
-        .rev()
-        .map(|(amount_minor, category)| context! { category, amount_minor })
-        .collect();
-    // An organiser's address is not that of the venue.
-    let seller = visit.shop.catalogue.sellers.read("").await;
-    let address = if seller.stored.organiser.is_empty() { seller.stored.address.as_str() } else { "" };
+    let date = read_date(visit, &of_performance(id_of(&visit.path))).await?;
+    let described = describe_date(visit, &date);
     let values = context! {
-        date => context! { ballot => super::ballots::find_ballot(&visit.shop.catalogue.list_ballots(true).await, &name), ..describe_sale(&event, Some(&seat_map)) },
-        has_waitlist => list_coming_phases(&event.performance).iter().any(|phase| phase.waitlist_open),
-        show => of_show.as_deref().map(|of_show| show("Show", of_show)),
-        structured_data => write_structured_data(&event, &seat_map, address, &url, poster),
-        poster => shown_poster.as_str(),
-        description,
-        prices,
-        url,
+        has_waitlist => described.get_attr("has_waitlist").ok(),
+        date => described,
+        notice => Notice::of_dates(std::slice::from_ref(&date)).map(|notice| notice.describe()),
+        prices => list_prices(&date.event),
+        structured_data => write_script(&describe_event(&visit.shop, &date)),
+        ..describe_show(visit, Some(&date.event.performance.name), date.show.as_deref())
     };
     visit.render("event.html", values)
 }
 
-/// The file of the performance, or else that of its show.
-pub(super) fn find_description<'v>(
-    visit: &'v Visit,
-    performance: &str,
-    show: Option<&v1::Show>,
-) -> Option<Document<'v>> {
-    let mut names = [performance].into_iter().chain(show.map(|show| show.name.as_str()));
-    names.find_map(|name| visit.find_document(&format!("events/{}", id_of(name))))
-}
-
-/// The value `date` of the templates.
-pub(super) fn describe_sale(event: &Event, seat_map: Option<&v1::SeatMap>) -> Value {
-    let phase = list_coming_phases(&event.performance).into_iter().next();
-    context! {
-        event => event.show(),
-        lowest_minor => event.find_lowest_price(),
-        free => seat_map.and_then(|map| map.counts).map(|counts| counts.free),
-        is_scarce => seat_map.and_then(|map| map.counts).is_some_and(|counts| counts.free <= FEW_SEATS.max(event.performance.capacity / 10)),
-        is_over => phase.is_none(),
-        opens_at => phase.filter(|phase| !has_come(phase.open_time)).and_then(|phase| to_ms(phase.open_time)),
-        is_paused => seat_map.map_or(&event.performance.pause, |map| &map.pause).is_some(),
-        is_presale => phase.is_some_and(|phase| phase.kind() == Kind::Presale),
+/// A crowd on one date's page costs the node that date, and only seldom the whole programme.
+async fn read_date(visit: &Visit, name: &str) -> Outcome<Arc<ListedDate>> {
+    let shop = &visit.shop;
+    let event = shop.catalogue.read_event(name).await?;
+    let mut programme = shop.read_programme(shop.cache_age_max * SELDOM).await?;
+    if programme.find_date(name).is_none() && !list_coming_phases(&event.performance).is_empty() {
+        programme = shop.read_programme(shop.cache_age_max).await?;
     }
+    let (of_show, ballot, summary) = match programme.find_date(name) {
+        Some(listed) => (listed.show.clone(), listed.ballot.clone(), listed.summary),
+        None => (shop.catalogue.find_show_of(&event.performance).await?, None, None),
+    };
+    Ok(Arc::new(ListedDate::new(event, of_show, ballot, summary)))
 }
 
-/// An `Event` of schema.org, as JSON that cannot end its `<script>`.
-fn write_structured_data(
-    event: &Event,
-    seat_map: &v1::SeatMap,
-    address: &str,
-    url: &str,
-    poster: &str,
-) -> Value {
-    let performance = &event.performance;
-    let write_time = |time| {
-        to_ms(time)
-            .map(|ms| to_zoned_datetime(ms, &event.time_zone).strftime("%Y-%m-%dT%H:%M:%S%:z").to_string())
+async fn write_show_page(visit: &Visit, wanted_month: Option<Date>) -> Outcome<Answer> {
+    let (shop, name) = (&visit.shop, &visit.path[1..]);
+    let programme = shop.read_programme(shop.cache_age_max).await?;
+    let is_own = |date: &&Arc<ListedDate>| date.event.performance.shows.iter().any(|show| show == name);
+    let dates = Vec::from_iter(programme.dates.iter().filter(is_own).cloned());
+    let of_show = match programme.shows.get(name).filter(|_| !dates.is_empty()) {
+        Some(listed) => Arc::clone(listed),
+        None => shop.catalogue.find_show(name).await?.ok_or_else(ShopError::not_found)?,
     };
-    let former_start = performance.former_starts.last().and_then(|former| write_time(former.start_time));
-    let status = match (&performance.cancellation, &former_start, performance.start_time) {
-        (Some(_), ..) => "EventCancelled",
-        (None, Some(_), Some(_)) => "EventRescheduled",
-        (None, Some(_), None) => "EventPostponed",
-        (None, None, _) => "EventScheduled",
+    let month_of = |date: &Arc<ListedDate>| date.start.map(|start| start.date().first_of_month());
+    let months =
+        BTreeSet::from_iter(dates.iter().filter_map(month_of).filter(|_| dates.len() > DATES_AT_ONCE_MAX));
+    let month = wanted_month.filter(|wanted| months.contains(wanted)).or(months.first().copied());
+    let shown =
+        Vec::from_iter(dates.iter().filter(|date| month.zip(month_of(date)).is_none_or(|(a, b)| a == b)));
+    let notice = Notice::of_dates(&dates);
+    let differs = |date: &ListedDate| notice.as_ref().is_some_and(|notice| notice.differs_from(date));
+    let describe_month = |first: Date| {
+        let key = first.strftime("%Y-%m").to_string();
+        context! { key, year => first.year(), month => first.month(), is_shown => month == Some(first) }
     };
-    let availability =
-        if seat_map.counts.is_some_and(|counts| counts.free > 0) { "InStock" } else { "SoldOut" };
-    let offer = list_coming_phases(performance).first().zip(event.find_lowest_price()).map(|(phase, price)| {
-        json!({
-            "@type": "Offer", "url": url, "price": format_amount(price, &performance.currency_code), "priceCurrency": performance.currency_code,
-            "availability": format!("https://schema.org/{availability}"), "validFrom": write_time(phase.open_time),
-        })
-    });
-    let data = json!({
-        "@context": "https://schema.org", "@type": "Event", "name": performance.display_name, "url": url,
-        "image": Some(poster).filter(|poster| !poster.is_empty()), "eventStatus": format!("https://schema.org/{status}"),
-        "startDate": write_time(performance.start_time), "previousStartDate": former_start, "offers": offer,
-        "location": {"@type": "Place", "name": event.venue.display_name, "address": Some(address).filter(|address| !address.is_empty())},
-    });
-    Value::from_safe_string(data.to_string().replace('<', "\\u003c"))
+    let describe_row =
+        |date: &&Arc<ListedDate>| context! { differs => differs(date), ..describe_date(visit, date) };
+    let open = Vec::from_iter(dates.iter().filter(|date| date.find_phase().is_some()).cloned());
+    let values = context! {
+        run => describe_run(visit, &open),
+        dates => Vec::from_iter(shown.iter().map(describe_row)),
+        months => Vec::from_iter(months.iter().copied().map(describe_month)),
+        notice => notice.as_ref().map(Notice::describe),
+        differing_count => dates.iter().filter(|date| differs(date)).count(),
+        structured_data => write_script(&shown.iter().map(|date| describe_event(shop, date)).collect()),
+        ..describe_show(visit, None, Some(&of_show))
+    };
+    visit.render("show.html", values)
+}
+
+/// The description is the venue's file for the performance, or else that for its show, or else the show's own text.
+fn describe_show(visit: &Visit, performance: Option<&str>, of_show: Option<&v1::Show>) -> Value {
+    let mut names = performance.into_iter().chain(of_show.map(|show| show.name.as_str()));
+    let file = names.find_map(|name| visit.find_document(&format!("events/{}", id_of(name))));
+    let stored = of_show.map(|show| &show.description).filter(|text| !text.is_empty());
+    let description = file
+        .and_then(|file| render_document(&file).inspect_err(|error| tracing::error!("{error}")).ok())
+        .or_else(|| stored.map(|text| render_plain_text(text)));
+    context! {
+        show => of_show.map(|of_show| show("Show", of_show)),
+        poster => of_show.map(|of_show| visit.shop.find_poster(of_show)).unwrap_or_default(),
+        preview_picture => of_show.and_then(|of_show| visit.shop.find_public_poster(of_show)),
+        url => format!("{}{}", visit.shop.settings.url, visit.path),
+        description,
+    }
 }

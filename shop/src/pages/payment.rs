@@ -9,7 +9,7 @@ use http::StatusCode;
 use minijinja::context;
 
 use super::access_codes::find_access;
-use super::checkout::{choose, leave_hold, return_to_checkout};
+use super::checkout::{choose, has_way_to_pay, leave_hold, return_to_checkout};
 use super::contact::{choose_mail_language, save_checkout, store_for_hold};
 use super::payment_links::{link_to_attempt, link_to_outcome};
 use super::seal::read_seal;
@@ -52,6 +52,9 @@ pub(crate) async fn pay(visit: &Visit) -> Outcome<Answer> {
     let Ok(amount_minor @ 0..) = parse_amount(visit.form.text("amount"), &performance.currency_code) else {
         return Ok(return_to_checkout(visit, coupon, "AMOUNT_MISMATCH"));
     };
+    if amount_minor > 0 && !has_way_to_pay(visit, &performance.currency_code)? {
+        return Ok(return_to_checkout(visit, coupon, ""));
+    }
     match claim_share(visit, false).await? {
         Err(_) if !is_own_browser => return point_to_own_browser(visit, "return_to_browser"),
         Err(failure) => return Ok(Answer::go_to(&link_to_remedy(visit, failure))),

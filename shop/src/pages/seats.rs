@@ -9,18 +9,21 @@ use minijinja::{Value, context};
 use serde_json::json;
 use tokio::time::timeout;
 
-use super::access_codes::{Access, enter_code_as, find_access, takes_codes};
+use super::access_codes::{Access, enter_code_as, find_access, has_useful_codes};
 use super::buyer_choice::{choose_buyer, find_phase, read_claims, take_turn};
+use super::dates::find_general_opening;
 use super::entrance::open_session;
 use crate::answer::Answer;
-use crate::catalogue::list_coming_phases;
+use crate::catalogue::{id_of, list_coming_phases};
 use crate::form::add_query;
 use crate::node::Outcome;
-use crate::values::has_come;
+use crate::values::{has_come, to_ms};
 use crate::visit::Visit;
 
 /// After this time, the map reads the buyer's holds and waitlists itself.
 const CLAIMS_TIME_MAX: Duration = Duration::from_secs(1);
+/// After this time, the page goes without the facts of the hall and the show.
+const FACTS_TIME_MAX: Duration = Duration::from_millis(500);
 
 pub(crate) async fn show_seats(visit: &Visit) -> Outcome<Answer> {
     if let Ok(offer) = visit.form.text("offer").parse::<u64>() {
@@ -94,12 +97,30 @@ async fn describe_page(
     performance: &v1::Performance,
     access: &Access,
 ) -> Outcome<Value> {
+    let (shop, catalogue) = (&visit.shop, &visit.shop.catalogue);
+    let (session, has_codes, venue, show) = tokio::join!(
+        open_session(visit, buyer, performance),
+        has_useful_codes(visit, performance),
+        timeout(FACTS_TIME_MAX, catalogue.read_venue(performance)),
+        timeout(FACTS_TIME_MAX, catalogue.find_show_of(performance)),
+    );
+    let (venue, time_zone) = venue.ok().and_then(Result::ok).unzip();
+    let show = show.ok().and_then(Result::ok).flatten();
     Ok(context! {
-        event => context! { name => performance.name.as_str(), display_name => performance.display_name.as_str() },
-        session => minijinja::value::Serde(open_session(visit, buyer, performance).await?),
+        event => context! {
+            name => performance.name.as_str(),
+            display_name => performance.display_name.as_str(),
+            venue => venue.as_ref().map(|venue| venue.display_name.as_str()),
+            start_time => venue.as_ref().and(to_ms(performance.start_time)),
+            time_zone,
+        },
+        page => format!("/events/{}", id_of(&performance.name)),
+        preview_picture => show.and_then(|show| shop.find_public_poster(&show)),
+        general_opens_at => venue.as_ref().and(find_general_opening(performance)),
+        session => minijinja::value::Serde(session?),
         code => access.code.as_str(),
         promo_code => super::coupons::read_kept_code(visit),
-        takes_codes => takes_codes(performance),
+        takes_codes => has_codes || !access.code.is_empty() || !name_failure(visit, access).is_empty(),
         failure => name_failure(visit, access),
         sign_in => visit.account.is_none().then(|| add_query("/sign-in", &[("next", &format!("/{}", performance.name))])),
     })

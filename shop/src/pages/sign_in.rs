@@ -163,7 +163,7 @@ pub(crate) async fn sign_out(visit: &Visit) -> Outcome<Answer> {
     }
     // The list of events needs the node, and its failure must not look like that of the sign-out.
     if !matches!(
-        tokio::time::timeout(EVENTS_TIME_MAX, visit.shop.catalogue.list_performances()).await,
+        tokio::time::timeout(EVENTS_TIME_MAX, visit.shop.read_programme(visit.shop.cache_age_max)).await,
         Ok(Ok(_))
     ) {
         return visit.tell(StatusCode::OK, "forgotten", context! {});

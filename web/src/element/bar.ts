@@ -1,7 +1,8 @@
 // The line over the map: where one is, what the seats mean, and the way to the list.
 
 import type { SeatMap } from "../map/seat-map";
-import { button, nameAllLeft, type PanelState } from "./describe";
+import { nameAllLeft, nameLeftInBlock } from "./counts";
+import { button, type PanelState } from "./describe";
 import { h } from "./dom";
 import type { Words } from "./words";
 
@@ -10,9 +11,10 @@ export function describeBar(state: PanelState, { showsBlocks, showsHall }: SeatM
   const free = sale.prices.reduce((sum, price) => sum + price.free, 0);
   const isHall = showsHall || isList;
   const back = isHall ? [] : [button("hall", `‹ ${words.wholeHall}`)];
+  const hasBlocksToChoose = free > 0 && sale.hall.seated > 0 && (showsBlocks || isList);
   const place = isHall || showsBlocks
-    ? [h("span", { "data-key": "place" }, free > 0 && sale.hall.seated > 0 && (showsBlocks || isList) ? words.choose : nameAllLeft(state))]
-    : [h("b", {}, sale.hall.blocks[block].name), h("span", {}, words.left(sale.freeOfBlock[block]))];
+    ? [h("span", { "data-key": "place" }, hasBlocksToChoose ? words.choose : nameAllLeft(state) || words.chooseSeats)]
+    : [h("b", {}, sale.hall.blocks[block].name), h("span", {}, nameLeftInBlock(state, block))];
   const { yours, held, sold, waiting } = words.legend;
   const keys = h("ul", { class: "keys" }, h("li", { class: "yours" }, yours), h("li", { class: "held" }, held), h("li", { class: "sold" }, sold),
     Boolean(buyer?.waiting.size) && h("li", { class: "position" }, waiting));

@@ -42,11 +42,13 @@ export const money = ({ sale, language }: PanelState, amount: number): string =>
   formatMoney(amount, sale.performance.currencyCode, language);
 
 /** A time in milliseconds since 1970, or as text of the API, as the clocks of the venue show it. */
-export const formatTime = ({ language, timeZone, sale: { venue } }: PanelState, time: number | string): string => {
-  const zone = venue.timeZone || timeZone || undefined;
-  const make = () => new Intl.DateTimeFormat(language === "en" ? "en-GB" : language, { dateStyle: "full", timeStyle: "short", timeZone: zone });
-  return translateDayPeriod(cacheFormat(`${language} time ${zone}`, make).format(new Date(time)));
-};
+export function formatTime(state: PanelState, time: number | string, dateStyle: "full" | "medium" = "full"): string {
+  const { language } = state;
+  const timeZone = state.sale.venue.timeZone || state.timeZone || undefined;
+  const locale = language === "en" ? "en-GB" : language;
+  const make = () => new Intl.DateTimeFormat(locale, { dateStyle, timeStyle: "short", timeZone });
+  return translateDayPeriod(cacheFormat(`${language} ${dateStyle} time ${timeZone}`, make).format(new Date(time)));
+}
 
 export function nameSeat(hall: Hall, words: Words, seat: number): string {
   const block = hall.blocks[hall.block[seat]].name;
@@ -56,14 +58,22 @@ export function nameSeat(hall: Hall, words: Words, seat: number): string {
   return hall.wheelchair.has(seat) ? `${name} (${words.wheelchair})` : name;
 }
 
-export function nameState({ sale, buyer, words: { states } }: PanelState, seat: number): string {
+/** Says when the wanted seats that are set aside go on sale; empty if none will. */
+export function nameRelease(state: PanelState, isWanted: (seat: number) => boolean): string {
+  const time = state.sale.findRelease(isWanted);
+  return time < Infinity ? state.words.releasedOn(formatTime(state, time, "medium")) : "";
+}
+
+export function nameState(state: PanelState, seat: number): string {
+  const { sale, buyer, words: { states } } = state;
   if (buyer?.chosen.has(seat)) return states.chosen;
   if (buyer?.bought.has(seat)) return states.bought;
   if (buyer?.waiting.has(seat)) return states.waiting;
   if (buyer?.hasClaim(seat)) return states.yours;
   const allotment = sale.allotmentOf(seat);
   if (allotment) return `${states.free} (${allotment.displayName || allotment.id})`;
-  return [states.free, states.held, states.held, states.sold, states.blocked][sale.states[seat]];
+  const release = nameRelease(state, each => each === seat);
+  return release || [states.free, states.held, states.held, states.sold, states.blocked][sale.states[seat]];
 }
 
 type ButtonAttributes = Record<string, string | number | boolean | undefined>;
@@ -98,11 +108,3 @@ export function describeParty(state: PanelState): HTMLElement {
 
 export const describeSum = (state: PanelState, amount: number): HTMLElement =>
   h("p", { class: "sum" }, h("span", {}, state.sale.performance.bookingFeeMinor ? state.words.totalWithFees : state.words.total), h("b", {}, money(state, amount)));
-
-/** The places left in the whole hall. */
-export function nameAllLeft({ sale: { hall, prices }, words }: PanelState): string {
-  return (hall.standing.length ? words.placesLeftOf : words.leftOf)(prices.reduce((sum, price) => sum + price.free, 0), hall.count);
-}
-
-/** While picking, the places of another price count as blocked, so an area without free places need not be sold out. */
-export const namePlacesLeft = ({ buyer, words }: PanelState, free: number): string => (free || !buyer?.isPicking ? words.placesLeft(free) : "");

@@ -13,7 +13,8 @@ import { describeBar, describeZoom } from "./bar";
 import { Buyer, type Notice } from "./buyer";
 import { namePartner } from "./companions";
 import type { SeatMapAttributes, SeatMapElement, SeatMapEventMap } from "./contract";
-import { colorOf, money, namePlacesLeft, nameSeat, nameState, partyOf, seatsMaxOf, type PanelState } from "./describe";
+import { nameLeftInBlock } from "./counts";
+import { colorOf, money, nameSeat, nameState, partyOf, seatsMaxOf, type PanelState } from "./describe";
 import { h, update } from "./dom";
 import { describeList } from "./list";
 import { createSkin, lookOf, setLooks, styleStanding } from "./looks";
@@ -312,7 +313,8 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
       const { first } = sale.hall.blocks[block];
       const [free, category] = [sale.freeOfBlock[block], sale.hall.category[first]];
       const isLit = free > 0 && (state.category < 0 || state.category === category);
-      return styleStanding(this.palette, isLit ? colorOf(state, category) : undefined, [namePlacesLeft(state, free), money(state, sale.amountOf(first))]);
+      const facts = [nameLeftInBlock(state, block), money(state, sale.amountOf(first))].filter(Boolean);
+      return styleStanding(this.palette, isLit ? colorOf(state, category) : undefined, facts);
     };
     return { ...createSkin({ ...this.palette, ...prices }), formatSeatsLeft: this.getAttribute("counts") === "few" ? undefined : words.left, styleStanding: styleArea };
   }
@@ -446,15 +448,17 @@ export class EarlybirdSeatMap extends BaseElement implements SeatMapElement {
   private describeBlock(state: PanelState, block: number): string {
     const { sale, words } = state;
     const { name, first, corners } = sale.hall.blocks[block];
-    const free = sale.freeOfBlock[block];
-    return (corners ? [name, words.standing, money(state, sale.amountOf(first)), namePlacesLeft(state, free)] : [name, words.left(free)]).join(", ");
+    const facts = corners ? [words.standing, money(state, sale.amountOf(first))] : [];
+    return [name, ...facts, nameLeftInBlock(state, block)].filter(Boolean).join(", ");
   }
 
   private describeSeat(seat: number): string {
     const { state } = this;
     if (!state) return "";
     const price = state.sale.prices[state.sale.hall.category[seat]];
-    return [this.nameSeat(seat), price.category, money(state, state.sale.amountOf(seat)), nameState(state, seat), namePartner(state, seat)].filter(Boolean).join(", ");
+    const facts = [this.nameSeat(seat), price.category, money(state, state.sale.amountOf(seat))];
+    const remarks = [state.sale.notes.get(seat), nameState(state, seat), namePartner(state, seat)];
+    return [...facts, ...remarks].filter(Boolean).join(", ");
   }
 
   private point(seat: number, block: number) {

@@ -3,20 +3,22 @@
 import { isStanding } from "../hall/standing";
 import { WHEELCHAIR } from "../map/painter";
 import { SeatState } from "../seat-state";
+import { nameLeftInBlock } from "./counts";
 import { button, money, nameState, type PanelState } from "./describe";
 import { h } from "./dom";
 
 export function describeList(state: PanelState, block: number): HTMLElement[] {
   const { sale, words } = state;
-  const { hall, freeOfBlock } = sale;
+  const { hall } = sale;
   const options = hall.blocks.map(({ name }, index) =>
-    h("option", { value: index, selected: index === block }, `${name} · ${words.left(freeOfBlock[index])}`));
+    h("option", { value: index, selected: index === block },
+      [name, nameLeftInBlock(state, index)].filter(Boolean).join(" · ")));
   const rows = hall.blocks[block].rows.flatMap(({ label, first, end }) => {
     if (isStanding(hall, first)) return h("li", { "data-key": first }, button("area", words.chooseQuantity, { "data-block": block }));
-    // Nearly always all seats of a row have one price.
+    // Nearly always all seats of a row have one price and no note.
     const byPrice = new Map<string, number[]>();
     for (let seat = first; seat < end; seat++) {
-      const price = `${hall.category[seat]} ${sale.amountOf(seat)}`;
+      const price = `${hall.category[seat]} ${sale.amountOf(seat)} ${sale.notes.get(seat) ?? ""}`;
       byPrice.set(price, [...(byPrice.get(price) ?? []), seat]);
     }
     return [...byPrice.values()].map(seats => describeRow(state, label, seats));
@@ -24,7 +26,7 @@ export function describeList(state: PanelState, block: number): HTMLElement[] {
   return [h("select", { "aria-label": words.block, "data-key": "block" }, options), h("ul", {}, rows)];
 }
 
-/** The seats of a row that have one price. Those that are taken are behind a button, for whoever would wait for one. */
+/** The seats of a row with one price and note. Taken ones are behind a button, for buyers who would wait. */
 function describeRow(state: PanelState, label: string, seats: number[]) {
   const { sale, buyer, words } = state;
   const { hall, prices, states } = sale;
@@ -35,8 +37,10 @@ function describeRow(state: PanelState, label: string, seats: number[]) {
   const describeSeat = (seat: number, attributes: Record<string, string | boolean>) =>
     h("button", { type: "button", "data-do": "toggle", "data-seat": seat, "data-key": seat, ...attributes }, hall.number[seat], hall.wheelchair.has(seat) && ` ${WHEELCHAIR}`,
       sale.wheelchairPlaceOf(seat) >= 0 && ` (${words.companion})`);
+  const price = `${prices[hall.category[row]].category} ${money(state, sale.amountOf(row))}`;
+  const facts = [price, sale.notes.get(row)].filter(Boolean).join(" · ");
   return h("li", { "data-key": row },
-    h("p", {}, h("b", { id: `row-${row}` }, words.rowAt(label)), h("small", { id: `price-${row}` }, `${prices[hall.category[row]].category} ${money(state, sale.amountOf(row))}`)),
+    h("p", {}, h("b", { id: `row-${row}` }, words.rowAt(label)), h("small", { id: `price-${row}` }, facts)),
     h("div", {},
       free.map(seat => describeSeat(seat, {
         id: `seat-${seat}`, "aria-labelledby": `row-${row} seat-${seat} price-${row}`, "aria-pressed": String(Boolean(buyer?.chosen.has(seat))), "aria-disabled": buyer?.hold ? "true" : false,

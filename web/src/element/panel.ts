@@ -6,7 +6,10 @@ import { toMs } from "../time";
 import { isOpen } from "./allotments";
 import type { Buyer, Claim } from "./buyer";
 import { describeCompanions } from "./companions";
-import { button, colorOf, describeParty, describeSum, formatTime, mainButton, money, nameAllLeft, nameSeat, partyOf, type PanelState } from "./describe";
+import { nameAllLeft, nameLeft } from "./counts";
+import {
+  button, colorOf, describeParty, describeSum, formatTime, mainButton, money, nameSeat, partyOf, type PanelState,
+} from "./describe";
 import { h } from "./dom";
 import { offerGroup } from "./groups";
 import { describeAsked, describeNotice, describeSale, isClosed } from "./notices";
@@ -46,28 +49,30 @@ function describeTitle(state: PanelState, isSmall: boolean) {
 }
 
 function describeFoot(state: PanelState) {
-  const free = state.sale.prices.reduce((sum, price) => sum + price.free, 0);
-  return isCounted(state, { free, total: state.sale.hall.count }) && h("p", { class: "foot", "data-key": "foot" }, nameAllLeft(state));
+  const left = nameAllLeft(state);
+  return left !== "" && h("p", { class: "foot", "data-key": "foot" }, left);
 }
 
-const isCounted = ({ countsFew }: PanelState, { free, total }: { free: number; total: number }): boolean => !countsFew || free <= Math.max(10, total / 10);
-
-/** The ticket types that anyone can choose for these seats, or for any seats. */
+/** The ticket types that anyone can choose for these seats, or for any seats that anyone can buy. */
 function describeConcessions(state: PanelState, seats: number[] = []): HTMLElement | false {
   const { sale: { performance: { ticketTypes, bookingFeeMinor }, prices, hall }, words } = state;
-  const categories = seats.map(seat => prices[hall.category[seat]].category);
+  const wanted = seats.length ? seats.map(seat => prices[hall.category[seat]]) : prices.filter(price => price.ordinary);
+  const categories = wanted.map(price => price.category);
   const offers = ticketTypes.filter(type => !type.boxOfficeOnly && !type.grades.length).flatMap(type => {
-    const amounts = type.prices.filter(price => !seats.length || categories.includes(price.category)).map(price => Number(price.amountMinor));
+    const amounts = type.prices.filter(price => categories.includes(price.category))
+      .map(price => Number(price.amountMinor));
     return amounts.length ? [words.priceFrom(type.name, money(state, Math.min(...amounts) + (type.waivesBookingFee ? 0 : Number(bookingFeeMinor))))] : [];
   });
   return offers.length > 0 && !state.buyer?.isPicking && h("p", { class: "concessions", "data-key": "concessions" }, words.concessions(offers.join(", ")));
 }
 
 function describePrices(state: PanelState) {
-  const { sale, words, category } = state;
+  const { sale, category } = state;
   const rows = [...sale.prices.entries()].sort(([, a], [, b]) => b.amount - a.amount).map(([index, price]) => price.total > 0 &&
     h("button", { type: "button", class: "price", "data-do": "price", "data-category": index, "aria-pressed": String(index === category), "--color": colorOf(state, index), "--part": `${(100 * price.free) / Math.max(1, price.total)}%` },
-      h("i", { class: "chip" }), h("b", {}, price.category), h("span", {}, isCounted(state, price) && words.left(price.free)), h("strong", {}, money(state, price.amount)), !state.countsFew && h("i", { class: "gauge" })));
+      h("i", { class: "chip" }), h("b", {}, price.category),
+      h("span", {}, nameLeft(state, price.free, price.total, seat => sale.hall.category[seat] === index)),
+      h("strong", {}, money(state, price.amount)), !state.countsFew && h("i", { class: "gauge" })));
   return h("section", { class: "prices", "data-key": "prices" }, rows);
 }
 

@@ -52,6 +52,10 @@ export class Sale {
   readonly prices: Price[];
   /** What single seats cost that have a price of their own. */
   private ownAmounts = new Map<number, number>();
+  /** The venue's remark on a seat, such as "Restricted view". */
+  notes = new Map<number, string>();
+  /** When each allotted seat goes to the public, if that is planned. */
+  private releaseTimes = new Map<number, number>();
   /** The prices that can be chosen; none for all. */
   private amounts: number[] | undefined;
   /** How many colours they have. */
@@ -109,6 +113,9 @@ export class Sale {
       const amount = price.case === "amountMinor" ? Number(price.value + performance.bookingFeeMinor) : amounts.get(price.value ?? "") ?? 0;
       return seats.map((seat): [number, number] => [seat, amount]);
     }));
+    this.notes = new Map(performance.seatNotes.flatMap(({ seats, text }) => seats.map(seat => [seat, text] as const)));
+    this.releaseTimes = new Map(performance.allotments.flatMap(({ seats, releaseTime }) =>
+      releaseTime ? seats.map(seat => [seat, toMs(releaseTime)] as const) : []));
   }
 
   /** How far the map may be behind the node. */
@@ -140,6 +147,16 @@ export class Sale {
   /** The allotment from which a free seat would be held; none for a public seat. */
   allotmentOf(seat: number): AllotmentStatus | undefined {
     return this.publicStates[seat] === SeatState.BLOCKED ? this.allotted.get(seat) : undefined;
+  }
+
+  /** The time at which the first of the wanted seats that are set aside goes on sale; infinite if none will. */
+  findRelease(isWanted: (seat: number) => boolean): number {
+    const now = Date.now();
+    let first = Infinity;
+    for (const [seat, time] of this.releaseTimes) {
+      if (time > now && time < first && this.states[seat] === SeatState.BLOCKED && isWanted(seat)) first = time;
+    }
+    return first;
   }
 
   /** Returns the seats whose state has changed by it. */

@@ -1,7 +1,8 @@
 // The panel's picker for standing places: an area and a quantity, or the area's waitlist.
 
 import type { Hall } from "../hall/types";
-import { button, colorOf, describeParty, describeSum, mainButton, money, namePlacesLeft, partyOf, type PanelState } from "./describe";
+import { nameLeftInBlock } from "./counts";
+import { button, colorOf, describeParty, describeSum, mainButton, money, partyOf, type PanelState } from "./describe";
 import { h } from "./dom";
 import { offerGroup } from "./groups";
 import { isClosed } from "./notices";
@@ -18,7 +19,8 @@ export function describeStanding(state: PanelState): HTMLElement {
   const rows = hall.standing.map(({ name, first, end }) => {
     const block = hall.block[first];
     return h("button", { type: "button", class: "price", "data-do": "area", "data-block": block, "aria-pressed": String(block === area), "--color": colorOf(state, hall.category[first]), "--part": `${(100 * freeOfBlock[block]) / (end - first)}%` },
-      h("i", { class: "chip" }), h("b", {}, name), h("span", {}, namePlacesLeft(state, freeOfBlock[block])), h("strong", {}, money(state, sale.amountOf(first))), h("i", { class: "gauge" }));
+      h("i", { class: "chip" }), h("b", {}, name), h("span", {}, nameLeftInBlock(state, block)),
+      h("strong", {}, money(state, sale.amountOf(first))), !state.countsFew && h("i", { class: "gauge" }));
   });
   return h("section", { class: "standing", "data-key": "standing" },
     h("div", { class: "head" }, h("h3", {}, words.standing), hall.seated > 0 && button("area", words.allPrices, { class: "link", "data-block": -1 })),
@@ -39,6 +41,7 @@ function describeChoice(state: PanelState): (HTMLElement | false)[] {
   const party = partyOf(state);
   return [
     h("p", { "data-key": "note" }, words.entryNote),
+    sale.notes.has(first) && h("p", { "data-key": "seat-note" }, sale.notes.get(first)),
     h("div", { class: "quantity", "data-key": "quantity" }, describeParty(state), !buyer.isPicking && describeSum(state, party * sale.amountOf(first))),
     mainButton(state, "stand", buyer.isPicking ? words.pickPlaces(party) : words.holdPlaces(party), { disabled: isClosed(sale) }),
   ];

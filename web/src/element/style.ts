@@ -105,6 +105,9 @@ section > p { color: var(--ink2); font-size: 13px; line-height: 20px; }
 .ticket dd { font-size: 17px; line-height: 26px; font-weight: 700; letter-spacing: -.02em; overflow-wrap: anywhere; }
 .ticket p { padding: 11px 14px 12px; text-align: right; white-space: nowrap; border-left: 1.5px dashed color-mix(in srgb, var(--ink) 18%, transparent); }
 .ticket p b { line-height: 26px; font-weight: 650; }
+.ticket .seat-note { grid-column: 1 / -1; padding: 0 14px 8px 20px; font-size: 13px; line-height: 18px; }
+.tip .seat-note { width: max-content; max-width: 260px; white-space: normal; font-weight: 600; }
+.seat-note { overflow-wrap: anywhere; }
 .ticket .remove { position: absolute; right: 4px; top: 4px; width: 24px; height: 24px; padding: 0; border: 0; color: var(--ink2); }
 .ticket.removable p { padding-right: 30px; }
 .ticket.gone dd, .ticket.gone b { text-decoration: line-through; color: var(--ink2); }

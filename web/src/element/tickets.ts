@@ -17,6 +17,7 @@ function describeTicket(state: PanelState, seat: number, kind: Kind) {
       ? h("dl", { class: "entry" }, fact(words.standing, block), fact(words.entryNumber, hall.number[seat]))
       : h("dl", {}, fact(words.block, block), fact(words.row, hall.row[seat]), fact(words.seat, hall.number[seat])),
     h("p", {}, h("span", {}, price.category), h("b", {}, money(state, state.sale.amountOf(seat)))),
+    state.sale.notes.has(seat) && h("small", { class: "seat-note" }, state.sale.notes.get(seat)),
     kind === "removable" && button("toggle", "×", { class: "remove", "data-seat": seat, "aria-label": `${words.remove}: ${nameSeat(hall, words, seat)}` }));
 }
 

@@ -3,6 +3,7 @@
 import type { SeatMap } from "../map/seat-map";
 import { SeatState } from "../seat-state";
 import { namePartner } from "./companions";
+import { nameLeft } from "./counts";
 import { money, nameSeat, nameState, type PanelState } from "./describe";
 import { h, update } from "./dom";
 import type { Spot } from "./marks";
@@ -27,15 +28,23 @@ function describeSeat(state: PanelState, seat: number): HTMLElement[] {
   const { hall, prices } = state.sale;
   const price = prices[hall.category[seat]];
   return [h("b", {}, nameSeat(hall, state.words, seat)), h("span", {}, `${price.category} ${money(state, state.sale.amountOf(seat))} · ${nameState(state, seat)}`),
-    h("div", {}, namePartner(state, seat))];
+    h("div", { class: "seat-note" }, state.sale.notes.get(seat)), h("div", {}, namePartner(state, seat))];
 }
 
 function describeBlock(state: PanelState, block: number): HTMLElement[] {
   const { hall, prices, states } = state.sale;
   const { first, end, name } = hall.blocks[block];
-  const free = prices.map(() => 0);
-  for (let seat = first; seat < end; seat++) if (states[seat] === SeatState.FREE) free[hall.category[seat]]++;
-  const rows = prices.flatMap((price, index) =>
-    free[index] > 0 ? [h("div", {}, `${price.category} ${money(state, price.amount)} · ${state.words.left(free[index])}`)] : []);
+  const counts = prices.map(() => ({ free: 0, total: 0 }));
+  for (let seat = first; seat < end; seat++) {
+    counts[hall.category[seat]].total++;
+    if (states[seat] === SeatState.FREE) counts[hall.category[seat]].free++;
+  }
+  const rows = prices.flatMap((price, index) => {
+    const { free, total } = counts[index];
+    const isPart = (seat: number) => hall.block[seat] === block && hall.category[seat] === index;
+    if (!free && state.sale.findRelease(isPart) === Infinity) return [];
+    const facts = [`${price.category} ${money(state, price.amount)}`, nameLeft(state, free, total, isPart)];
+    return [h("div", {}, facts.filter(Boolean).join(" · "))];
+  });
   return [h("b", {}, name), ...rows];
 }

@@ -38,6 +38,7 @@ const FILLED = {
   seat_at: "block row seat",
   retry_in: "time",
   buy_from: "time",
+  released_on: "time",
 } as const satisfies Partial<Record<Key, string>>;
 
 type Key = keyof typeof BUILT_IN.en;

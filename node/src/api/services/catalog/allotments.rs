@@ -105,11 +105,15 @@ pub(super) fn wire_allotment(allotment: &Allotment) -> v1::Allotment {
     }
 }
 
-/// Removes the seats and grades of allotments from the reply to a buyer, who finds usable seats with `ListAllotments`.
+/// Removes the grades of allotments from the reply to a buyer, who finds usable seats with `ListAllotments`. The seats
+/// stay only with a release time, so that a map can say when they go on sale.
 pub(super) fn hide_from_buyers(performances: &mut [v1::Performance], caller: &Caller) {
     if caller.buyer().is_some() {
         for allotment in performances.iter_mut().flat_map(|performance| &mut performance.allotments) {
-            (allotment.seats, allotment.grades) = (Vec::new(), Vec::new());
+            allotment.grades.clear();
+            if allotment.release_time.is_none() {
+                allotment.seats.clear();
+            }
         }
     }
 }

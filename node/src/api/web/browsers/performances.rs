@@ -14,6 +14,7 @@ use tonic::{Code, Status};
 
 use super::found::{Found, Packing};
 use super::resources::{Resources, write_json};
+use crate::api::errors::Problem;
 use crate::api::pipeline::Calls;
 use crate::api::viewers::Viewers;
 use crate::api::wire::names;
@@ -129,16 +130,25 @@ impl PublicPerformances {
         let mut catalog = CatalogClient::new(calls);
         let request = self.resources.build_own_request(v1::GetPerformanceRequest { name });
         let mut performance = catalog.get_performance(request).await?.into_inner();
-        // A map asks for its buyer's allotments only if there are any.
-        performance.allotments =
-            Vec::from_iter(performance.allotments.first().map(|_| v1::Allotment::default()));
+        // A map asks for its buyer's allotments only if there are any, and says when released seats go on sale.
+        for allotment in &mut performance.allotments {
+            let release_time = allotment.release_time;
+            let seats =
+                if release_time.is_some() { std::mem::take(&mut allotment.seats) } else { Vec::new() };
+            *allotment = v1::Allotment { seats, release_time, ..Default::default() };
+        }
         performance.relative_times.clear();
         if let Some(cancellation) = &mut performance.cancellation {
             cancellation.cancelled_by.clear();
         }
         let request =
             self.resources.build_own_request(v1::GetVenueRequest { name: performance.venue.clone() });
-        let venue = catalog.get_venue(request).await?.into_inner();
+        let mut venue = catalog.get_venue(request).await?.into_inner();
+        if venue.time_zone.is_empty() {
+            let id = names::performance_in(&performance.name).unwrap_or_default();
+            let seller = self.resources.catalog.sellers.find_seller_of(id).await.map_err(Problem::from)?;
+            venue.time_zone.clone_from(&seller.time_zone);
+        }
         Ok(v1::PublicTerms { performance: Some(performance), venue: Some(venue) }.encode_to_vec())
     }
 }
