@@ -338,28 +338,48 @@ test("cash-up, settlement and tax show the node's sums with aligned decimals", a
   await page.getByText("Nothing was sold.").waitFor();
   await press(page, "This month");
   await page.getByRole("row", { name: "VAT (20%) £105.00 £17.50 £15.00 £2.50 £90.00 £15.00" }).waitFor();
+  await page.getByRole("row", { name: "Total £105.00 £17.50 £15.00 £2.50 £90.00 £15.00" }).waitFor();
   await review(page, "tax");
   await fill(page, { "First day": "2001-01-01" });
   await page.getByRole("alert").getByText(/at most a year/).waitFor();
 
+  await follow(page, "Sales");
+  const sums = "7,1,94.50,10.50,0.00,15.00,90.00,GBP";
+  assert.deepEqual((await readLines(page)).slice(1), [`${today},${sums}`, `Total,${sums}`, ""]);
+  await page.getByRole("combobox", { name: "Show" }).selectOption("shows/the-tempest");
+  for (const [by, name] of [["week", /^Mon/], ["month", /^\w+ \d{4}/], ["category", /^Stalls/], ["date", /·/]]) {
+    await page.getByLabel("Group by").selectOption(by);
+    await page.getByRole("row", { name }).filter({ hasText: "£90.00" }).waitFor();
+  }
+  await review(page, "sales");
+
+  await api.admin.blockSeats(once({ performance: tonight, seats: [7] }));
+  const month = new Date(Date.now() + 3_600_000).toLocaleDateString("sv", { timeZone: ZONE }).slice(0, 7);
+  await goTo(page, `#/months/${month}/settlement`);
+  await page.getByRole("row", { name: / 8 6 0 1 1 7$/ }).waitFor();
+  await page.getByText(/As of \w+, \d+ \w+ \d{4}/).waitFor();
+
+  await follow(page, "Reports");
   await follow(page, "Settlement");
   await page.getByRole("link", { name: "Open its settlement" }).waitFor();
+  await page.getByRole("link", { name: "Open the month" }).waitFor();
+  await review(page, "settlement-choice");
   await page.locator(`a[href="#/${tonight}/settlement"]`).click();
   await page.getByRole("row", { name: "VAT (20%) £90.00 £15.00" }).waitFor();
   await follow(page, "All dates of the show");
   await page.getByRole("cell", { name: /Cancelled/ }).waitFor();
   const lines = await readLines(page);
   assert.deepEqual([lines[0], ...lines.slice(3)], [
-    "Date,Capacity,Paid tickets,Complimentary,Attendance,Currency", "Total,16,6,0,1,", "",
+    "Date,Capacity,Paid tickets,Complimentary,Attendance,Blocked,Sellable,Currency", "Total,16,6,0,1,1,15,", "",
     "Category,Ticket type,Price,Sold,Returned,Face value,Booking fees,Discounts,Refunded,Kept on refunds,Net,Currency",
     "Stalls,Standard,13.50,7,1,94.50,10.50,0.00,15.00,0.00,90.00,GBP", "Total,,,7,1,94.50,10.50,0.00,15.00,0.00,90.00,GBP", "",
-    "Rate,Sales after refunds, with tax,Tax included,Currency", "VAT (20%),90.00,15.00,GBP", "",
+    "Rate,Sales after refunds, with tax,Tax included,Currency", "VAT (20%),90.00,15.00,GBP", "Total,90.00,15.00,GBP", "",
   ]);
   const orders = (await readCsv(await download(page, "Download orders"))).slice(1, -1);
   assert.deepEqual(orders.map(row => [row[4], row[7], row[10]].join()), ["online,paid,15.00", "card,paid,30.00", "'=cash,partially refunded,45.00", "late,paid,15.00"]);
   if (!process.env.SCREENSHOTS) return;
   await page.pdf({ path: join(process.env.SCREENSHOTS, "settlement.pdf"), format: "A4", margin: { left: "1cm", right: "1cm" } });
-  for (const address of ["cash-up", "tax", "shows/the-tempest/settlement", "settings", "staff", "keys", "halls", "new-hall"]) {
+  for (const address of ["cash-up", "sales", "tax", "shows/the-tempest/settlement", "settings", "staff", "keys", "halls", "new-hall"]) {
     await page.goto(`${house.url}/?language=ko#/${address}`);
     await page.locator("main h1").waitFor();
     await review(page, `${address.split("/").at(-1)}-ko`);

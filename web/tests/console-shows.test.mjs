@@ -71,7 +71,7 @@ async function confirm(page, outcome) {
 }
 
 test("the list has one row for each show, and finds shows and single dates of any year", async () => {
-  // The node's search omits a cancelled date, and returns only 100 of the others.
+  // More dates than a search returns.
   const count = chooseSize(102, 200);
   await createShow("gala-new", "Café Müller", Array.from({ length: count }, (_, day) => day + 2));
   await createShow("gala-old", "Winter ball", [-3_000, -2_999]);
@@ -81,10 +81,17 @@ test("the list has one row for each show, and finds shows and single dates of an
   await createDate("half-made", "Half made", 6, { draft: true });
   await Promise.all(Array.from({ length: 21 }, (_, number) => createDate(`tour-${number}`, `Tour ${number}`, 7, { startTime: undefined })));
 
+  const calls = [];
+  const note = request => calls.push(request.url().split("/").at(-1));
+  page.on("request", note);
   await goTo(page, "#/shows");
   await page.getByRole("link", { name: `Café Müller Sales paused: 1 Cancelled: 1 ${count} dates` }).waitFor();
   await page.getByRole("listitem").filter({ hasText: "Tour 0" }).getByText("40 of 40 available").waitFor();
   assert.equal(await page.locator(".show-rows li").count(), 24);
+  page.off("request", note);
+  // The list refreshes itself, so a slow machine may see more than one round. Each round has one call for each list.
+  const lists = calls.filter(method => /Show|Performance|SeatMap/.test(method));
+  assert.match(lists.join(), /^(ListPerformances,ListShows,?){1,3}(ListPerformances)?$/);
   assert.equal(await page.getByText("Sold out").count(), 0);
   assert.equal(await page.getByRole("link", { name: /^Called off Cancelled/ }).getAttribute("href"), "#/shows/off");
   assert.equal(await page.getByRole("link", { name: /^Half made Draft/ }).getAttribute("href"), "#/performances/half-made/manage");

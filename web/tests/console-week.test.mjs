@@ -98,7 +98,7 @@ test("each role reaches its own pages without a forbidden call, and no other", a
   const everyone = ["Today", "Customers", "Box office", "Door", "Reports"];
   const onSale = ["Live view", "Waiting rooms", "Ballots"];
   const managers = [
-    "Today", "Shows", "Customers", "Box office", "Door", "Reports", "Cash-up", "Settlement", "Tax",
+    "Today", "Shows", "Customers", "Box office", "Door", "Reports", "Cash-up", "Sales", "Settlement", "Tax",
     "On-sale", ...onSale, "Settings", "Profile", "Staff", "API keys", "Halls",
   ];
   const ofManagers = ["shows", "new-show", "shows/x/edit", "performances/x/manage", "tax", "staff", "waitingRooms"];
@@ -177,7 +177,7 @@ test("a promo code follows a run to its added date, and every page fits the run 
   const order = await sell(dates[0].performance, 100, "김민준", "minjun@example.com");
   await api.waitingRooms.createWaitingRoom({ name: "waitingRooms/rush", waitingRoom: { displayName: "Rush" } });
   const addresses = [
-    "", "shows", "new-show", "customers?text=minjun", `customers/${order.buyerId}`, order.name, "box-office", "door", "cash-up", "settlement", "tax", "on-sale", "waitingRooms", "ballots", "nodes", "activity",
+    "", "shows", "new-show", "customers?text=minjun", `customers/${order.buyerId}`, order.name, "box-office", "door", "cash-up", "sales", "settlement", "tax", "on-sale", "waitingRooms", "ballots", "nodes", "activity",
     "settings", "halls", "new-hall", "staff", "keys", ...["", "/edit", "/settlement"].map(page => `shows/earnest${page}`),
     ...["", "/box-office", "/door", "/manage", "/edit", "/settlement"].map(page => dates[0].performance + page),
     "waitingRooms/rush",

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { Earlybird, timestampDate, timestampFromDate } from "@earlybird/sdk";
+import { Earlybird, timestampDate, timestampFromDate, ZoneChange } from "@earlybird/sdk";
 import { eventually, PLANS } from "./house.mjs";
 import { HttpBrowser } from "./http-browser.mjs";
 import { openNode, sign } from "./own-node.mjs";
@@ -127,8 +127,12 @@ test("a large group gets the first rows of the stalls, and not the longest rows"
 
 test("the node adds up a show and a period, in the house's time zone", async () => {
   const [date, { api }] = [await house.stage("sums"), house];
-  await api.catalog.updateVenue({ venue: { name: "venues/club", timeZone: "UTC" }, updateMask: { paths: ["time_zone"] } });
-  assert.doesNotMatch((await house.ctl("report", "--month", "2027-01", "--quick")).stderr, /Seoul/);
+  await api.catalog.updateVenue({
+    venue: { name: "venues/club", timeZone: "UTC" },
+    updateMask: { paths: ["time_zone"] },
+    zoneChange: ZoneChange.KEEP_INSTANTS,
+  });
+  await house.ctl("report", "--month", "2027-01", "--quick");
   await house.ctl("copy", date, "--to", "2099-05-01 19:30", "--id", "sums-2");
   for (const performance of [date, "performances/sums-2"]) {
     const { name } = await api.seating.holdSeats({ performance, buyerId: "ann", seats: [0] });

@@ -6,7 +6,6 @@ import { ConnectError } from "@connectrpc/connect";
 import { QueryClient, type UseQueryOptions, type UseQueryResult, useQuery } from "@tanstack/preact-query";
 import { type Performance, type Venue, VenueSchema } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { Contact } from "../../../api/earlybird/v1/contacts_pb.js";
-import type { SeatCounts } from "../../../api/earlybird/v1/seating_pb.js";
 import type { Seller } from "../../../api/earlybird/v1/sellers_pb.js";
 import type { Show } from "../../../api/earlybird/v1/shows_pb.js";
 import { explain } from "../../element/api";
@@ -115,15 +114,23 @@ export const useDate = (name: string): UseQueryResult<ShowingDate> =>
 export const startOf = ({ performance }: ShowingDate): number => toMs(performance.startTime) || Number.MAX_SAFE_INTEGER;
 
 /** Those that start, or whose last phase closes, at `fromMs` or later. */
-export const listPerformances = (fromMs: number): Promise<Performance[]> =>
-  readList(api.catalog.listPerformances, { pageSize: PAGE, fromTime: timestampFromMs(fromMs) }, "performances");
+export const listPerformances = (fromMs: number, withSummaries = false): Promise<Performance[]> =>
+  readList(
+    api.catalog.listPerformances,
+    { pageSize: PAGE, fromTime: timestampFromMs(fromMs), withSummaries },
+    "performances",
+  );
 
 /** The dates from so many days ago, in their order, and those without a start last. With `Infinity` it lists all. */
-export const useDates = (daysBack: number, refreshMs: number | false = false): UseQueryResult<ShowingDate[]> =>
+export const useDates = (
+  daysBack: number,
+  refreshMs: number | false = false,
+  { withSummaries = false } = {},
+): UseQueryResult<ShowingDate[]> =>
   useQuery({
-    queryKey: ["dates", String(daysBack)],
+    queryKey: ["dates", String(daysBack), withSummaries],
     queryFn: async () => {
-      const performances = await listPerformances(Math.max(0, Date.now() - daysBack * DAY_MS));
+      const performances = await listPerformances(Math.max(0, Date.now() - daysBack * DAY_MS), withSummaries);
       const [venues, seller] = await Promise.all([listVenues(), readSeller()]);
       const findVenue = (name: string): Venue | undefined => venues.find(venue => venue.name === name);
       const dates = performances.map(each => toDate(each, findVenue(each.venue), seller));
@@ -145,12 +152,3 @@ export const findPerformance = (name: string): Promise<Performance | null> =>
 
 export const findContact = (buyerId: string, signal?: AbortSignal): Promise<Contact | null> =>
   unless(api.contacts.getContact({ buyerId }, { signal }), "CONTACT_NOT_FOUND");
-
-const readCounts = async (performance: string): Promise<SeatCounts | null> =>
-  (await api.seating.getSeatMap({ performance })).counts ?? null;
-
-/** Counting the seats of a date loads it on the node. */
-export function useSeatCounts(performance: string, enabled: boolean): SeatCounts | null {
-  const { data = null } = useRead(readCounts, performance, { enabled, refetchInterval: 10_000 });
-  return enabled ? data : null;
-}

@@ -18,7 +18,8 @@ import { RoomList } from "../on-sale/rooms/room-list";
 import { RoomPage } from "../on-sale/rooms/room-page";
 import { words as onSaleWords } from "../on-sale/words";
 import { CashUpPage } from "../reports/cash-up";
-import { DateSettlement, SettlementChooser, ShowSettlement } from "../reports/settlement";
+import { SalesPage } from "../reports/sales";
+import { DateSettlement, MonthSettlement, SettlementChooser, ShowSettlement } from "../reports/settlement";
 import { TaxPage } from "../reports/tax";
 import { words as reportWords } from "../reports/words";
 import { Keys } from "../settings/keys";
@@ -62,10 +63,12 @@ export const ROUTES: Route[] = [
   { path: "/door", right: "isCashier", section: "door", tab: words.door, Page: DoorChooser },
   { path: "/performances/:id/door", right: "isCashier", section: "door", Page: DoorPage },
   { path: "/cash-up", right: "isCashier", section: "reports", tab: reportWords.cashUp, Page: CashUpPage },
+  { path: "/sales", right: "isAdmin", section: "reports", tab: reportWords.salesReport, Page: SalesPage },
   { path: "/settlement", right: "isAdmin", section: "reports", tab: words.settlement, Page: SettlementChooser },
   { path: "/tax", right: "isAdmin", section: "reports", tab: reportWords.tax, Page: TaxPage },
   { path: "/performances/:id/settlement", right: "isAdmin", section: "reports", Page: DateSettlement },
   { path: "/shows/:id/settlement", right: "isAdmin", section: "reports", Page: ShowSettlement },
+  { path: "/months/:month/settlement", right: "isAdmin", section: "reports", Page: MonthSettlement },
   { path: "/on-sale", right: "isAdmin", section: "onSale", tab: onSaleWords.liveView, Page: LiveChooser },
   { path: "/waitingRooms", right: "isAdmin", section: "onSale", tab: onSaleWords.waitingRooms, Page: RoomList },
   { path: "/waitingRooms/:id", right: "isAdmin", section: "onSale", Page: RoomPage },

@@ -17,7 +17,7 @@ import { Table } from "../ui/table";
 import type { LiveSale } from "./live-sale";
 import { type Rates, useRates } from "./rates";
 import { type Strip, Strips, toCountStrip } from "./strips";
-import { Categories, Channels, sumOf, useTakings } from "./takings";
+import { Categories, Channels, useTakings } from "./takings";
 import { text } from "./words";
 
 const REASONS_SHOWN = 5;
@@ -96,8 +96,8 @@ function Nodes({ performance }: { performance: string }): JSX.Element {
 export function Figures({ date: { performance }, live }: { date: ShowingDate; live: LiveSale }): JSX.Element {
   const [isTechnical, setTechnical] = useState(false);
   const query = useRates(live);
-  const lines = useTakings(performance.name);
-  const kept = lines && sumOf(lines, "keptMinor");
+  const report = useTakings(performance.name);
+  const kept = report && (report.totals[0]?.sums?.keptMinor ?? 0n);
   const takings: Strip = {
     name: text.moneyKept,
     values: [kept === undefined ? null : Number(kept)],
@@ -115,8 +115,8 @@ export function Figures({ date: { performance }, live }: { date: ShowingDate; li
           <Strips strips={[...listStrips(rates, !isTechnical), takings]} at={query.dataUpdatedAt} marks={marks} />
         )}
       </Loaded>
-      <Categories live={live} lines={lines} />
-      <Channels performance={performance} lines={lines ?? []} />
+      <Categories live={live} report={report} />
+      {report && <Channels performance={performance} report={report} />}
       <Button kind="quiet" aria-expanded={isTechnical} onPress={() => setTechnical(!isTechnical)}>
         {text.technical(isTechnical, caller.isOperator)}
       </Button>

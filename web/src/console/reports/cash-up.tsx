@@ -4,7 +4,7 @@ import type { JSX } from "preact";
 import type { CashUp, CashUpLine } from "../../../api/earlybird/v1/box_office_pb.js";
 import { nameChannel, shorten } from "../text/format";
 import { type Cell, NO_SUMS, type SheetRow, type SheetTable } from "./cells";
-import { PeriodReport } from "./period-report";
+import { PeriodReport, readCashUp } from "./period-report";
 import { type Days, findDay, findMonths, showDay } from "./periods";
 import { words } from "./words";
 
@@ -56,6 +56,6 @@ export const CashUpPage = (): JSX.Element => (
     hint={words.cashUpHint}
     name="cash-up"
     listPeriods={listPeriods}
-    tabulate={tabulate}
+    read={readCashUp(tabulate)}
   />
 );

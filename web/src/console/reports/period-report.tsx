@@ -1,6 +1,6 @@
 // A page with the takings of a period in the house's time zone.
 
-import type { JSX } from "preact";
+import type { ComponentChildren, JSX } from "preact";
 import type { CashUp } from "../../../api/earlybird/v1/box_office_pb.js";
 import { toLocal } from "../../time";
 import { api } from "../api/client";
@@ -26,25 +26,40 @@ interface Props {
   name: string;
   /** The page opens on the first. */
   listPeriods: (today: string) => [label: string, days: Days][];
-  tabulate: (cashUp: CashUp) => SheetTable[];
+  read: (period: Period) => Promise<Report>;
+  /** More fields, and their values as a key of the cache. */
+  choices?: { fields: ComponentChildren; key: string };
 }
 
-function ChosenPeriod({ title, hint, name, listPeriods, tabulate, zones }: Props & { zones: string[] }): JSX.Element {
+export type Period = Days & { timeZone: string };
+
+/** The `read` of a page whose tables come from the cash-up. */
+export const readCashUp =
+  (tabulate: (cashUp: CashUp) => SheetTable[]): Props["read"] =>
+  async period => {
+    try {
+      const cashUp = await api.boxOffice.getCashUp(period, { timeoutMs: 60_000 });
+      return { tables: tabulate(cashUp), damagedOrders: cashUp.damagedOrders, timeZone: period.timeZone };
+    } catch (error) {
+      throw readProblem(error).field === "to_time" ? new Refusal(words.noPeriod) : error;
+    }
+  };
+
+function ChosenPeriod({
+  title,
+  hint,
+  name,
+  listPeriods,
+  read,
+  choices,
+  zones,
+}: Props & { zones: string[] }): JSX.Element {
   const zoneForm = useForm(`${name} zone`, { timeZone: zones[0] }, "page");
   const { timeZone } = zoneForm.values;
   const periods = listPeriods(toLocal(Date.now(), timeZone).slice(0, 10));
   const form = useForm(name, periods[0][1], "page");
   const { firstDay, lastDay } = form.values;
   const isPeriod = [firstDay, lastDay].every(day => day.length === 10 && day >= DAYS.min && day <= DAYS.max);
-
-  async function read(): Promise<Report> {
-    try {
-      const cashUp = await api.boxOffice.getCashUp({ firstDay, lastDay, timeZone }, { timeoutMs: 60_000 });
-      return { tables: tabulate(cashUp), damagedOrders: cashUp.damagedOrders };
-    } catch (error) {
-      throw readProblem(error).field === "to_time" ? new Refusal(words.noPeriod) : error;
-    }
-  }
 
   const days =
     isPeriod && (firstDay === lastDay ? showDay(firstDay) : words.period(showDay(firstDay), showDay(lastDay)));
@@ -68,10 +83,16 @@ function ChosenPeriod({ title, hint, name, listPeriods, tabulate, zones }: Props
           {zones.length > 1 && (
             <Choice form={zoneForm} name="timeZone" label={words.timeZone} options={zones.map(zone => [zone, zone])} />
           )}
+          {choices?.fields}
         </div>
       </div>
       {isPeriod && firstDay <= lastDay ? (
-        <Sheet name={`${name}-${firstDay}-${lastDay}`} variant={timeZone} read={read} hint={hint} />
+        <Sheet
+          name={`${name}-${firstDay}-${lastDay}`}
+          variant={`${timeZone} ${choices?.key}`}
+          read={() => read({ firstDay, lastDay, timeZone })}
+          hint={hint}
+        />
       ) : (
         <Alert class="empty">{words.noPeriod}</Alert>
       )}

@@ -2,6 +2,7 @@
 
 import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import { date } from "../text/format";
+import { language } from "../text/language";
 
 export interface Days {
   firstDay: string;
@@ -11,6 +12,11 @@ export interface Days {
 const writeDay = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
 export const showDay = (day: string): string => date(timestampFromMs(Date.parse(day)), "UTC");
+
+const MONTH = new Intl.DateTimeFormat(language, { year: "numeric", month: "long", timeZone: "UTC" });
+
+/** `month` is written as 2027-05, or as one of its days. */
+export const showMonth = (month: string): string => MONTH.format(Date.parse(month));
 
 export function findDay(today: string, daysBack: number): Days {
   const day = writeDay(new Date(today).setUTCHours(-24 * daysBack));

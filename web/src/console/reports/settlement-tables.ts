@@ -1,41 +1,40 @@
-// Reads the settlement of one date or of a whole show.
+// Reads the settlement of one date, of a whole show or of a month.
 
-import type { SalesSums, Settlement } from "../../../api/earlybird/v1/payments_pb.js";
+import type { ReportTax, SalesSums, Settlement, SettlementSheet } from "../../../api/earlybird/v1/payments_pb.js";
 import { api } from "../api/client";
-import type { ShowingDate } from "../api/queries";
-import { callForEach } from "../api/batches";
-import { day } from "../text/format";
+import { BROWSER_ZONE, day, joinFacts } from "../text/format";
 import { type Cell, NO_SUMS, type SheetRow, type SheetTable } from "./cells";
 import type { Report } from "./sheet";
 import { listKept, nameRate } from "./tax";
 import { words } from "./words";
 
-/** The sheet has no attendance, because only a performance's owner node knows it. */
-async function addAttendance(dates: Settlement[], totals: Settlement[]): Promise<void> {
-  const unread = dates.filter(date => date.lines.length);
-  await callForEach(unread, async date => {
-    const { inside, exited } = await api.checkIns.getDoorStatus({ performance: date.performance });
-    date.attendance = inside + exited;
-    for (const total of totals) if (total.currencyCode === date.currencyCode) total.attendance += date.attendance;
-  });
-}
+/** The name of a performance or a show, or a month such as 2027-05. */
+export type Settled = { name: string } | { month: string };
 
-function tabulateHouse(dates: ShowingDate[], settlements: Settlement[], totals: Settlement[]): SheetTable {
-  const toRow = (name: string, { capacity, paidTickets, complimentaryTickets, attendance }: Settlement): SheetRow => ({
+export const readSheet = (settled: Settled): Promise<SettlementSheet> =>
+  api.payments.getSettlementSheet(settled, { timeoutMs: 60_000 });
+
+function tabulateHouse({ dates, totals }: SettlementSheet, hasTitles: boolean): SheetTable {
+  const toRow = (name: string, house: Settlement): SheetRow => ({
     currency: "",
-    cells: [name, capacity, paidTickets, complimentaryTickets, attendance],
+    cells: [
+      ...[name, house.capacity, house.paidTickets, house.complimentaryTickets, house.attendance],
+      ...[house.blockedSeats, house.sellableCapacity],
+    ],
   });
-  const nameDate = ({ performance: { startTime, cancellation }, timeZone }: ShowingDate): string =>
-    (day(startTime, timeZone) || words.noStart) + (cancellation ? ` (${words.cancelled})` : "");
+  const nameDate = ({ displayName, startTime, timeZone, cancelled }: Settlement): string =>
+    joinFacts([hasTitles && displayName, day(startTime, timeZone) || words.noStart]) +
+    (cancelled ? ` (${words.cancelled})` : "");
   const nameTotal = ({ currencyCode }: Settlement): string =>
     totals.length > 1 ? `${words.total} (${currencyCode})` : words.total;
   return {
     title: words.house,
     names: [words.date],
-    figures: [words.capacity, words.paidTickets, words.complimentary, words.attendance],
-    rows: dates.flatMap(date =>
-      settlements.filter(each => each.performance === date.performance.name).map(each => toRow(nameDate(date), each)),
-    ),
+    figures: [
+      ...[words.capacity, words.paidTickets, words.complimentary, words.attendance],
+      ...[words.blockedSeats, words.sellableSeats],
+    ],
+    rows: dates.map(date => toRow(nameDate(date), date)),
     totals: dates.length > 1 ? totals.map(total => toRow(nameTotal(total), total)) : [],
   };
 }
@@ -67,16 +66,27 @@ function tabulateTickets(totals: Settlement[]): SheetTable {
 function tabulateTax(totals: Settlement[]): SheetTable[] {
   const taxes = totals.flatMap(total => total.taxes);
   if (taxes.every(tax => tax.basisPoints === undefined)) return [];
-  const rows = taxes.map(tax => ({ currency: tax.currencyCode, cells: [nameRate(tax), ...listKept(tax)] }));
-  return [{ title: words.tax, names: [words.taxRate], figures: [words.withTax, words.taxIncluded], rows }];
+  const toRow = (name: string, tax: ReportTax): SheetRow => ({
+    currency: tax.currencyCode,
+    cells: [name, ...listKept(tax)],
+  });
+  return [
+    {
+      title: words.tax,
+      names: [words.taxRate],
+      figures: [words.withTax, words.taxIncluded],
+      rows: taxes.map(tax => toRow(nameRate(tax), tax)),
+      totals: totals.flatMap(({ taxTotal }) => (taxTotal ? [toRow(words.total, taxTotal)] : [])),
+    },
+  ];
 }
 
-/** `name` is that of a performance or a show, and `dates` are in their order. */
-export async function readSettlement(name: string, dates: ShowingDate[]): Promise<Report> {
-  const { dates: settlements, totals } = await api.payments.getSettlementSheet({ name }, { timeoutMs: 60_000 });
-  await addAttendance(settlements, totals);
+export async function readSettlement(settled: Settled): Promise<Report> {
+  const sheet = await readSheet(settled);
+  const { dates, totals } = sheet;
   return {
-    tables: [tabulateHouse(dates, settlements, totals), tabulateTickets(totals), ...tabulateTax(totals)],
+    tables: [tabulateHouse(sheet, "month" in settled), tabulateTickets(totals), ...tabulateTax(totals)],
     damagedOrders: totals.flatMap(total => total.damagedOrders),
+    timeZone: dates[0]?.timeZone || BROWSER_ZONE,
   };
 }

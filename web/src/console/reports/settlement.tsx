@@ -1,15 +1,12 @@
-// The settlement of one date or of a whole show, and the page that leads to them.
+// The settlement of one date, of a whole show or of a month, and the page that leads to them.
 
-import { timestampFromMs } from "@bufbuild/protobuf/wkt";
-import { useQuery } from "@tanstack/preact-query";
 import type { ComponentChildren, JSX } from "preact";
-import { SearchShowsRequest_Order, type Show } from "../../../api/earlybird/v1/shows_pb.js";
+import { toLocal } from "../../time";
 import { api } from "../api/client";
-import { dateQuery, queryClient, readDate, type ShowingDate, useSeller, useShowOf, useVenues } from "../api/queries";
-import { readList, useRead } from "../api/reads";
+import { dateQuery, queryClient, type ShowingDate } from "../api/queries";
+import { useRead } from "../api/reads";
 import type { PageProps } from "../frame/route";
-import { readRun } from "../shows/run";
-import { BROWSER_ZONE, date, joinFacts, shorten } from "../text/format";
+import { BROWSER_ZONE, shorten } from "../text/format";
 import { Action } from "../ui/action";
 import { LinkButton } from "../ui/button";
 import { DateChooser } from "../ui/date-chooser";
@@ -19,51 +16,48 @@ import { useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
 import { Page } from "../ui/page";
 import { downloadOrders } from "./order-file";
-import { readSettlement } from "./settlement-tables";
-import { Sheet } from "./sheet";
+import { findMonths, showMonth } from "./periods";
+import { readSettlement, readSheet, type Settled } from "./settlement-tables";
+import { type Report, Sheet } from "./sheet";
+import { useShowOptions } from "./show-options";
 import { words } from "./words";
 
+const MONTHS_OFFERED = 36;
+const MONTH = /^\d{4}-(0[1-9]|1[0-2])$/;
+
 interface Props {
-  name: string;
-  /** Each read of the sheet calls it, so that paper and files have the present starts and cancellations. */
-  readDates: () => Promise<ShowingDate[]>;
+  settled: Settled;
+  read?: () => Promise<Report>;
   link?: ComponentChildren;
 }
 
-const SettlementSheet = ({ name, readDates, link }: Props): JSX.Element => (
-  <Sheet
-    name={`settlement-${shorten(name)}`}
-    read={async () => readSettlement(name, await readDates())}
-    hint={words.settlementHint}
-    tools={
-      <>
-        <Action
-          label={words.ordersCsv}
-          isRead
-          run={async () => downloadOrders(`orders-${shorten(name)}.csv`, await readDates())}
-        />
-        {link}
-      </>
-    }
-  />
-);
-
-function OneDate({ performance }: ShowingDate): JSX.Element {
-  const { data: show } = useShowOf(performance);
-  const { name } = performance;
-  async function readDates(): Promise<ShowingDate[]> {
-    const date = await readDate(name);
-    // The page's heading is printed too, and must agree with the sheet.
-    queryClient.setQueryData(dateQuery(name).queryKey, date);
-    return [date];
-  }
+function SettlementSheet({ settled, read = () => readSettlement(settled), link }: Props): JSX.Element {
+  const id = "month" in settled ? settled.month : shorten(settled.name);
+  const saveOrders = async (): Promise<void> => downloadOrders(`orders-${id}.csv`, (await readSheet(settled)).dates);
   return (
-    <SettlementSheet
-      name={name}
-      readDates={readDates}
-      link={show && <a href={`#/${show.name}/settlement`}>{words.wholeShow}</a>}
+    <Sheet
+      name={`settlement-${id}`}
+      variant={JSON.stringify(settled)}
+      read={read}
+      hint={words.settlementHint}
+      tools={
+        <>
+          <Action label={words.ordersCsv} isRead run={saveOrders} />
+          {link}
+        </>
+      }
     />
   );
+}
+
+function OneDate({ performance: { name, shows } }: ShowingDate): JSX.Element {
+  async function read(): Promise<Report> {
+    // The page's heading is printed too, and must agree with the sheet.
+    await queryClient.refetchQueries({ queryKey: dateQuery(name).queryKey }, { throwOnError: true });
+    return readSettlement({ name });
+  }
+  const link = shows.length > 0 && <a href={`#/${shows[0]}/settlement`}>{words.wholeShow}</a>;
+  return <SettlementSheet settled={{ name }} read={read} link={link} />;
 }
 
 export const DateSettlement = ({ params }: PageProps): JSX.Element => (
@@ -85,45 +79,67 @@ export function ShowSettlement({ params }: PageProps): JSX.Element {
       title={query.data ? words.settlementOf(query.data.title) : words.settlement}
       tools={query.data && <a href={`#/${name}`}>{words.allDates}</a>}
     >
-      <Loaded query={query}>
-        {() => <SettlementSheet name={name} readDates={async () => (await readRun(name)).dates} />}
-      </Loaded>
+      <Loaded query={query}>{() => <SettlementSheet settled={{ name }} />}</Loaded>
     </Page>
   );
 }
 
-function ShowChoice({ shows }: { shows: Show[] }): JSX.Element | null {
-  const form = useForm("settled-show", { show: shows[0]?.name ?? "" }, "page");
-  const [venues, seller] = [useVenues(), useSeller()];
-  const zoneOf = (venue: string): string =>
-    venues.data?.find(each => each.name === venue)?.timeZone || seller.data?.timeZone || BROWSER_ZONE;
-  // The first day tells a show from its revival.
-  const options = shows.map(
-    ({ name, title, dates: [first] }): Option => [
-      name,
-      joinFacts([title, first && date(first.startTime, zoneOf(first.venue))]),
-    ],
+/** The node refuses an address that has no month. */
+export const MonthSettlement = ({ params: { month } }: PageProps): JSX.Element => (
+  <Page title={words.settlementOf(MONTH.test(month) ? showMonth(month) : month)}>
+    <SettlementSheet settled={{ month }} />
+  </Page>
+);
+
+interface ChoiceProps {
+  name: string;
+  label: string;
+  /** Each value is the path of a page with a settlement. */
+  options: Option[];
+  first: string;
+  button: string;
+}
+
+function SettlementChoice({ name, label, options, first, button }: ChoiceProps): JSX.Element {
+  const form = useForm(`settled-${name}`, { [name]: first }, "page");
+  return (
+    <div class="acts report-show">
+      <Choice form={form} name={name} label={label} options={options} />
+      <LinkButton href={`#/${form.values[name]}/settlement`}>{button}</LinkButton>
+    </div>
   );
-  return shows.length ? (
-    <>
-      <div class="acts report-show">
-        <Choice form={form} name="show" label={words.chooseShow} options={options} />
-        <LinkButton href={`#/${form.values.show}/settlement`}>{words.openSettlement}</LinkButton>
-      </div>
-      <p class="hint">{words.orDate}</p>
-    </>
-  ) : null;
 }
 
 export function SettlementChooser(): JSX.Element {
-  const request = { fromTime: timestampFromMs(1_000), order: SearchShowsRequest_Order.NEWEST, pageSize: 100 };
-  const shows = useQuery({
-    queryKey: ["settled-shows"],
-    queryFn: () => readList(api.shows.searchShows, request, "shows"),
+  const today = toLocal(Date.now(), BROWSER_ZONE).slice(0, 10);
+  const months = Array.from({ length: MONTHS_OFFERED }, (_, back): Option => {
+    const month = findMonths(today, 1, back).firstDay.slice(0, 7);
+    return [`months/${month}`, showMonth(month)];
   });
+  const [, [lastMonth]] = months;
   return (
     <Page title={words.settlement}>
-      <Loaded query={shows}>{all => <ShowChoice shows={all} />}</Loaded>
+      <Loaded query={useShowOptions()}>
+        {shows =>
+          shows.length > 0 && (
+            <SettlementChoice
+              name="show"
+              label={words.chooseShow}
+              options={shows}
+              first={shows[0][0]}
+              button={words.openSettlement}
+            />
+          )
+        }
+      </Loaded>
+      <SettlementChoice
+        name="month"
+        label={words.chooseMonth}
+        options={months}
+        first={lastMonth}
+        button={words.openMonth}
+      />
+      <p class="hint">{words.orDate}</p>
       <DateChooser suffix="/settlement" />
     </Page>
   );

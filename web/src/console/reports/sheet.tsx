@@ -1,9 +1,10 @@
 // Shows a report, prints it, and saves it as CSV.
 
+import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import { useQuery } from "@tanstack/preact-query";
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { shorten } from "../text/format";
+import { day, shorten } from "../text/format";
 import { Action } from "../ui/action";
 import { downloadCsv } from "../ui/download";
 import { Loaded } from "../ui/loaded";
@@ -17,6 +18,8 @@ import "./reports.css";
 export interface Report {
   tables: SheetTable[];
   damagedOrders: string[];
+  /** Of the time at which it was read. */
+  timeZone: string;
 }
 
 /** Long tables come last, so that the dates of a long run do not hide its money. */
@@ -65,7 +68,7 @@ export function Sheet({ name, variant, read, hint, tools }: Props): JSX.Element 
   const reread = async (): Promise<SheetTable[]> => (await query.refetch({ throwOnError: true })).data?.tables ?? [];
   return (
     <Loaded query={query}>
-      {({ tables, damagedOrders }) => (
+      {({ tables, damagedOrders, timeZone }) => (
         <div class="report-sheet">
           <div class="acts screen">
             <Action label={words.print} isRead run={reread} onDone={() => setPrints(prints + 1)} />
@@ -92,7 +95,9 @@ export function Sheet({ name, variant, read, hint, tools }: Props): JSX.Element 
             .map(table => (
               <ReportTable key={table.title} {...table} />
             ))}
-          <p class="hint">{hint}</p>
+          <p class="hint">
+            {hint} {words.asOf(day(timestampFromMs(query.dataUpdatedAt), timeZone), timeZone)}
+          </p>
         </div>
       )}
     </Loaded>

@@ -4,7 +4,7 @@ import type { JSX } from "preact";
 import type { CashUp } from "../../../api/earlybird/v1/box_office_pb.js";
 import type { ReportTax } from "../../../api/earlybird/v1/payments_pb.js";
 import type { Cell, SheetRow, SheetTable } from "./cells";
-import { PeriodReport } from "./period-report";
+import { PeriodReport, readCashUp } from "./period-report";
 import { type Days, findMonths } from "./periods";
 import { words } from "./words";
 
@@ -13,7 +13,7 @@ export function nameRate({ rate, basisPoints, basisPointTenths }: ReportTax): st
 }
 
 /** Tax that was not recorded is unknown, and not zero. */
-const toTaxCell = (tax: ReportTax, minor: bigint): Cell => (tax.basisPoints === undefined ? "" : { minor });
+const toTaxCell = (tax: ReportTax, minor: bigint): Cell => (tax.soldTaxMinor === undefined ? "" : { minor });
 
 /** The sales after refunds, and the tax in them. */
 export const listKept = (tax: ReportTax): Cell[] => [
@@ -21,10 +21,10 @@ export const listKept = (tax: ReportTax): Cell[] => [
   toTaxCell(tax, (tax.soldTaxMinor ?? 0n) - (tax.refundedTaxMinor ?? 0n)),
 ];
 
-const toRow = (tax: ReportTax): SheetRow => ({
+const toRow = (name: string, tax: ReportTax): SheetRow => ({
   currency: tax.currencyCode,
   cells: [
-    nameRate(tax),
+    name,
     { minor: tax.soldMinor },
     toTaxCell(tax, tax.soldTaxMinor ?? 0n),
     { minor: tax.refundedMinor },
@@ -33,12 +33,13 @@ const toRow = (tax: ReportTax): SheetRow => ({
   ],
 });
 
-const tabulate = ({ taxes }: CashUp): SheetTable[] => [
+const tabulate = ({ taxes, taxTotals }: CashUp): SheetTable[] => [
   {
     title: words.byRate,
     names: [words.taxRate],
     figures: [words.taken, words.taxInSales, words.refunded, words.taxInRefunds, words.withTax, words.taxIncluded],
-    rows: taxes.map(toRow),
+    rows: taxes.map(tax => toRow(nameRate(tax), tax)),
+    totals: taxTotals.map(total => toRow(words.total, total)),
   },
 ];
 
@@ -52,5 +53,11 @@ const listPeriods = (today: string): [string, Days][] => [
 ];
 
 export const TaxPage = (): JSX.Element => (
-  <PeriodReport title={words.tax} hint={words.taxHint} name="tax" listPeriods={listPeriods} tabulate={tabulate} />
+  <PeriodReport
+    title={words.tax}
+    hint={words.taxHint}
+    name="tax"
+    listPeriods={listPeriods}
+    read={readCashUp(tabulate)}
+  />
 );

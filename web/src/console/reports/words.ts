@@ -42,6 +42,21 @@ export const words = {
   refunded: t("Refunded", "환불액"),
   net: t("Net", "순매출"),
 
+  asOf: (time: string, timeZone: string): string => t(`As of ${time} (${timeZone})`, `${time} 기준 (${timeZone})`),
+
+  salesReport: t("Sales", "매출"),
+  salesHint: t(
+    "Money counts on the day that it moves. Weeks start on Monday, and have only the days of the period.",
+    "금액은 돈이 오간 날에 반영됩니다. 한 주는 월요일에 시작하며, 조회 기간에 속한 날만 포함합니다.",
+  ),
+  groupBy: t("Group by", "집계 기준"),
+  ofShow: t("Show", "작품"),
+  everyShow: t("All shows", "전체 작품"),
+  week: t("Week from", "주 시작일"),
+  month: t("Month", "월"),
+  owed: t("Owed to buyers", "구매자에게 돌려줄 금액"),
+  owedAmount: t("Included in net", "순매출에 포함된 금액"),
+
   settlementOf: (title: string): string => t(`Settlement: ${title}`, `정산서: ${title}`),
   settlementHint: t(
     "Net is the face value plus booking fees, less discounts and refunds. It includes the fees kept on refunds.",
@@ -49,6 +64,8 @@ export const words = {
   ),
   chooseShow: t("All dates of a show", "작품의 전체 회차"),
   openSettlement: t("Open its settlement", "정산서 열기"),
+  chooseMonth: t("All dates of a month", "한 달의 전체 회차"),
+  openMonth: t("Open the month", "월 정산서 열기"),
   orDate: t("Or choose one date.", "또는 회차를 선택하세요."),
   wholeShow: t("All dates of the show", "전체 회차 정산"),
   ordersCsv: t("Download orders", "주문 내역 내려받기"),
@@ -56,6 +73,8 @@ export const words = {
   date: t("Date", "공연 일시"),
   paidTickets: t("Paid tickets", "유료 티켓"),
   attendance: t("Attendance", "입장 인원"),
+  blockedSeats: t("Blocked", "판매 보류"),
+  sellableSeats: t("Sellable", "판매 가능 좌석"),
   ticketType: t("Ticket type", "권종"),
   price: t("Price", "단가"),
   faceValue: t("Face value", "티켓 금액"),

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { toSearchKey } from "../../names";
-import { type ShowingDate, startOf, useSeatCounts } from "../api/queries";
+import { type ShowingDate, startOf } from "../api/queries";
 import { joinFacts, shorten } from "../text/format";
 import { words as shared } from "../text/words";
 import { Button } from "../ui/button";
@@ -17,8 +17,6 @@ import { isPlayed, nameClosedSale, nameHalls, nameSpan } from "./run";
 import { words } from "./words";
 
 const PAST_SHOWN = 50;
-/** A date without a show has no summary. Counting its seats loads it, so only the next ones are counted. */
-const COUNTED_MAX = 20;
 
 function Badges({ dates }: { dates: ShowingDate[] }): JSX.Element {
   const badge = (
@@ -38,22 +36,18 @@ function Badges({ dates }: { dates: ShowingDate[] }): JSX.Element {
   );
 }
 
-function ShowRow({
-  entry: { name, title, show, dates },
-  isCounted,
-}: {
-  entry: Entry;
-  isCounted: boolean;
-}): JSX.Element {
+/** Empty if the seats of a date are not known. */
+function nameFreeSeats(dates: ShowingDate[]): string {
+  if (!dates.length || dates.some(date => !date.performance.summary)) return "";
+  const capacity = dates.reduce((sum, date) => sum + date.performance.capacity, 0);
+  const free = dates.reduce((sum, date) => sum + (date.performance.summary?.freeSeats ?? 0), 0);
+  return free ? words.free(free, capacity) : words.soldOut;
+}
+
+function ShowRow({ name, title, show, dates }: Entry): JSX.Element {
   const published = dates.filter(date => isPlayed(date) && !date.performance.draft);
   const closed = published.every(nameClosedSale) ? published.map(nameClosedSale) : [];
-  const counts = useSeatCounts(name, isCounted && !show && published.length > 0 && !closed.length);
-  const names = new Set(published.map(date => date.performance.name));
-  const capacity = published.reduce((sum, date) => sum + date.performance.capacity, 0);
-  const free = show
-    ? show.dates.reduce((sum, date) => sum + (names.has(date.performance) ? date.freeSeats : 0), 0)
-    : counts?.free;
-  const seats = free === undefined || !capacity ? "" : free ? words.free(free, capacity) : words.soldOut;
+  const seats = !show && closed.length ? "" : nameFreeSeats(published);
   return (
     <li>
       <a href={show ? `#/${name}` : `#/${name}/manage`}>
@@ -66,8 +60,8 @@ function ShowRow({
 
 const ShowRows = ({ entries }: { entries: Entry[] }): JSX.Element => (
   <ul class="rows show-rows">
-    {entries.map((entry, index) => (
-      <ShowRow key={entry.name} entry={entry} isCounted={index < COUNTED_MAX} />
+    {entries.map(entry => (
+      <ShowRow key={entry.name} {...entry} />
     ))}
   </ul>
 );

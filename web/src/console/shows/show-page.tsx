@@ -61,7 +61,7 @@ function ShowParts({ run }: { run: Run }): JSX.Element {
       {dates.length > 0 && <CodeList show={show.name} dates={dates} />}
       {isPublished && (
         <Section title={words.sales} tools={<a href={`#/${show.name}/settlement`}>{words.settlement}</a>}>
-          <Loaded query={sheet}>{({ totals }) => <SalesByDay run={run} totals={totals} />}</Loaded>
+          <SalesByDay run={run} />
         </Section>
       )}
     </>

@@ -127,12 +127,7 @@ export const words = {
   tickets: t("Tickets sold", "판매 매수"),
   takings: t("Takings after refunds", "환불 후 매출"),
   ticketsOfDays: (span: string): string =>
-    t(`Tickets bought and not refunded, ${span}`, `구매 후 환불되지 않은 티켓, ${span}`),
-  tooManyOrders: (orders: number): string =>
-    t(
-      `Only the last ${count(orders)} orders of these days are counted.`,
-      `이 기간의 최근 주문 ${count(orders)}건만 집계했습니다.`,
-    ),
+    t(`Tickets sold less tickets returned, ${span}`, `판매 매수에서 환불 매수를 뺀 수, ${span}`),
   noTickets: t("None on these days.", "이 기간에는 없습니다."),
   earlier: t("Earlier", "이전"),
   later: t("Later", "다음"),

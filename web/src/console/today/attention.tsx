@@ -7,7 +7,6 @@ import { Job_State } from "../../../api/earlybird/v1/jobs_pb.js";
 import { caller, type Right } from "../api/caller";
 import { api } from "../api/client";
 import { dateQuery, PAGE, type ShowingDate } from "../api/queries";
-import { useRead } from "../api/reads";
 import { customerPath } from "../customers/matches";
 import { groupBy } from "../groups";
 import { buyerOf, JobName } from "../on-sale/jobs";
@@ -64,20 +63,17 @@ async function findErasures(): Promise<Task[]> {
 }
 
 /** Paused sales, and one task for the drafts of each show. */
-function useDateTasks(dates: ShowingDate[]): Task[][] {
+function listDateTasks(dates: ShowingDate[]): Task[][] {
   const open = dates.map(date => date.performance).filter(each => caller.isAdmin && !each.cancellation);
   const drafts = open.filter(each => each.draft);
-  const { data } = useRead(api.shows.searchShows, { pageSize: 100 }, { enabled: drafts.length > 0 });
-  const findShow = (name: string): string | undefined =>
-    data?.shows.find(show => show.dates.some(date => date.performance === name))?.name;
   return [
     open
       .filter(each => each.pause && !each.draft)
       .map(({ name }) => ({ key: name, title: text.paused, path: `/${name}`, date: name })),
-    groupBy(drafts, each => each.displayName).map(([{ name, displayName }, ...others]) => ({
+    groupBy(drafts, each => each.shows[0] ?? each.displayName).map(([{ name, displayName, shows }, ...others]) => ({
       key: name,
       title: text.draft(displayName),
-      path: `/${findShow(name) ?? `${name}/manage`}`,
+      path: `/${shows[0] ?? `${name}/manage`}`,
       about: text.draftDates(others.length + 1),
     })),
   ];
@@ -94,7 +90,7 @@ export function Attention({ dates }: { dates: ShowingDate[] }): JSX.Element {
       structuralSharing: false,
     })),
   });
-  const [paused, drafts] = useDateTasks(dates);
+  const [paused, drafts] = listDateTasks(dates);
   const [resent, setResent] = useState("");
   const groups = [paused, drafts, ...queries.map(query => query.data ?? [])];
   const hasFailedMail = !!queries[reads.findIndex(([name]) => name === "mail")]?.data?.length;

@@ -1,9 +1,9 @@
 // Dates with how they have sold.
 
 import type { JSX } from "preact";
-import type { SeatCounts } from "../../../api/earlybird/v1/seating_pb.js";
+import type { SaleSummary } from "../../../api/earlybird/v1/catalog_pb.js";
 import { toMs } from "../../time";
-import { type ShowingDate, useSeatCounts } from "../api/queries";
+import type { ShowingDate } from "../api/queries";
 import { findNextPhase } from "../shows/run";
 import { clock, hour } from "../text/format";
 import { LinkButton } from "../ui/button";
@@ -11,30 +11,17 @@ import { DateBadge, nameStart } from "../ui/date-page";
 import { SeatBar } from "../ui/seat-states";
 import { todayWords as text } from "./words";
 
-/** Counting the seats of a date loads it on the node. */
-const COUNTED_MAX = 20;
-
 export const DateRows = ({ dates, isToday = false }: { dates: ShowingDate[]; isToday?: boolean }): JSX.Element => (
   <ul class="rows today-dates">
-    {dates.map((date, index) => (
-      <DateRow key={date.performance.name} date={date} isToday={isToday} isCounted={index < COUNTED_MAX} />
+    {dates.map(date => (
+      <DateRow key={date.performance.name} date={date} isToday={isToday} />
     ))}
   </ul>
 );
 
-function DateRow({
-  date,
-  isToday,
-  isCounted,
-}: {
-  date: ShowingDate;
-  isToday: boolean;
-  isCounted: boolean;
-}): JSX.Element {
+function DateRow({ date, isToday }: { date: ShowingDate; isToday: boolean }): JSX.Element {
   const { performance, venue, timeZone } = date;
-  const { name, displayName, startTime, cancellation } = performance;
-  // A date that cannot be counted at the moment is listed all the same.
-  const counts = useSeatCounts(name, isCounted && !cancellation);
+  const { name, displayName, startTime, cancellation, summary } = performance;
   return (
     <li>
       <p>
@@ -43,12 +30,7 @@ function DateRow({
           {isToday ? hour(startTime, timeZone) : nameStart(date)} · {venue.displayName}
         </span>
       </p>
-      {counts && !cancellation && (
-        <div class="sold">
-          <b>{text.sold(counts.sold)}</b> <span class="hint">{nameSale(date, counts)}</span>
-          <SeatBar counts={[counts.free, counts.held, counts.paying, counts.sold, counts.blocked]} />
-        </div>
-      )}
+      {summary && !cancellation && <Sold date={date} summary={summary} />}
       {isToday && (
         <div class="acts">
           <LinkButton href={`#/${name}/box-office`}>{text.boxOffice}</LinkButton>
@@ -59,9 +41,19 @@ function DateRow({
   );
 }
 
-function nameSale({ performance, timeZone }: ShowingDate, { free, held, paying }: SeatCounts): string {
+function Sold({ date, summary }: { date: ShowingDate; summary: SaleSummary }): JSX.Element {
+  const { freeSeats: free, heldSeats: held = 0, soldSeats: sold = 0 } = summary;
+  return (
+    <div class="sold">
+      <b>{text.sold(sold)}</b> <span class="hint">{nameSale(date, free, held)}</span>
+      <SeatBar counts={[free, held, 0, sold, date.performance.capacity - free - held - sold]} />
+    </div>
+  );
+}
+
+function nameSale({ performance, timeZone }: ShowingDate, free: number, held: number): string {
   const phase = findNextPhase(performance.phases);
   if (!phase) return text.saleClosed;
   if (toMs(phase.openTime) > Date.now()) return text.opens(clock(phase.openTime, timeZone));
-  return free + held + paying ? text.left(free) : text.soldOut;
+  return free + held ? text.left(free) : text.soldOut;
 }

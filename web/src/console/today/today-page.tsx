@@ -22,7 +22,7 @@ import "./today.css";
 const NEXT_MAX = 6;
 
 export function TodayPage(): JSX.Element {
-  const query = useDates(2, REFRESH_MS);
+  const query = useDates(2, REFRESH_MS, { withSummaries: true });
   const [timeZone] = useTimeZones();
   const tools = caller.isAdmin && <LinkButton href="#/new-show">{text.newShow}</LinkButton>;
   return (
