@@ -65,6 +65,7 @@ async fn lay_bait(crowd: &Crowd, bait: Bait, end: Instant) {
     let (around, performance) = (&crowd.around, crowd.sale.performances[0].name.clone());
     match bait {
         Bait::Offer => crowd.cause_offer(end).await,
+        Bait::Show => crowd.cause_show(end).await,
         Bait::Move => {
             let Some(node) = find_owner(around, &performance).await else { return };
             let target = Target { node, nodes: around.world.nodes(), call: "", performance };

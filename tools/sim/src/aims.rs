@@ -35,6 +35,8 @@ pub(crate) enum Bait {
     Move,
     /// A buyer releases a seat that another waits for.
     Offer,
+    /// A manager creates a show.
+    Show,
 }
 
 /// A fault with its delay after the trigger and its length, both in milliseconds.
@@ -74,6 +76,14 @@ impl Aim {
     const fn in_handoff(self) -> Self {
         Self { bait: Some(Bait::Move), ..self.in_cluster() }
     }
+
+    const fn in_season(self) -> Self {
+        Self { applies: |sale, _| sale.has_season, ..self }
+    }
+
+    const fn in_new_show(self) -> Self {
+        Self { bait: Some(Bait::Show), ..self.in_season() }
+    }
 }
 
 fn fail_call(at: &Target) -> Fault {
@@ -89,6 +99,7 @@ const FAIL_CALL: Strike = (0, 400, fail_call);
 const FAIL_COMMITS: Strike = (0, BEYOND_REPLY_MS, |_| Fault::FailingCall { call: "append" });
 const CUT_STORE: Strike = (0, 500, |at| Fault::StoreDown { nodes: at.node..at.node + 1 });
 const SUSPEND: Strike = (0, BEYOND_LEASE_MS, suspend);
+const CRASH: Strike = (0, 200, |at| Fault::Crash { node: at.node });
 const SILENCE: Strike = (0, 800, |_| Fault::ProviderSilence);
 const ANSWER_LATE: Strike = (0, LATE_ANSWER_MS, |_| Fault::LateAnswers);
 const MOVE: Strike = (0, 600, |at| at.move_on(1));
@@ -138,6 +149,20 @@ pub(crate) const AIMS: &[Aim] = &[
     aim(Sent("put_ballot"), 0.2, &[FAIL_CALL]),
     aim(Sent("save_progress"), 0.2, &[FAIL_CALL]),
     aim(Sent("settle_mail"), 0.9, &[(0, BEYOND_MAIL_LEASE_MS, fail_call)]),
+
+    // Each write of the job of a show, and any of its steps.
+    aim(Executed("create_show_job"), 0.1, &[CRASH]).in_season(),
+    aim(Executed("put_applied_files"), 0.1, &[CRASH]).in_season(),
+    aim(Executed("claim_hall_starts"), 0.1, &[CRASH]).in_season(),
+    aim(Executed("create_performances"), 0.1, &[CRASH]).in_new_show(),
+    aim(Executed("change_show"), 0.1, &[CRASH]).in_new_show(),
+    aim(Executed("create_access_codes"), 0.1, &[CRASH]).in_new_show(),
+    aim(Executed("create_campaign"), 0.1, &[CRASH]).in_new_show(),
+    aim(Executed("put_ballot"), 0.1, &[CRASH]).in_new_show(),
+    aim(Sent("release_hall_starts"), 0.1, &[CRASH]).in_season(),
+    aim(Executed("show_plan_part"), 0.2, &[CRASH]).in_season(),
+    aim(Executed("show_plan_part"), 0.2, &[(0, BEYOND_JOB_LEASE_MS, suspend)]).in_season().in_cluster(),
+    aim(Sent("put_applied_files"), 0.1, &[FAIL_CALL]).in_season(),
 ];
 
 fn acks_from_memory(sale: &Sale, _: &Round) -> bool {

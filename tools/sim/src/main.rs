@@ -37,6 +37,7 @@ mod recovery_paths;
 mod run;
 mod sale;
 mod search;
+mod season;
 mod set_up;
 mod settings;
 mod situations;

@@ -136,6 +136,12 @@ async fn play_and_check(around: Arc<Surroundings>) -> Vec<String> {
     if let Err(error) = crowd.open_ballot().await {
         return vec![format!("the ballot cannot be set up: {error:#}")];
     }
+    if crowd.sale.has_season {
+        if let Err(error) = crowd.open_season().await {
+            return vec![format!("the season cannot be set up: {error:#}")];
+        }
+        tokio::spawn(checks::watch_season(crowd.clone()));
+    }
     tokio::spawn(run_bank(Arc::clone(&around)));
     let (readers, mut violations) = (crowd.start_readers(), Vec::new());
     for (number, round) in rounds.iter().enumerate() {

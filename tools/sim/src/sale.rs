@@ -25,6 +25,8 @@ pub(crate) struct Sale {
     pub campaigns: Vec<v1::Campaign>,
     pub codes: Vec<v1::AccessCode>,
     pub has_shows: bool,
+    /// Whether the run has a [season](crate::season). A failover of the store would excuse too much of its checks.
+    pub has_season: bool,
     pub receiver: Option<v1::Receiver>,
 }
 

@@ -66,6 +66,12 @@ situations! {
     ListingRecalled: "a held seat is withdrawn from resale",
     TransferVoided: "a received ticket is refunded or cancelled",
     WinnerOfCancelledDateWins: "the winner of a cancelled date wins a later round",
+
+    // The season.
+    HallStartRefused: "a date is refused because another has its hall and start",
+    FileKeepsNewerChange: "an outdated sale file keeps a newer change",
+    JobPostponesSoldDate: "the job of a show postpones a date that has buyers",
+
     // The checks.
     MemoryHoldLost: "a hold that was acknowledged from memory is lost",
     FailoverLosesChange: "a failover of the store loses an acknowledged change",

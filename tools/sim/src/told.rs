@@ -8,6 +8,7 @@ use earlybird_proto::{Reason, v1};
 use prost::Message;
 
 use crate::methods::Request;
+use crate::season::Season;
 use crate::world::Moment;
 
 #[derive(Clone, Default)]
@@ -19,6 +20,7 @@ pub(crate) struct Told {
     /// The payment keys of refunds that staff made in the provider's console.
     pub refunded_by_hand: Vec<String>,
     pub ballot: Option<v1::Ballot>,
+    pub season: Option<Season>,
 }
 
 #[derive(Clone)]

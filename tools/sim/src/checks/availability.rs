@@ -27,7 +27,10 @@ pub(super) fn check_availability(records: &Records<'_>, allowances: &Allowances)
             && !call.request.asks_provider()
             && !(profile.has_stripe && call.request.method() == "Orders/GetOrder")
             && attempt.position.is_none();
+        let edits_season = ["manager", "script"].iter().any(|role| call.client.starts_with(role));
         let is_wrong = match failure.reason {
+            // They get in each other's way, and `season/` checks the results.
+            Reason::InvalidField | Reason::InvalidPerformance | Reason::Overloaded if edits_season => false,
             Reason::StoreCorrupt | Reason::PaymentsOff => true,
             // A node keeps a venue in memory that a failover has lost.
             Reason::Internal => !(records.sale().may_lose_commits && call.client.starts_with("curator")),

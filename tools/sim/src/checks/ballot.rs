@@ -12,11 +12,14 @@ use super::audit::find_spare_violations;
 use crate::clients::Crowd;
 use crate::methods::{Request, message};
 use crate::model::last_segment;
+use crate::season::SEASON_PREFIX;
 use crate::situations::Situation;
 use crate::told::{Attempt, Call, Outcome};
 
 pub(super) async fn find_unfinished(store: &dyn Store) -> anyhow::Result<Vec<String>> {
-    let unfinished = store.ballots("", Some(UnixMillis(u64::MAX)), 10).await?;
+    let mut unfinished = store.ballots("", Some(UnixMillis(u64::MAX)), 10).await?;
+    // The ballots of the season close after the run.
+    unfinished.retain(|row| !row.id.starts_with(SEASON_PREFIX));
     Ok(unfinished.iter().map(|row| format!("progress: the ballot {} never finishes", row.id)).collect())
 }
 

@@ -34,6 +34,7 @@ mod recovery;
 mod refusals;
 mod retries;
 mod room;
+mod season;
 mod settling;
 mod tampering;
 mod turns;
@@ -47,6 +48,7 @@ use self::allowances::Allowances;
 use self::evidence::Evidence;
 use self::records::Records;
 pub(crate) use self::recovery::check_recovery;
+pub(crate) use self::season::watch_season;
 use crate::clients::{Crowd, Readers};
 
 /// How many seconds a run may take to settle after the clients' last call.
@@ -101,6 +103,7 @@ async fn run_checks(crowd: &Crowd, readers: Readers) -> anyhow::Result<Vec<Strin
         violations.extend(watches::check_offer_watches(evidence));
     }
     violations.extend(ballot::check_ballot(crowd, &*store).await);
+    violations.extend(season::check_season(crowd, &records, &*store).await);
     violations.extend(retries::check_retries(&records, &allowances));
     violations.extend(availability::check_availability(&records, &allowances));
     violations.extend(room::check_numbers(&records, &allowances));

@@ -135,6 +135,7 @@ fn check_durable_read(evidence: &Evidence<'_>, told @ (call, attempt): (&Call, &
             let mut terms = v1::Performance {
                 create_time: None,
                 payment_order_id_prefix: String::new(),
+                shows: Vec::new(),
                 ..attempt.reply()?
             };
             terms.cancellation = terms

@@ -64,8 +64,15 @@ fn is_same_answer(records: &Records<'_>, call: &Call, first: &Attempt, retry: &A
         Request::StartJob(_) | Request::IssueCoupons(_) => {
             first.reply::<v1::Job>().map(|job| job.name) == retry.reply::<v1::Job>().map(|job| job.name)
         }
+        Request::ApplyShow(_) => {
+            let name_job = |attempt: &Attempt| Some(attempt.reply::<v1::ApplyShowResponse>()?.job?.name);
+            name_job(first) == name_job(retry)
+        }
         // The reply has today's pause and cancellation.
-        Request::UpdatePerformance(_) | Request::PostponePerformance(_) | Request::CreatePerformance(_) => {
+        Request::UpdatePerformance(_)
+        | Request::PostponePerformance(_)
+        | Request::CreatePerformance(_)
+        | Request::CopyPerformance(_) => {
             let [first, retry] = [first, retry].map(|attempt| {
                 attempt.reply().map(|terms| v1::Performance { pause: None, cancellation: None, ..terms })
             });

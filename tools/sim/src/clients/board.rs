@@ -22,6 +22,9 @@ pub(super) struct Board {
     pub links: Vec<(usize, v1::TicketTransfer)>,
     /// Orders as they were after a listing.
     pub listings: Vec<(usize, v1::Order)>,
+    /// The accepted sale files of the season, and the ids of its dates. They all have the index 0.
+    pub sale_files: Vec<(usize, v1::ApplyShowRequest)>,
+    pub season_dates: Vec<(usize, String)>,
     /// The offline table of each performance.
     pub tables: BTreeMap<usize, v1::ScannerTable>,
 }

@@ -58,11 +58,11 @@ impl Client {
             time_zone: "Europe/Berlin".into(),
             etag: first.etag.clone()
         }));
-        let update = v1::UpdateVenueRequest {
+        let update = message!(UpdateVenueRequest {
             venue: venue.clone(),
             update_mask: write_mask(&["display_name", "time_zone"]),
             request_id: self.dice.uuid(),
-        };
+        });
         self.require_reply(
             v1::ValidateVenueRequest { venue, update_mask: update.update_mask.clone(), is_new: false },
             |_| true,

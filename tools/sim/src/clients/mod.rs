@@ -21,6 +21,7 @@ mod rare;
 mod readers;
 mod repeater;
 mod scenes;
+mod season;
 mod trader;
 mod usher;
 
@@ -97,6 +98,7 @@ impl Crowd {
         self.send_buyers(&dice, round, &mut tasks);
         self.send_traders(end, &mut tasks);
         self.send_applicants(end, &mut tasks);
+        self.send_season_clients(end, &mut tasks);
         for fault in &round.faults {
             let Some(Range { start: mut delay, end: last_delay }) = fault.find_hasty_span() else { continue };
             while delay < last_delay {

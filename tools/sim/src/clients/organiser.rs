@@ -118,8 +118,22 @@ impl Client {
 
     async fn postpone(&self) -> Step {
         let present = self.obtain(v1::GetPerformanceRequest { name: self.target() }).await?;
-        let start_ms = to_time(present.start_time).ok_or(Gone)?.max(self.now_ms())
-            + self.dice.pick(&[DAY_MS, 9 * DAY_MS]);
+        let earliest_ms = to_time(present.start_time).ok_or(Gone)?.max(self.now_ms());
+        // An update of the start is a postponement too, if the performance has buyers.
+        if self.dice.roll(0.3) {
+            let start_time = wire_time(earliest_ms + 9 * DAY_MS);
+            let update = message!(UpdatePerformanceRequest {
+                performance: Some(message!(Performance {
+                    name: present.name,
+                    etag: present.etag,
+                    start_time
+                })),
+                update_mask: write_mask(&["start_time"]),
+                request_id: self.dice.uuid(),
+            });
+            return self.insist(update).await.map(drop);
+        }
+        let start_ms = earliest_ms + self.dice.pick(&[DAY_MS, 9 * DAY_MS]);
         self.insist(v1::PostponePerformanceRequest {
             name: present.name,
             start_time: wire_time(start_ms),
@@ -152,12 +166,17 @@ impl Client {
         if paths.contains(&"ticket_types") {
             paths.extend(["tax_rates", "default_tax_rate", "fee_tax_rate"]);
         }
+        // A performance that gains resale would get the default delay.
+        if paths.contains(&"resale_policy") {
+            paths.push("return_policy");
+        }
         paths.sort_unstable();
         paths.dedup();
         let update = v1::UpdatePerformanceRequest {
             performance: Some(terms),
             update_mask: write_mask(&paths),
             request_id: self.dice.uuid(),
+            correction: true,
         };
         if self.dice.roll(0.15) {
             let (performance, update_mask) = (update.performance.clone(), update.update_mask.clone());

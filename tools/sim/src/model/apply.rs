@@ -105,19 +105,22 @@ impl SaleModel {
             }
             Event::SaleResumed => self.resume(at),
             Event::TermsChanged { terms: decided } => {
-                let terms = match request {
-                    Some(Request::UpdatePerformance(sent)) => {
-                        let has_buyers = !self.sellers.is_empty()
-                            || self.claims.values().any(|claim| !matches!(claim, Claim::Blocked));
-                        self.terms.update(sent, has_buyers)
+                let has_buyers = !self.sellers.is_empty()
+                    || self.claims.values().any(|claim| !matches!(claim, Claim::Blocked));
+                let postponement = match request {
+                    Some(Request::PostponePerformance(sent)) => Some(sent.clone()),
+                    Some(Request::UpdatePerformance(sent)) if has_buyers => {
+                        self.terms.imply_postponement(sent, at)
                     }
-                    Some(Request::PostponePerformance(sent)) => {
-                        self.terms.postpone(sent, at, decided.settings.allotments())
-                    }
+                    _ => None,
+                };
+                let terms = match (&postponement, request) {
+                    (Some(sent), _) => self.terms.postpone(sent, at, decided.settings.allotments()),
+                    (None, Some(Request::UpdatePerformance(sent))) => self.terms.update(sent, has_buyers),
                     _ => return Err("I8: the terms change without a request".into()),
                 };
                 let is_told = entry.events.iter().any(|event| matches!(event, Event::Postponed(_)));
-                if is_told != matches!(request, Some(Request::PostponePerformance(_))) {
+                if is_told != postponement.is_some() {
                     return Err("feed: exactly a postponement must be told as one".into());
                 }
                 self.update_terms(terms, at, find_true_time(entry));

@@ -117,8 +117,9 @@ impl<'m> Judge<'m> {
             sent.channel != v1::SalesChannel::Online || sent.amount_minor.is_none() && hold.is_box_office;
         let grade = self.outside.find_grade(sent.buyer, sent.grade, sent.access_code);
         let mut chosen = charges.iter().filter_map(|charge| hold.terms.find_ticket_type(&charge.ticket_type));
-        let is_restricted = chosen
-            .any(|known| known.box_office_only || !known.grades.is_empty() && !known.grades.contains(&grade));
+        let is_restricted = chosen.any(|known| {
+            known.box_office_only() || !known.grades.is_empty() && !known.grades.contains(&grade)
+        });
         self.object_if(is_restricted && !is_counter, Reason::TicketTypeRestricted);
         if let Some(campaign) = self.outside.find_campaign(sent.coupon) {
             for reason in model.discount(&mut charges, campaign) {

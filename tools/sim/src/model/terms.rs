@@ -4,9 +4,11 @@ use earlybird_proto::v1::refund_policy::Fee;
 use earlybird_proto::{Reason, v1};
 
 use super::{to_ms, to_time, wire_span, wire_time};
+use crate::methods::message;
 use crate::world::DAY_MS;
 
 const FORMER_STARTS_MAX: usize = 10;
+const FULL_REFUND_DAYS: u64 = 14;
 /// The longest deadline of a client.
 const REQUEST_MS_MAX: u64 = 5_000;
 
@@ -25,7 +27,8 @@ pub(crate) struct SaleTerms {
 }
 
 impl SaleTerms {
-    pub(super) fn new(wire: v1::Performance, revision: u64) -> Self {
+    pub(super) fn new(mut wire: v1::Performance, revision: u64) -> Self {
+        wire.refund_policy.get_or_insert_default().remaining_seats_must_qualify.get_or_insert(revision == 0);
         let sent = wire.limits.unwrap_or_default();
         let hold_total_max = sent.hold_total_max.or(wire_span(2 * to_ms(sent.hold_ttl)));
         let seats = sent.seats_per_buyer_max().max(8);
@@ -87,6 +90,24 @@ impl SaleTerms {
             wire.former_starts.drain(..wire.former_starts.len().saturating_sub(FORMER_STARTS_MAX));
         }
         Self::new(wire, self.revision + 1)
+    }
+
+    /// The postponement that an update of only the start is at `at`, if the performance has buyers.
+    pub(super) fn imply_postponement(
+        &self,
+        request: &v1::UpdatePerformanceRequest,
+        at: u64,
+    ) -> Option<v1::PostponePerformanceRequest> {
+        let start_time = request.performance.as_ref()?.start_time;
+        let names_start = request.update_mask.as_ref()?.paths == ["start_time"];
+        // The hall has no time zone, so its days are those of UTC.
+        let refund_close = ((at / DAY_MS + FULL_REFUND_DAYS + 1) * DAY_MS - 1).min(to_time(start_time)?);
+        (names_start && !request.correction && start_time != self.wire.start_time).then(|| {
+            message!(PostponePerformanceRequest {
+                start_time,
+                full_refund_close_time: wire_time(refund_close)
+            })
+        })
     }
 
     /// The terms after a postponement at `at`. No run has a sale at the door. An allotment that is released during the request may
@@ -188,7 +209,7 @@ impl SaleTerms {
     }
 
     pub(super) fn must_rest_qualify(&self) -> bool {
-        self.wire.refund_policy.as_ref().is_some_and(|policy| policy.remaining_seats_must_qualify)
+        self.wire.refund_policy.as_ref().is_some_and(|policy| policy.remaining_seats_must_qualify())
     }
 
     pub(super) fn find_refund_close(&self) -> u64 {

@@ -101,6 +101,7 @@ pub(crate) async fn set_up(world: &World, rounds: &[Round]) -> anyhow::Result<(S
     }
     let may_lose_commits = rounds.iter().any(Round::may_lose_commits);
     let has_shows = dice.roll(0.25);
+    let has_season = dice.roll(0.3) && !may_lose_commits;
     let sale = Sale {
         profile,
         may_lose_commits,
@@ -112,6 +113,7 @@ pub(crate) async fn set_up(world: &World, rounds: &[Round]) -> anyhow::Result<(S
         campaigns,
         codes,
         has_shows,
+        has_season,
         receiver,
     };
     Ok((sale, organiser.told))

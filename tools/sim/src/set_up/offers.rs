@@ -22,7 +22,7 @@ pub(super) fn draw_campaign(
     let valid_until =
         draw_time(0.2, 5_000, 12_000).or(draw_time(0.4, 3 * DAY_MS, 30 * DAY_MS)).filter(|_| !birthday);
     let share = Discount::PercentBasisPoints(dice.pick(&[1_000, 3_333, 10_000]));
-    message!(Campaign {
+    let mut campaign = message!(Campaign {
         display_name: format!("Offer {index}"),
         discount: Some(if is_share {
             share
@@ -49,7 +49,12 @@ pub(super) fn draw_campaign(
         discounted_seats_max: dice.pick(&[0, 0, 1]),
         waives_booking_fee: dice.roll(0.25),
         orders_max: dice.pick(&[0, 0, 1, 2]),
-    })
+    });
+    // A promo code needs `orders_max` beside a stock.
+    if !campaign.promo_code.is_empty() && campaign.orders_max == 0 {
+        campaign.stock = None;
+    }
+    campaign
 }
 
 pub(super) fn draw_codes(
@@ -65,7 +70,7 @@ pub(super) fn draw_codes(
         count,
         codes: if count == 0 { vec![format!("RADIO-{index}"), format!("radio {index}")] } else { Vec::new() },
         tickets_max: dice.pick(&[0, 2, 4]),
-        frees_when_unused: dice.roll(0.35),
+        frees_when_unused: dice.pick(&[None, Some(false), Some(false), Some(true)]),
         request_id: dice.uuid(),
     })
 }

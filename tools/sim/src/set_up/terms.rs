@@ -117,6 +117,8 @@ impl TermsDraft<'_> {
                 .filter(|ms| *ms > 0)
                 .and_then(wire_span)
         };
+        // The default delay of a date with resale would outlast the run.
+        terms.return_policy.get_or_insert_default();
         terms.transfer_policy =
             dice.roll(0.95).then(|| v1::TransferPolicy { close_before_start: draw_close() });
         terms.resale_policy = dice.roll(0.95).then(|| v1::ResalePolicy {
@@ -244,7 +246,7 @@ impl TermsDraft<'_> {
             steps: (0..if has_schedule { 1 + dice.below(3) } else { 0 }).map(draw_step).collect(),
             close_before_start,
             time_zone: if has_schedule { "Asia/Seoul".into() } else { String::new() },
-            remaining_seats_must_qualify: self.has_feature(0.4),
+            remaining_seats_must_qualify: dice.roll(0.85).then(|| self.has_feature(0.35)),
         }
     }
 
@@ -252,7 +254,7 @@ impl TermsDraft<'_> {
         let draw_type = |name: &str| v1::TicketType {
             name: name.into(),
             prices: self.draw_prices(&[6_000, 6_000, 3_001, 0], 0.8),
-            box_office_only: name == "staff",
+            box_office_only: Some(name == "staff"),
             grades: if name == "member" { vec!["vip".into()] } else { Vec::new() },
             waives_booking_fee: self.has_feature(0.3),
             tax_rate: String::new(),

@@ -27,6 +27,7 @@ impl Client {
                 fee: Some(Fee::FeePerSeatMinor(REFUND_FEE_MINOR))
             })),
             transfer_policy: dice.roll(0.85).then_some(v1::TransferPolicy { close_before_start }),
+            return_policy: Some(v1::ReturnPolicy::default()),
             resale_policy: dice.roll(0.85).then_some(v1::ResalePolicy {
                 close_before_start,
                 only_when_sold_out: dice.roll(0.15),

@@ -92,13 +92,13 @@ impl Client {
                     && report.journals == Some(message!(JournalComparison { performances: 1 }))
             };
             self.demand_such(
-                v1::GetReportRequest {
+                message!(GetReportRequest {
                     performance: performance.into(),
                     from_time,
                     to_time,
                     compare,
                     compare_journals: true,
-                },
+                }),
                 fits,
             )
             .await?;

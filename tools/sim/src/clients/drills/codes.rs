@@ -20,6 +20,7 @@ impl Client {
             grade: "fan".into(),
             performances: vec![performance.clone()],
             count,
+            frees_when_unused: Some(false),
             request_id: self.dice.uuid()
         });
         let codes = self

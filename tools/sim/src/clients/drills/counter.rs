@@ -10,7 +10,7 @@ use crate::model::wire_time;
 use crate::world::DAY_MS;
 
 /// Nothing else is sold in it, so the cash-up has these sales alone in its lines.
-const CURRENCY: &str = "CHF";
+const CURRENCY: &str = "JPY";
 /// With a tax of 25%, a fifth of each amount is tax.
 const TAX_BASIS_POINTS: u32 = 2_500;
 

@@ -48,10 +48,12 @@ impl Client {
             terms.former_starts.is_empty()
                 && to_time(refund_close(terms)).map(|at| at + days * DAY_MS) == to_time(terms.start_time)
         };
-        let update = |performance, field| v1::UpdatePerformanceRequest {
-            performance: Some(performance),
-            update_mask: write_mask(&[field]),
-            request_id: self.dice.uuid(),
+        let update = |performance, field| {
+            message!(UpdatePerformanceRequest {
+                performance: Some(performance),
+                update_mask: write_mask(&[field]),
+                request_id: self.dice.uuid(),
+            })
         };
         let start_time = wire_time(today + self.dice.between(4..=9) * DAY_MS);
         self.demand_such(

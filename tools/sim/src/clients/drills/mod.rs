@@ -16,6 +16,7 @@ mod mail;
 mod overlaps;
 mod placement;
 mod room;
+mod season;
 mod shows;
 mod upkeep;
 mod webhooks;
@@ -45,7 +46,8 @@ const PRICE_MINOR: i64 = 9_000;
 type Drill = for<'c> fn(&'c Client) -> BoxFuture<'c, Result<()>>;
 
 /// Each with the share of runs that have it. Placement is last, because it moves everything.
-const DRILLS: [(&str, Drill, f64); 17] = [
+const DRILLS: [(&str, Drill, f64); 18] = [
+    ("season", |client| client.drill_season().boxed(), 1.0),
     ("books", |client| client.drill_books().boxed(), 0.25),
     ("room", |client| client.drill_room().boxed(), 0.15),
     ("shows", |client| client.drill_shows().boxed(), 0.1),

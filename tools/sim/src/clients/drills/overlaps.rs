@@ -20,11 +20,11 @@ impl Client {
     pub(super) async fn drill_overlaps(&self) -> Result<()> {
         let name = self.draft_spare_terms(2, self.now_ms()).await?.venue;
         let venue = self.demand(v1::GetVenueRequest { name: name.clone() }).await?;
-        self.demand_overlapping(v1::UpdateVenueRequest {
+        self.demand_overlapping(message!(UpdateVenueRequest {
             venue: Some(v1::Venue { display_name: "Club".into(), ..venue }),
             update_mask: write_mask(&["display_name"]),
             request_id: self.dice.uuid(),
-        })
+        }))
         .await?;
         self.demand_overlapping(message!(DeleteVenueRequest { name, request_id: self.dice.uuid() })).await?;
 

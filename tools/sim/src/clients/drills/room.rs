@@ -99,11 +99,11 @@ impl Client {
         self.demand(gate.update("paused", message!(WaitingRoom { paused: true }))).await?;
         let mut opened = terms.clone();
         opened.phases[0].open_time = wire_time(self.now_ms() - DAY_MS);
-        self.demand(v1::UpdatePerformanceRequest {
+        self.demand(message!(UpdatePerformanceRequest {
             performance: Some(opened),
             update_mask: write_mask(&["phases"]),
             request_id: self.dice.uuid(),
-        })
+        }))
         .await?;
         self.demand_soon(gate.status(), |status| status.state() == Stage::Paused).await?;
         self.demand(gate.update("paused", message!(WaitingRoom {}))).await?;

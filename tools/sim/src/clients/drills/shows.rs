@@ -33,11 +33,11 @@ impl Client {
         let mut terms = self.draft_spare_terms(2, today - DAY_MS).await?;
         let venue =
             Some(message!(Venue { name: terms.venue.clone(), display_name: "Grand Théâtre".into() }));
-        self.demand(v1::UpdateVenueRequest {
+        self.demand(message!(UpdateVenueRequest {
             venue,
             update_mask: write_mask(&["display_name"]),
             request_id: self.dice.uuid(),
-        })
+        }))
         .await?;
         for (title, _) in TITLES {
             let (show_id, genre, mut dates, mut links) =
