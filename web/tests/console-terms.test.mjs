@@ -198,6 +198,10 @@ test("an organiser's show with a refused code leaves nothing behind, and is then
   assert.deepEqual(await readDates("blue"), []);
   await fill(page, { "스탠딩 price": "99000", "Access code (optional)": "CREW" });
   await press(page, "Save as draft");
+  await expectError(page.getByLabel("Hall", { exact: true }), "This hall has no time zone.");
+  const venue = { name: "venues/blue--hall", timeZone: ZONE };
+  await api.catalog.updateVenue({ venue, updateMask: { paths: ["time_zone"] } });
+  await press(page, "Save as draft");
   await page.waitForURL(/#\/shows\/blue--/);
   const [date] = await readDates("blue");
   assert.deepEqual([date.draft, amounts(date), date.phases.map(phase => phase.kind), date.allotments[0].seats.length], [true, [99_000n], [PRESALE, GENERAL], 10]);
@@ -486,7 +490,7 @@ test("an edit waits for another job, shows the error of its own, and adds nothin
 
 const ALLOTMENTS = [{ id: "fans", displayName: "Fans", seats: [0, 1, 2, 3] }, { id: "press", displayName: "Press", seats: [8, 9] }];
 
-test("an edit cannot take a ballot's seats, and its review names the seats that go on public sale", async () => {
+test("an edit cannot take a ballot's allotment, and its review names the seats that go on public sale", async () => {
   const [name] = await addRun("drawn", 1, () => ({ allotments: ALLOTMENTS }));
   const closeTime = { seconds: BigInt(Math.floor(Date.now() / 1000)) + 24n * HOUR_S };
   await api.ballots.createBallot({ name: "ballots/club", ballot: { displayName: "Club draw", performances: [name], allotment: "fans", closeTime } });
@@ -507,7 +511,9 @@ test("an edit cannot take a ballot's seats, and its review names the seats that 
   await expectRefusal();
   await rows.first().getByLabel("Member grades").fill("");
   await rows.first().getByLabel("Seats").fill("Stalls A 1-2");
-  await expectRefusal();
+  await press(page, "Review changes");
+  await page.getByText("These seats of “Fans” go on public sale: Stalls A 3-4.").waitFor();
+  await press(page, "Go back");
 
   await rows.first().getByLabel("Seats").fill("Stalls A 1-4; Stalls B 1");
   await press(rows.last(), "Remove this line");

@@ -1,7 +1,6 @@
 // Puts the node's violations and warnings into a manager's words, and names the fields that answer for them.
 
 import { type Finding, Finding_Kind as Kind } from "../../../api/earlybird/v1/apply_show_pb.js";
-import { api } from "../api/client";
 import { toSentence, type Violation } from "../api/problem";
 import { fetchDate, type ShowingDate } from "../api/queries";
 import { groupBy } from "../groups";
@@ -11,6 +10,7 @@ import { words } from "./words";
 
 /** Each of them may take two reads for the names in its text. */
 const EXPLAINED_MAX = 20;
+const DATE_IN_MESSAGE = /performances\/([\w-]+)|the date ".*?" \(([\w-]+)\)/;
 /** What the `refusals` of fields call each part of a request. */
 const MESSAGES: Record<string, string> = {
   groups: "performance",
@@ -33,20 +33,17 @@ export const findPosition = ({ origin }: Finding): number => Number(/(\d+)\]$/.e
 const findDate = async (name: string | undefined): Promise<ShowingDate | null> =>
   name?.startsWith("performances/") ? fetchDate(name).catch(() => null) : null;
 
-async function findBallotName(names: string[]): Promise<string> {
-  const name = names.find(each => each.startsWith("ballots/"));
-  const ballot = name ? await api.ballots.getBallot({ name }).catch(() => null) : null;
-  return ballot?.displayName ?? "";
-}
+const findBallotName = ({ message }: Finding): string => /the ballot "(.*?)"/.exec(message)?.[1] ?? "";
 
 async function describeOther(finding: Finding, { reword }: FindingHelp): Promise<string> {
   const { field, message, kind } = finding;
   const own = reword?.(finding);
   if (own) return own;
-  const [name = ""] = /performances\/[\w-]+/.exec(message) ?? [];
-  const date = await findDate(name);
+  const [name = "", id, quotedId] = DATE_IN_MESSAGE.exec(message) ?? [];
+  const date = name ? await findDate(`performances/${id ?? quotedId}`) : null;
   const subject = /^(is|are|has|must|cannot|can|needs|lacks|would|belongs|overlaps) /.test(message) ? field : "";
-  const sentence = `${subject.replace(/^.*\.|\[\d+\]/g, "")} ${date ? message.replace(name, nameShowing(date)) : message}`;
+  const predicate = date ? message.replace(name, () => nameShowing(date)) : message;
+  const sentence = `${subject.replace(/^.*\.|\[\d+\]/g, "")} ${predicate}`;
   return (kind === Kind.UNSAFE_TERMS ? words.unsafe : words.refused)(toSentence(sentence.trim()));
 }
 
@@ -58,12 +55,12 @@ async function describe(finding: Finding, help: FindingHelp): Promise<string> {
       return date ? words.hallTakenBy(nameShowing(date)) : words.hallTaken;
     }
     case Kind.BALLOT_CLOSES_LATE: {
-      if (!origin.startsWith("ballots")) return words.startsBeforeBallot(await findBallotName(related));
+      if (!origin.startsWith("ballots")) return words.startsBeforeBallot(findBallotName(finding));
       const date = await findDate(related[0]);
       return words.ballotClosesLate(date ? nameStart(date) : "");
     }
     case Kind.BALLOT_ALLOTMENT:
-      return origin.startsWith("ballots") ? words.allotmentNotFit : words.usedByBallot(await findBallotName(related));
+      return origin.startsWith("ballots") ? words.allotmentNotFit : words.usedByBallot(findBallotName(finding));
     case Kind.CODE_TAKEN:
       return origin.startsWith("campaigns") ? words.isAccessCode : words.isPromoCode;
     case Kind.UNSAFE_TERMS:

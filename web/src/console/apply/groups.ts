@@ -1,7 +1,13 @@
 // Describes the wanted terms of existing dates. Dates that state the same share a group, which keeps a request small.
 
 import { clone, create, toJsonString } from "@bufbuild/protobuf";
-import { type DateGroup, DateGroupSchema, StatedDateSchema } from "../../../api/earlybird/v1/apply_show_pb.js";
+import {
+  type DateGroup,
+  DateGroupSchema,
+  StatedDateSchema,
+  type StatedRoom,
+  StatedRoomSchema,
+} from "../../../api/earlybird/v1/apply_show_pb.js";
 import { type Performance, PerformanceSchema, type RelativeTime } from "../../../api/earlybird/v1/catalog_pb.js";
 import { groupBy } from "../groups";
 import { shorten } from "../text/format";
@@ -45,6 +51,13 @@ export function groupDates(wanted: WantedDate[]): DateGroup[] {
     );
     return create(DateGroupSchema, { terms, stated: { paths }, dates: stated });
   });
+}
+
+/** Names the waiting rooms of changed phases, so that the node gives each a draw at the opening of the sale. */
+export function nameRooms(wanted: WantedDate[]): StatedRoom[] {
+  const phases = wanted.filter(date => date.paths.includes("phases")).flatMap(date => date.performance.phases);
+  const names = new Set(phases.map(phase => phase.waitingRoom).filter(Boolean));
+  return [...names].map(name => create(StatedRoomSchema, { waitingRoom: { name } }));
 }
 
 /** Gives all `dates` the same `values`. `paths` names them. */

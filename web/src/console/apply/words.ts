@@ -80,14 +80,15 @@ export const words = {
       `${quote(ballot)}추첨보다 공연이 먼저 시작됩니다. 추첨 일정을 먼저 바꾸세요.`,
     ),
   allotmentNotFit: t(
-    "Others than the winners could get these seats. Choose an allotment without grades, access code or release time.",
-    "당첨자가 아닌 구매자도 예매할 수 있는 좌석입니다. 회원 등급, 인증 코드, 일반 전환 시각이 없는 할당분을 선택하세요.",
+    "Others than the winners could get these seats. Choose an allotment without grades, access code, release time " +
+      "or another ballot.",
+    "당첨자가 아닌 구매자도 예매할 수 있는 좌석입니다. 회원 등급, 인증 코드, 일반 전환 시각, 다른 추첨이 없는 할당분을 선택하세요.",
   ),
   usedByBallot: (ballot: string): string =>
     t(
       `The ballot${quote(ballot)} uses an allotment that you have changed. Until it is finished or cancelled, you ` +
-        "cannot remove the allotment or its seats, or add a release time or a grade.",
-      `${quote(ballot)}추첨이 변경한 할당분을 사용합니다. 추첨이 끝나거나 취소되기 전에는 할당분이나 좌석을 삭제하거나, ` +
+        "cannot remove the allotment, or add a release time or a grade.",
+      `${quote(ballot)}추첨이 변경한 할당분을 사용합니다. 추첨이 끝나거나 취소되기 전에는 할당분을 삭제하거나, ` +
         "일반 전환 시각이나 회원 등급을 추가할 수 없습니다.",
     ),
   isAccessCode: t(
@@ -116,6 +117,10 @@ export const words = {
     sign_in_required: t(
       "Without sign-in, one person can queue or apply many times.",
       "로그인이 없으면 한 사람이 여러 번 대기하거나 응모할 수 있습니다.",
+    ),
+    phases: t(
+      "The waiting room has no draw at the opening of the sale, so the fastest bot is first.",
+      "티켓 오픈 시각에 대기실 추첨이 없어 가장 빠른 봇이 먼저 입장합니다.",
     ),
     draw_time: t(
       "The waiting room has no draw, so the fastest bot is first.",

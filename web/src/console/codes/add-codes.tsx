@@ -6,7 +6,7 @@ import { toMs } from "../../time";
 import { nameGrade } from "../api/ids";
 import type { ShowingDate } from "../api/queries";
 import { ApplyAction } from "../apply/apply-action";
-import { groupDates, type WantedDate } from "../apply/groups";
+import { groupDates, nameRooms, type WantedDate } from "../apply/groups";
 import { makePlan, type Plan } from "../apply/plan";
 import { isComing, isPlayed } from "../shows/run";
 import { keepBatchId } from "../shows/step-ids";
@@ -77,8 +77,9 @@ export function AddAccess({ show, dates }: ShowProps): JSX.Element | null {
     const setId = isNewPresale ? presaleSet : nameAfterShow(show, "codes");
     const access = planAccess(form.text("code"), "code", { setId, grade, ticketsMax: form.integer("tickets") ?? 0 });
     const { wanted, ...help } = stateCodes([access], []);
-    const groups = isNewPresale ? groupDates(listPresaleDates()) : [];
-    return makePlan({ show: { show: { name: show } }, groups, ...wanted }, help);
+    const changed = isNewPresale ? listPresaleDates() : [];
+    const phases = { groups: groupDates(changed), rooms: nameRooms(changed) };
+    return makePlan({ show: { show: { name: show } }, ...phases, ...wanted }, { ...help, timeZone });
   }
 
   return (

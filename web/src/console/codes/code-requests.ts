@@ -21,8 +21,6 @@ const CODE_BUYERS = 100_000;
 const COUPON_DAYS = 30;
 const PROMO_TERMS = { claimable: true, perMemberMax: 1, validDays: COUPON_DAYS };
 
-const IS_TAKEN = /exists|in use|taken|another|twice/;
-
 export interface PromoValues {
   code: string;
   /** `percent` or `amount`. */
@@ -98,7 +96,7 @@ export function stateCodes(
       campaigns: promos.map(({ campaign }) => ({ campaign })),
     },
     locate,
-    reword: finding => (locate(finding) && IS_TAKEN.test(finding.message) ? words.codeTaken : ""),
+    reword: finding => (locate(finding) && finding.related.length ? words.codeTaken : ""),
   };
 }
 

@@ -9,7 +9,7 @@ import { PAGE, type ShowingDate } from "../api/queries";
 import { useList, useRead } from "../api/reads";
 import { ApplyAction } from "../apply/apply-action";
 import { type Difference, TermList } from "../apply/differences";
-import { groupDates } from "../apply/groups";
+import { groupDates, nameRooms } from "../apply/groups";
 import { makePlan, type Plan } from "../apply/plan";
 import { Review } from "../apply/review";
 import { groupBy } from "../groups";
@@ -83,8 +83,9 @@ export function EditForm({ subject, dates, place, read }: Props): JSX.Element {
     const present = await read();
     const wanted = present.map(date => planDate(date.performance, place, form.values, edits, overwrites));
     const planned = await makePlan(
-      { groups: groupDates(wanted), correction: move === "correction" },
+      { groups: groupDates(wanted), rooms: nameRooms(wanted), correction: move === "correction" },
       {
+        timeZone,
         locate: ({ kind }) => (kind === Finding_Kind.CORRECTION_NEEDED ? stored.pathOf("move") : undefined),
         reword: finding =>
           rewordTerms(finding, wanted.find(date => date.performance.name === finding.name)?.performance),

@@ -8,6 +8,7 @@ import { words } from "./words";
 
 /** Empty for other violations than the known ones. */
 export function rewordTerms({ field, message }: Finding, terms: Performance | undefined): string {
+  if (field === "venue" && message.includes("has no time zone")) return words.noZone;
   if (message === "must not be less than hold_ttl") return words.belowHold(words.holdMinutes);
   if (message === "must not be less than offer_ttl" && terms?.limits?.offerTtl)
     return words.belowOffer(Math.ceil(toMs(terms.limits.offerTtl) / MINUTE_MS));

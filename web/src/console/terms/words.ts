@@ -16,6 +16,10 @@ export const words = {
       `Use up to ${most} small letters, digits and hyphens, such as carmen-2027.`,
       `영문 소문자, 숫자, 하이픈으로 ${most}자까지 입력하세요. 예: carmen-2027`,
     ),
+  noZone: t(
+    "This hall has no time zone. Set one under Settings and Halls, or in the profile.",
+    "공연장에 시간대가 없습니다. 설정의 공연장이나 판매자 정보에서 지정하세요.",
+  ),
   idTaken: t("This ID is taken. Choose another.", "이미 사용된 ID입니다. 다른 ID를 입력하세요."),
 
   lastDay: t("Repeat until (optional)", "반복 종료일(선택)"),
@@ -37,14 +41,16 @@ export const words = {
   types: t("Ticket types", "권종"),
   type: t("Ticket type", "권종"),
   typesHint: t(
-    "For example a child's ticket. It is sold only in the categories that have a price.",
-    "어린이 티켓 등을 추가합니다. 가격을 입력한 좌석 등급에서만 판매됩니다.",
+    "For example a child's ticket. It is sold only in the categories that have a price. A free type without grades " +
+      "is usually for the box office only.",
+    "어린이 티켓 등을 추가합니다. 가격을 입력한 좌석 등급에서만 판매됩니다. 회원 등급 제한이 없는 무료 권종은 " +
+      "기본적으로 현장 판매 전용입니다.",
   ),
   addType: t("Add a ticket type", "권종 추가"),
   grades: t("Only for member grades", "회원 등급 제한"),
   soldAt: t("Where it is sold", "판매처"),
   salePlaces: {
-    "": t("If free, box office only", "무료면 현장 전용"),
+    "": t("As usual", "기본값"),
     everywhere: t("Online and at the box office", "온라인과 현장"),
     counter: t("Box office only", "현장 판매 전용"),
   } as Record<string, string>,

@@ -3,6 +3,7 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { JSX } from "preact";
+import type { Finding } from "../../../../api/earlybird/v1/apply_show_pb.js";
 import type { WaitingRoom, WaitingRoomSchema } from "../../../../api/earlybird/v1/waiting_rooms_pb.js";
 import { toMs } from "../../../time";
 import { caller } from "../../api/caller";
@@ -110,7 +111,8 @@ function NewRoomForm({ upcoming, usualZone }: { upcoming: ShowingDate[]; usualZo
     const performances = dates.map(date => date.performance);
     const groups = groupWith(performances, { signInRequired: form.values.needsSignIn }, "sign_in_required");
     for (const group of groups) group.waitingRoom = name;
-    return makePlan({ rooms: [{ waitingRoom: { ...waitingRoom, name } }], groups }, { timeZone });
+    const reword = ({ field }: Finding): string => (field || dates.length ? "" : words.noDates);
+    return makePlan({ rooms: [{ waitingRoom: { ...waitingRoom, name } }], groups }, { timeZone, reword });
   }
 
   return (
