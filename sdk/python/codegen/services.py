@@ -18,6 +18,8 @@ WELL_KNOWN = {
     "google.protobuf.Duration": "Duration | timedelta",
     "google.protobuf.FieldMask": "FieldMask | Mapping[str, Any]",
 }
+# `iter_shows` is the pager of `SearchShows`.
+PAGER_NAMES = {"ListShows": "iter_all_shows"}
 IMPORTS = """
 from __future__ import annotations
 
@@ -111,7 +113,8 @@ def write_pager(schema: Schema, flavour: Flavour, method: MethodDescriptor) -> s
     assert items.message_type is not None, f"{items.full_name} is not a list of messages"
     name = snake_case(method.name)
     returned = flavour.stream.format(type_name(items.message_type))
-    head = f"def iter_{name.partition('_')[2]}({parameters(method)}) -> {returned}"
+    pager = PAGER_NAMES.get(method.name, f"iter_{name.partition('_')[2]}")
+    head = f"def {pager}({parameters(method)}) -> {returned}"
     body = f"self._transport.items({arguments(method)}, lambda page: page.{items.name})"
     comment = f"Yields the items of all pages of `{name}`. The timeout applies to each page."
     return write_function(schema, method, head, comment, body)

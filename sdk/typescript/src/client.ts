@@ -3,6 +3,7 @@ import { AccessCodes } from "./generated/earlybird/v1/access_codes_pb.js";
 import { Admin } from "./generated/earlybird/v1/admin_pb.js";
 import { Allotments } from "./generated/earlybird/v1/allotments_pb.js";
 import { ApiKeys } from "./generated/earlybird/v1/api_keys_pb.js";
+import { Productions } from "./generated/earlybird/v1/apply_show_pb.js";
 import { Ballots } from "./generated/earlybird/v1/ballots_pb.js";
 import { BoxOffice } from "./generated/earlybird/v1/box_office_pb.js";
 import { Browsers } from "./generated/earlybird/v1/browsers_pb.js";
@@ -51,6 +52,7 @@ export class Earlybird {
   readonly orderContacts: ServiceClient<typeof OrderContacts>;
   readonly orders: ServiceClient<typeof Orders>;
   readonly payments: ServiceClient<typeof Payments>;
+  readonly productions: ServiceClient<typeof Productions>;
   readonly seating: ServiceClient<typeof Seating>;
   readonly shows: ServiceClient<typeof Shows>;
   readonly signIn: ServiceClient<typeof SignIn>;
@@ -86,6 +88,7 @@ export class Earlybird {
     this.orderContacts = createService(OrderContacts, caller);
     this.orders = createService(Orders, caller);
     this.payments = createService(Payments, caller);
+    this.productions = createService(Productions, caller);
     this.seating = createService(Seating, caller);
     this.shows = createService(Shows, caller);
     this.signIn = createService(SignIn, caller);

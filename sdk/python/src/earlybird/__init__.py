@@ -10,6 +10,9 @@ from earlybird import v1 as v1
 from earlybird._async.client import AsyncClient as AsyncClient
 from earlybird._async.client import AsyncSession as AsyncSession
 from earlybird._error import EarlybirdError as EarlybirdError
+from earlybird._jobs import JobFailed as JobFailed
+from earlybird._jobs import wait_for_job as wait_for_job
+from earlybird._jobs import wait_for_job_async as wait_for_job_async
 from earlybird._sync.client import Client as Client
 from earlybird._sync.client import Session as Session
 from earlybird._tickets import GenuineTicket as GenuineTicket
