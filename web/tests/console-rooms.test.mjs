@@ -106,7 +106,7 @@ test("an operator creates a room, gives it to a phase, takes it away, and delete
   assert.equal(await edit(choose("<b>Tour</b>")), name);
   assert.equal(await edit(() => page.getByLabel("Name", { exact: true }).fill("Renamed")), name, "another change keeps the room");
   await page.getByRole("link", { name: "Waiting room" }).click();
-  await page.getByRole("link", { name: "Renamed" }).waitFor();
+  await page.getByRole("heading", { name: "Renamed", level: 2 }).waitFor();
   await press("Delete room");
   await press("Delete room and queue");
   await page.getByRole("region", { name: "Settings" }).getByRole("alert").waitFor();

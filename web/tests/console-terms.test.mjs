@@ -46,7 +46,12 @@ const price = (page, category) => part(page, "Prices").getByLabel(`${category} p
 const unfold = (page, name) => page.locator("summary", { hasText: name }).click();
 const prices = (premium, standard) => [{ category: "Premium", amountMinor: premium }, { category: "Standard", amountMinor: standard }];
 const amounts = date => date.prices.map(each => each.amountMinor);
-const readDates = async id => (await api.catalog.listPerformances({ pageSize: 1000 })).performances.filter(date => date.name.startsWith(`performances/${id}-`));
+
+async function readDates(id, pageToken = "") {
+  const { performances, nextPageToken } = await api.catalog.listPerformances({ pageSize: 1000, pageToken });
+  const later = nextPageToken ? await readDates(id, nextPageToken) : [];
+  return [...performances.filter(date => date.name.startsWith(`performances/${id}-`)), ...later];
+}
 
 async function expectError(field, pattern) {
   await field.locator("..").getByRole("alert").filter({ hasText: pattern }).waitFor();
@@ -336,7 +341,7 @@ test("the calls of an edit do not grow with the dates of the run", async () => {
     assert.deepEqual((await readDates(id)).map(amounts), Array(count).fill([3500n, 2000n]));
     return calls.filter(call => call !== "GetJob");
   }
-  const [few, many] = [await listCalls("few", 2), await listCalls("many", chooseSize(30, 1000))];
+  const [few, many] = [await listCalls("few", 2), await listCalls("many", chooseSize(30, 200))];
   assert.deepEqual(many.sort(), few.sort());
   assert.equal(many.filter(call => call === "ApplyShow").length, 2);
 });

@@ -149,6 +149,9 @@ fn list_faults(ballot: &v1::Ballot, date: &v1::Performance) -> Vec<BallotFault> 
     if date.start_time.is_some() && read_time(date.start_time) < read_time(ballot.close_time) {
         let what = format!("the ballot \"{title}\" must close before {named} starts");
         add(BallotRule::ClosesBeforeStart, "close_time", what);
+    } else if date.start_time.is_some() && read_time(date.start_time) < read_time(ballot.draw_time) {
+        let what = format!("the ballot \"{title}\" must be drawn before {named} starts");
+        add(BallotRule::ClosesBeforeStart, "draw_time", what);
     }
     let limit = date.limits.as_ref().and_then(|limits| limits.seats_per_buyer_max);
     if let Some(limit) = limit.filter(|limit| *limit < ballot.seats_max) {
