@@ -135,6 +135,16 @@ test("the manual's script lists the programme on another website", async context
   assert.equal(await page.getByRole("link", { name: "Hamlet" }).getAttribute("href"), `${shop.url}/shows/hamlet`);
 });
 
+test("a time on the eve of matinees and evenings is one term, also across a change of clocks", async () => {
+  const refundPolicy = { closeBeforeStart: { days: 1, time: "17:00" } };
+  const starts = ["2099-03-28T14:00Z", "2099-03-29T19:30+01:00", "2099-03-30T20:00+01:00"];
+  const dates = await Promise.all(starts.map((start, index) => createDate(`eve-${index}`, start, { refundPolicy })));
+  await createShow("eve", dates);
+  const page = await reloadUntil("shows/eve", /3 dates/);
+  assert.match(page.words, /No refunds from 17:00 on the day before\./);
+  assert.doesNotMatch(page.words, /different terms/i);
+});
+
 test("a date's state follows its sale, and allotted seats say when they open", async () => {
   const [start, seats] = ["2099-09-01T19:30+01:00", [...Array(21).keys()]];
   const phase = (openTime, closeTime) => ({ phases: [{ kind: 2, openTime: at(openTime), closeTime: at(closeTime) }] });
@@ -149,7 +159,7 @@ test("a date's state follows its sale, and allotted seats say when they open", a
   await createShow("states", dates);
   const page = await reloadUntil("shows/states", /3 seats left.*Sold out/);
   assert.deepEqual(page.list("ul", "date-rows")[0].listWords("strong"), [
-    "On sale from 1 Jan 2099, 00:00", "3 seats left", "Sold out · More seats from 1 Feb 2099, 10:00", "Sales paused",
+    "On sale from 1 Jan 2099, 00:00", "3 seats left", "Sold out More seats from 1 Feb 2099, 10:00", "Sales paused",
     "Sales have ended",
   ]);
   const listed = JSON.parse((await open("feed.json")).text).shows.find(({ name }) => name === "shows/states");
@@ -168,7 +178,7 @@ test("a presale tells when the general sale opens, and asks for a code only if o
   await addCode("friend", "performances/hamlet-1");
   await addCode("press", date);
   const [buyer, map] = [new HttpBrowser(shop), await open(date)];
-  assert.match(map.words, /Members-only presale · General sale from 1 Mar 2099, 10:00/);
+  assert.match(map.words, /Members-only presale General sale from 1 Mar 2099, 10:00/);
   assert.doesNotMatch(map.words, /code/i);
   const notice = await buyer.follow(map, "Prices and terms");
   assert.match(notice.words, /General sale From 1 Mar 2099, 10:00.*Up to 4.*10%/);

@@ -85,7 +85,7 @@ async function openWithTemplates(isKept, ending = "") {
     if (!isKept(name)) cpSync(join(SHOP, "templates", name), join(folder, name));
     if (!FRAME.includes(name)) appendFileSync(join(folder, name), `{% set probed_page = "${name}" %}`);
   }
-  appendFileSync(join(folder, "layout.html"), `<samp>{{ probed_page }}</samp>${ending}`);
+  appendFileSync(join(folder, "layout.html"), `<samp>{{ probed_page or "" }}</samp>${ending}`);
   const files = { secret: SHOP_SECRET, "terms.md": "No resale.", settings: 'sign_in = "optional"\nsecret_file = "secret"\nfiles_dir = "."' };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   const PORT = String(await findFreePort());

@@ -179,7 +179,7 @@ test("a performance without a date is listed last, and can be bought", async () 
   const buyer = new HttpBrowser(house);
   const list = await buyer.open("/");
   assert.deepEqual(list.listWords("h2"), ["Late set at the club", "Carmen"]);
-  await buyer.follow(list, "Carmen");
+  await buyer.follow(list, "Book : Carmen");
   await buyer.showIn(page, "performances/carmen");
   await click("Find the best 2 seats");
   await click(/^Pay ₩/);
@@ -203,7 +203,7 @@ test("the dates of a show stand together", async () => {
   // Other nodes, and the search, are some seconds behind.
   await eventually("show", async () => (await guest.open("/")).listWords("h2").includes("Tosca"));
   const list = await guest.open("/");
-  assert.match(list.words, /Tosca Ensemble · Opera · 150 minutes · Ages 12\+ 1 May 2035 – 2 May 2035 · 2 dates/);
+  assert.match(list.words, /Tosca Ensemble · Opera · 150 minutes · Ages 12\+ 1 May 2035 – 2 May 2035 2 dates/);
   const links = (await guest.follow(list, "Book : Tosca")).list("section", "dates")[0].list("a");
   assert.equal(links.length, 2);
   assert.equal((await guest.open(links[1].attributes.href)).heading, "Tosca, night 2");

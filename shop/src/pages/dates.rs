@@ -69,7 +69,7 @@ pub(super) fn describe_date(visit: &Visit, date: &Arc<ListedDate>) -> Value {
 pub(super) fn describe_run(visit: &Visit, dates: &[Arc<ListedDate>]) -> Option<Value> {
     // The date that is easiest to book stands for the state of the run.
     let leading = dates.iter().min_by_key(|date| match date.state() {
-        SaleState::OnSale | SaleState::FewLeft => u8::from(date.is_presale()),
+        SaleState::OnSale | SaleState::FewLeft => u8::from(date.is_presale() || date.ballot.is_some()),
         SaleState::Coming => 2,
         SaleState::Paused => 3,
         SaleState::SoldOut => 4,
