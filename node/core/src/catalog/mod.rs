@@ -22,6 +22,6 @@ pub use earlybird_plans::{PLAN_BYTES_MAX, SEATS_MAX, SeatLabel, SeatView, Standi
 pub use found::{FoundPerformance, find_performances};
 pub use info::PerformanceInfo;
 pub use sellers::{PICTURES, Sellers, read_picture_id};
-pub use show::{CategorySeats, ListedSale, SaleFacts, SaleFigures, ShowDate, ShowSpec};
+pub use show::{CategorySeats, ListedSale, SaleFacts, ShowDate, ShowSpec, StaffFigures};
 pub use spec::PerformanceSpec;
 pub use venue::VenueBytes;

@@ -52,12 +52,12 @@ struct ListedSaleExtension {
     is_draft: bool,
     /// From format 12 on.
     #[prost(message, optional, tag = "2")]
-    figures: Option<SaleFigures>,
+    figures: Option<StaffFigures>,
 }
 
 /// What staff see of a sale.
 #[derive(Clone, Copy, PartialEq, Eq, Message)]
-pub struct SaleFigures {
+pub struct StaffFigures {
     #[prost(uint32, tag = "1")]
     pub sold_seats: u32,
     /// Includes the seats that are being paid.
@@ -102,7 +102,7 @@ pub struct ListedSale {
     pub is_draft: bool,
     /// None unless it was made from the state of the performance, in format 12 or later.
     #[serde(skip)]
-    pub figures: Option<SaleFigures>,
+    pub figures: Option<StaffFigures>,
 }
 
 /// What a summary needs of a state. Taking it is quick, so that holds do not wait while prices are compared.
@@ -186,7 +186,7 @@ impl SaleFacts {
             is_cancelled: state.cancelled_at().is_some(),
             is_deleted: state.is_deleted(),
             is_draft: settings.is_draft(),
-            figures: Some(SaleFigures {
+            figures: Some(StaffFigures {
                 sold_seats: counts.sold,
                 held_seats: counts.held + counts.paying,
                 blocked_seats: counts.blocked,

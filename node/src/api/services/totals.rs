@@ -29,7 +29,7 @@ fn add_sums(total: &mut Option<v1::SalesSums>, part: Option<v1::SalesSums>) {
     add!(refunded_minor, refund_fee_minor, kept_minor);
 }
 
-fn add_tax(total: &mut v1::ReportTax, tax: v1::ReportTax) {
+fn add_tax(total: &mut v1::ReportTax, tax: &v1::ReportTax) {
     let add =
         |total: Option<i64>, part: Option<i64>| total.into_iter().chain(part).reduce(i64::saturating_add);
     total.sold_minor = total.sold_minor.saturating_add(tax.sold_minor);
@@ -65,7 +65,7 @@ pub(super) fn sum_by_rate(taxes: Vec<v1::ReportTax>) -> Vec<v1::ReportTax> {
     merge(
         unnamed,
         |tax| (tax.currency_code.clone(), tax.basis_points, tax.basis_point_tenths, tax.rate.clone()),
-        add_tax,
+        |total, tax| add_tax(total, &tax),
     )
 }
 
@@ -78,7 +78,7 @@ pub(super) fn sum_taxes(taxes: &[v1::ReportTax]) -> Vec<v1::ReportTax> {
         basis_point_tenths: 0,
         ..tax.clone()
     });
-    merge(unnamed, |tax| tax.currency_code.clone(), add_tax)
+    merge(unnamed, |tax| tax.currency_code.clone(), |total, tax| add_tax(total, &tax))
 }
 
 /// Sets the totals and the numbers of tickets from the lines and the taxes.
