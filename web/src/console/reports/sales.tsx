@@ -48,7 +48,7 @@ const GROUPINGS: Record<string, Grouping> = {
   day: { key: ReportGrouping.BY_DAY, head: words.day, nameGroups: nameDays },
   week: { key: ReportGrouping.BY_WEEK, head: words.week, nameGroups: nameDays },
   month: { key: ReportGrouping.BY_MONTH, head: words.month, nameGroups: nameMonths },
-  date: { key: ReportGrouping.BY_PERFORMANCE, head: words.date, nameGroups: nameDates },
+  date: { key: ReportGrouping.BY_PERFORMANCE, head: words.performance, nameGroups: nameDates },
   category: { key: ReportGrouping.BY_CATEGORY, head: words.category, nameGroups: nameCategories },
 };
 
