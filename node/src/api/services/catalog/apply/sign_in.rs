@@ -1,4 +1,4 @@
-//! A waiting room or a ballot gives one chance to each buyer id, so without `sign_in_required` one person can take many.
+//! A waiting room or a ballot gives each buyer id one chance, so without `sign_in_required` one person can take many.
 //!
 //! The term has no default, because a shop without sign-in would not sell the date. The request must decide it.
 
