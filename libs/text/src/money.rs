@@ -8,6 +8,9 @@ use crate::decimals::{DecimalFault, scale_decimal};
 /// The signs that are written after an amount in place of its symbol.
 const UNIT_WORDS: [(&str, &str); 4] = [("KRW", "원"), ("JPY", "円"), ("CNY", "元"), ("TWD", "元")];
 
+/// The currencies that Toss Payments charges.
+pub const TOSS_CURRENCIES: [&str; 3] = ["KRW", "USD", "JPY"];
+
 /// Why a text is not an amount.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AmountError {

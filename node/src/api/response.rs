@@ -195,7 +195,7 @@ pub(crate) fn wire_ticket_types(settings: &Settings, categories: &[impl AsRef<st
         v1::TicketType {
             name: ticket_type.name.to_string(),
             prices: prices.collect(),
-            box_office_only,
+            box_office_only: Some(box_office_only),
             grades,
             waives_booking_fee,
             tax_rate: settings

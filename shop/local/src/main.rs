@@ -73,6 +73,8 @@ async fn run(plans: &[String]) -> anyhow::Result<()> {
         ("EARLYBIRD_MAIL__BALLOT_URL", format!("{url}/ballots/{{ballot}}")),
         ("EARLYBIRD_MAIL__ORDER_URL", format!("{url}/{{order}}?key={{key}}")),
         ("EARLYBIRD_PAYMENTS__GATEWAY", gateway.into()),
+        // The shop's simulated bank settles the currencies that the provider does not charge.
+        ("EARLYBIRD_PAYMENTS__OWN_SERVICE", "true".into()),
     ];
     let store = format!("sqlite://{}/earlybird.db", folder.display());
     let flags = ["serve", "--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--store", &store];

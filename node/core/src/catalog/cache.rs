@@ -344,6 +344,17 @@ impl Catalog {
         Ok(changes)
     }
 
+    /// The time zone in which a performance is shown: that of its venue, or else of its seller. Empty if both lack one.
+    ///
+    /// # Errors
+    /// As [`Catalog::performance`].
+    pub async fn find_time_zone(&self, performance: &str, venue: &VenueId) -> Result<String, StoreError> {
+        Ok(match self.venue_changes(venue).await?.filter(|changes| !changes.time_zone.is_empty()) {
+            Some(changes) => changes.time_zone.to_string(),
+            None => self.sellers.find_seller_of(performance).await?.time_zone.clone(),
+        })
+    }
+
     /// Changes a venue of which the revision before was read, once for each request.
     ///
     /// # Errors

@@ -17,6 +17,8 @@ use super::value::{duration, secret};
 #[serde(default, deny_unknown_fields)]
 pub struct PaymentsConfig {
     pub gateway: Gateway,
+    /// Whether the operator's own service takes the payments that the provider cannot charge.
+    pub own_service: bool,
     pub concurrency_max: usize,
     #[serde(with = "duration")]
     pub retry_after: Duration,
@@ -73,6 +75,7 @@ impl Default for PaymentsConfig {
     fn default() -> Self {
         Self {
             gateway: Gateway::Off,
+            own_service: false,
             concurrency_max: 1_024,
             retry_after: Duration::from_millis(200),
             reconcile_every: Duration::from_secs(3_600),

@@ -229,6 +229,12 @@ impl Payments {
         }
     }
 
+    /// Whether the provider of a performance charges a currency, or the operator's own service takes the payments.
+    #[must_use]
+    pub fn accepts_currency(&self, performance: &str, currency: &str) -> bool {
+        self.accounts.accepts_currency(performance, currency)
+    }
+
     /// The route of a new payment in a performance; none for the default route.
     #[must_use]
     pub fn choose_route(&self, performance: &str) -> Option<ProviderRoute> {

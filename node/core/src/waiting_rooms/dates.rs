@@ -67,7 +67,7 @@ pub struct Dates {
     directory: Arc<Directory>,
     catalog: Arc<Catalog>,
     /// The time zone of each venue, with the time of the last attempt to read it. It outlasts a failure of the store.
-    time_zones: Cache<VenueId, (Instant, String)>,
+    time_zones: Cache<PerformanceId, (Instant, String)>,
 }
 
 impl Dates {
@@ -106,7 +106,7 @@ impl Dates {
             Ok(()) | Err(DateError::NotOnSale) => return Ok(None),
             Err(_) => return Err(DateError::Unavailable),
         }
-        let time_zone = self.find_time_zone(response.venue.as_str().into()).await;
+        let time_zone = self.find_time_zone(performance, response.venue.as_str().into()).await;
         Ok(Some(build_figures(performance, response, time_zone)))
     }
 
@@ -201,17 +201,18 @@ impl Dates {
         }
     }
 
-    async fn find_time_zone(&self, venue: VenueId) -> String {
-        let known = match self.time_zones.get(&venue) {
+    async fn find_time_zone(&self, performance: &PerformanceId, venue: VenueId) -> String {
+        let known = match self.time_zones.get(performance) {
             Some((read_at, zone)) if read_at.elapsed() < TIME_ZONE_KEPT_FOR => return zone,
             known => known.map(|(_, zone)| zone),
         };
-        let zone = match timeout(TIME_ZONE_WAIT_MAX, self.catalog.venue_changes(&venue)).await {
-            Ok(Ok(changes)) => changes.map(|changes| changes.time_zone.to_string()),
+        let read = self.catalog.find_time_zone(performance.as_str(), &venue);
+        let zone = match timeout(TIME_ZONE_WAIT_MAX, read).await {
+            Ok(Ok(zone)) => Some(zone),
             Ok(Err(_)) | Err(_) => known,
         };
         let zone = zone.unwrap_or_default();
-        self.time_zones.insert(venue, (Instant::now(), zone.clone()));
+        self.time_zones.insert(performance.clone(), (Instant::now(), zone.clone()));
         zone
     }
 }

@@ -227,6 +227,7 @@ mod tests {
             performance: Some(performance),
             update_mask: Some(prost_types::FieldMask { paths: vec!["phases".into(), "prices".into()] }),
             request_id: "a secret".into(),
+            ..Default::default()
         };
         let expected = "performance: performances/carmen, update_mask: phases prices";
         check("Admin/UpdatePerformance", &update, expected);
@@ -234,6 +235,7 @@ mod tests {
             venue: Some(v1::Venue { name: "venues/club".into(), ..Default::default() }),
             update_mask: Some(prost_types::FieldMask { paths: vec!["display_name".into()] }),
             request_id: "a secret".into(),
+            ..Default::default()
         };
         check("Catalog/UpdateVenue", &rename, "venue: venues/club, update_mask: display_name");
     }

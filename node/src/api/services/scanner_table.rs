@@ -43,8 +43,7 @@ impl Api {
         });
         let mut table = head.await?.map_err(|rejection| Problem::from_rejection(rejection, &info.name))?;
         if request.with_rows {
-            let changes = self.node.catalog.venue_changes(&info.venue).await?;
-            table.time_zone = changes.map(|changes| changes.time_zone.to_string()).unwrap_or_default();
+            table.time_zone = self.node.catalog.find_time_zone(info.id.as_str(), &info.venue).await?;
             let venue = self.find_venue_of(info).await?;
             let rows = self.node.clock.machine().run_blocking(async move { list_rows(&venue.venue) }).await;
             table.rows = rows.map_err(|_| Problem::new(Reason::Internal, "cannot list the rows"))?;

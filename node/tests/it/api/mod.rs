@@ -3,6 +3,7 @@
 mod access_codes;
 mod admissions;
 mod allotments;
+mod applied_codes;
 mod applied_shows;
 mod bank_refunds;
 mod batch_session;

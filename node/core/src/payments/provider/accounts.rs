@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use earlybird_engine::{ProviderRoute, Timestamp};
 use earlybird_proto::names::organiser_of;
+use earlybird_text::money::TOSS_CURRENCIES;
 use http::HeaderMap;
 
 use super::gateway::{
@@ -51,6 +52,12 @@ impl ProviderAccounts {
         let own = organiser_of(performance)
             .and_then(|name| Some((self.config.find_organiser_gateway(name)?, name)));
         own.unwrap_or((self.config.gateway, ""))
+    }
+
+    pub(crate) fn accepts_currency(&self, performance: &str, currency: &str) -> bool {
+        self.config.own_service
+            || self.choose_account(performance).0 != Gateway::Toss
+            || TOSS_CURRENCIES.contains(&currency)
     }
 
     /// The route of a new payment in a performance; none for the default route.

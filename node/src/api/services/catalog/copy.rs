@@ -1,22 +1,21 @@
 //! Adds a date with the terms of another. Each step can be repeated, and the shows come last.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 
 use earlybird_core::runtime::time::to_calendar;
 use earlybird_engine::Timestamp;
-use earlybird_persistence::{Fingerprint, PerformanceId, RequestId, ShowId};
+use earlybird_persistence::{Fingerprint, PerformanceId, RequestId};
 use earlybird_proto::v1;
 use jiff::ZonedDateTime;
 use jiff::civil::DateTime;
 use prost::Message as _;
-use prost_types::FieldMask;
-use tonic::Code;
-use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::CatalogService;
 use super::defaults::find_zone;
 use super::dry_run::performance_not_found;
+use super::hall_starts::HallClaim;
 use super::performance::wire_performance;
 use super::relative_times::{MoveCause, StartMove};
 use crate::api::Api;
@@ -37,61 +36,22 @@ impl Api {
         caller: &Caller,
         request: v1::CopyPerformanceRequest,
     ) -> Result<v1::Performance, Problem> {
-        let (catalog, shows) = (CatalogService::new(Arc::clone(&self.node)), &self.node.shows);
+        let catalog = CatalogService::new(Arc::clone(&self.node));
         let original = PerformanceId::from(caller.see_performance("name", &request.name)?);
-        let copy = catalog.create_copy(&original, request).await?;
+        let copy = catalog.create_copy(caller, &original, request).await?;
         let id = PerformanceId::from(names::performance("name", &copy.name)?);
-        shows.read_changes().await?;
         let changes = self.node.catalog.changes(&id, &id).await?;
-        let is_deleted = changes.iter().any(|(_, changes)| changes.is_deleted);
-        for show in shows.list_shows_of(&original).await? {
-            if caller.sees(show.id.as_str()) && !is_deleted {
-                self.add_to_show(caller, &catalog, &show.id, &id).await?;
-            }
+        if !changes.iter().any(|(_, changes)| changes.is_deleted) {
+            catalog.join_shows(caller, &original, &id).await?;
         }
         Ok(copy)
-    }
-
-    async fn add_to_show(
-        &self,
-        caller: &Caller,
-        catalog: &CatalogService,
-        id: &ShowId,
-        added: &PerformanceId,
-    ) -> Result<(), Problem> {
-        let performance = names::of_performance(added);
-        loop {
-            let mut show = catalog.read_show(id).await?;
-            if show.dates.iter().any(|date| date.performance == performance) {
-                return Ok(());
-            }
-            // A code need not name a cancelled date, unless the copy replaces the only ones.
-            let is_called_off = show.dates.iter().all(|date| date.cancelled);
-            let dates = show.dates.iter().filter(|date| is_called_off || !date.cancelled);
-            let covered: Vec<PerformanceId> =
-                dates.filter_map(|date| names::performance_in(&date.performance)).map(Into::into).collect();
-            self.node.store.extend_access_codes(&covered, added).await?;
-            self.extend_campaigns(caller, &covered, added).await?;
-            show.dates.push(v1::ShowDate { performance: performance.clone(), ..Default::default() });
-            let update_mask = Some(FieldMask { paths: vec!["dates".to_owned()] });
-            match catalog
-                .change_show(v1::UpdateShowRequest {
-                    show: Some(show),
-                    update_mask,
-                    request_id: Uuid::new_v4().to_string(),
-                })
-                .await
-            {
-                Err(problem) if problem.reason.code() == Code::Aborted => {}
-                outcome => return outcome.map(drop),
-            }
-        }
     }
 }
 
 impl CatalogService {
     async fn create_copy(
         &self,
+        caller: &Caller,
         original: &PerformanceId,
         mut request: v1::CopyPerformanceRequest,
     ) -> Result<v1::Performance, Problem> {
@@ -124,6 +84,7 @@ impl CatalogService {
         if let Some(first) = self.find_first_creation(&id, stamp).await? {
             return Ok(first);
         }
+        self.require_room_in_shows(caller, original).await?;
         let mut found = vec![wire_performance(original.as_str(), info.venue.as_str(), &info.spec)];
         self.show_stored_changes(&mut found, original, original).await?;
         let present = found.pop().ok_or_else(|| performance_not_found(original))?;
@@ -145,7 +106,12 @@ impl CatalogService {
         let mut wrong = Violations::default();
         StartMove { cause: MoveCause::Copy, zone: &zone, now }.move_times(&present, &mut copy, &mut wrong);
         wrong.into_result(Reason::InvalidPerformance)?;
-        self.check_and_create((id, info.venue.clone()), copy, Some(stamp), Violations::default()).await
+        let wanted = [(PerformanceId::from(id.as_str()), info.venue.clone(), start)];
+        let claim = HallClaim::take(&self.node, &wanted, &HashSet::new()).await?;
+        let created =
+            self.check_and_create((id, info.venue.clone()), copy, Some(stamp), Violations::default()).await;
+        claim.release_after(&self.node, &created).await;
+        created
     }
 
     /// Passes over the ids of dates that were deleted, cancelled or moved. It stops at a date with this start, so that none exists twice.
@@ -173,7 +139,7 @@ impl CatalogService {
 }
 
 /// `carmen-20270508-1930` for a copy of `carmen` or of `carmen-20270501-1930`. The second attempt is `carmen-20270508-1930-2`.
-fn name_date(original: &str, attempt: u32, start: &ZonedDateTime) -> String {
+pub(super) fn name_date(original: &str, attempt: u32, start: &ZonedDateTime) -> String {
     let number = if attempt > 1 { format!("-{attempt}") } else { String::new() };
     let unnumbered =
         original.rsplit_once('-').filter(|(_, last)| last.parse::<u32>().is_ok()).map(|(rest, _)| rest);

@@ -9,12 +9,13 @@ use earlybird_persistence::{
 };
 use earlybird_plans::{
     ImportedPlan, ListOptions, NewStandingArea, PlanError, SeatingHints, import_with_options,
+    require_distinct_labels,
 };
 use earlybird_proto::v1;
 use prost::Message;
 use xxhash_rust::xxh3::{Xxh3, xxh3_64};
 
-use super::defaults::{fill_in_defaults, find_zone};
+use super::defaults::{check_currency, fill_in_defaults, fill_in_safe_terms, find_zone};
 use super::hints::{changed_hints, read_front};
 use super::performance::{check_spec, wire_performance};
 use super::refund_steps::count_days_at_venue;
@@ -146,6 +147,7 @@ impl CatalogService {
             let imported = import_with_options(&plan, &options, &named, &standing_areas)
                 .map_err(|error| plan_error(&error, &named))?;
             let venue = &imported.venue;
+            require_distinct_labels(venue).map_err(|error| plan_error(&error, &named))?;
             let bodies = venue.encode().and_then(|body| Ok([body, venue.encode_areas()?]));
             let bodies = bodies.map_err(|error| encoding_failed(&error))?;
             Ok((imported, bodies))
@@ -173,12 +175,14 @@ impl CatalogService {
         // Fields that the server sets are ignored, so they must not change the fingerprint.
         (performance.name, performance.capacity, performance.create_time) = (String::new(), 0, None);
         (performance.cancellation, performance.pause, performance.etag) = (None, None, String::new());
+        (performance.shows, performance.summary) = (Vec::new(), None);
         let Some(venue) = wrong.check_field(names::venue("performance.venue", &performance.venue)) else {
             return Err(wrong.into_result(Reason::InvalidPerformance).err().unwrap_or_else(internal_error));
         };
         let venue = VenueId::from(venue);
         // A copy: the request as it was sent is what its repetition is known by.
-        let performance = performance.clone();
+        let mut performance = performance.clone();
+        fill_in_safe_terms(None, &mut performance);
         let stamp = request_id.map(|id| (id, Fingerprint(xxh3_64(&request.encode_to_vec()))));
         if let Some(stamp) = stamp
             && let Some(first) = self.find_first_creation(&request.performance_id, stamp).await?
@@ -214,10 +218,11 @@ impl CatalogService {
         let imported = self.find_venue(&venue).await?;
         let layout = imported.venue.layout.0.clone();
         let now = self.node.clock.now();
-        count_days_at_venue(&*self.node.store, &mut performance, &venue).await?;
+        count_days_at_venue(&self.node, &name, &mut performance, &venue).await?;
         let zone = find_zone(&self.node, &name, &venue).await?;
         fill_in_defaults(&self.node, (&name, &zone), &mut performance, &mut wrong).await?;
         let mut spec = check_spec(&performance, &layout, now, &mut wrong);
+        check_currency(&self.node.payments, &name, (None, &performance), &mut wrong);
         wrong.into_result(Reason::InvalidPerformance)?;
         // Read from the store, because the cache can be a second behind a change on another node.
         if let Some(changes) = self.node.store.venue_changes(&venue, &venue).await?.pop() {

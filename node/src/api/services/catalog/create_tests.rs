@@ -151,6 +151,7 @@ fn ticket_types_are_checked_stored_and_shown() {
     let ticket_type = |name: &str, prices: &[v1::Price]| v1::TicketType {
         name: name.into(),
         prices: prices.into(),
+        box_office_only: Some(false),
         ..Default::default()
     };
     let child = ticket_type("child", &[price("B", 50)]);
@@ -304,8 +305,11 @@ fn refund_policies_are_checked_and_come_back() {
         |p| p.deposit_ttl = Some(Duration { seconds: 59, nanos: 0 }),
         &["performance.deposit_ttl: must be 1 minute to 30 days"],
     );
-    let policy =
-        v1::RefundPolicy { buyers_forbidden: false, close_time: at(8000), ..fee(Fee::FeeBasisPoints(1_500)) };
+    let policy = v1::RefundPolicy {
+        remaining_seats_must_qualify: Some(false),
+        close_time: at(8000),
+        ..fee(Fee::FeeBasisPoints(1_500))
+    };
     let deposit_ttl = Some(Duration { seconds: 3600, nanos: 0 });
     let given = v1::Performance { refund_policy: Some(policy.clone()), deposit_ttl, ..performance() };
     let spec = read(&given).unwrap();

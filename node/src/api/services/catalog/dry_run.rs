@@ -2,6 +2,8 @@
 //!
 //! A waiting room that a phase names does not have to exist yet, because a sale file is checked before any part of it is created.
 
+use std::collections::HashSet;
+
 use earlybird_core::catalog::PerformanceInfo;
 use earlybird_engine::{CategoryIndex, Layout, RowIndex, SeatPlace};
 use earlybird_persistence::{PerformanceId, VenueChangesRow, VenueId};
@@ -9,9 +11,10 @@ use earlybird_plans::SEATS_MAX;
 use earlybird_proto::v1;
 use prost_types::FieldMask;
 
-use super::defaults::{choose_zone, fill_in_defaults};
+use super::defaults::{check_currency, choose_zone, fill_in_defaults, fill_in_safe_terms};
+use super::hall_starts::require_free_starts;
 use super::performance::{check_spec, wire_performance};
-use super::refund_steps::count_days_in_zone;
+use super::refund_steps::{count_days_at_seller, count_days_in_zone};
 use super::relative_times::{MoveCause, StartMove};
 use super::rooms::{check_organiser, named_rooms};
 use super::update_venue::change_fields;
@@ -37,6 +40,7 @@ impl CatalogService {
             revision: 0,
             display_name: "".into(),
             time_zone: "".into(),
+            address: "".into(),
             is_deleted: false,
             hints: None,
         };
@@ -63,9 +67,12 @@ impl CatalogService {
         let mut wrong = Violations::default();
         wrong.check_field(names::venue("performance.venue", &wanted.venue));
         count_days_in_zone(&mut wanted, &venue.time_zone, &mut wrong);
+        count_days_at_seller(&mut wanted, &*self.node.catalog.sellers.find_seller_of(id.as_str()).await?);
+        fill_in_safe_terms(None, &mut wanted);
         let zone = choose_zone(&self.node, id.as_str(), &venue.time_zone).await?;
         fill_in_defaults(&self.node, (id.as_str(), &zone), &mut wanted, &mut wrong).await?;
         let spec = check_spec(&wanted, &stand_in_layout(&venue, &wanted), self.node.clock.now(), &mut wrong);
+        check_currency(&self.node.payments, id.as_str(), (None, &wanted), &mut wrong);
         wrong.into_result(Reason::InvalidPerformance)?;
         check_organiser(id, &named_rooms(&spec.settings))?;
         if stored.is_some() {
@@ -93,6 +100,7 @@ impl CatalogService {
         let mut wrong = Violations::default();
         if fields.iter().any(|field| field == "refund_policy") {
             count_days_in_zone(&mut wanted, time_zone, &mut wrong);
+            count_days_at_seller(&mut wanted, &*self.node.catalog.sellers.find_seller_of(id.as_str()).await?);
         }
         let zone = choose_zone(&self.node, id.as_str(), time_zone).await?;
         let start_move = StartMove {
@@ -100,8 +108,12 @@ impl CatalogService {
             zone: &zone,
             now: self.node.clock.now(),
         };
-        let terms = update::change_terms(&present, &wanted, &fields, &stored.layout, &start_move)?;
+        let plan = update::TermsPlan::of_update(&self.node, id.as_str(), &present, (&wanted, &fields))?;
+        let terms = update::change_terms(&present, &plan.wanted, &plan.fields, &stored.layout, &start_move)?;
         wrong.into_result(Reason::InvalidPerformance)?;
+        let moved = update::find_move(stored, &present, &terms);
+        let is_free = require_free_starts(&self.node, moved.as_slice(), &HashSet::new()).await;
+        is_free.map_err(|problem| problem.inside_message("performance"))?;
         check_organiser(id, &named_rooms(&terms.settings))
     }
 }
@@ -111,9 +123,11 @@ pub(super) fn performance_not_found(id: &PerformanceId) -> Problem {
 }
 
 /// All that the checks of a performance read of a layout: the categories, and which of the named seats exist.
-fn stand_in_layout(venue: &v1::Venue, performance: &v1::Performance) -> Layout {
+pub(super) fn stand_in_layout(venue: &v1::Venue, performance: &v1::Performance) -> Layout {
     let allotted = performance.allotments.iter().flat_map(|allotment| &allotment.seats);
-    let last_named = performance.seat_prices.iter().flat_map(|price| &price.seats).chain(allotted).max();
+    let noted = performance.seat_notes.iter().flat_map(|note| &note.seats);
+    let priced = performance.seat_prices.iter().flat_map(|price| &price.seats);
+    let last_named = priced.chain(allotted).chain(noted).max();
     let seats = last_named.map_or(0, |last| last.saturating_add(1)).min(venue.capacity).min(SEATS_MAX as u32);
     let seat = |_| SeatPlace {
         category: CategoryIndex(0),

@@ -18,6 +18,7 @@ use super::refund_steps::read_step_hours;
 use super::refunds::{check_deposit_ttl, check_refund_policy, wire_refund_policy};
 use super::relative_times::{store_relative_times, wire_relative_times};
 use super::returns::{check_return_policy, wire_return_policy};
+use super::seat_notes::{check_seat_notes, wire_seat_notes};
 use super::seat_prices::{check_seat_prices, wire_seat_prices};
 use super::tax::{check_tax, show_tax};
 use crate::api::response::{wire_pause, wire_phase, wire_ticket_types};
@@ -69,7 +70,7 @@ pub(super) fn check_spec(
         remaining_seats_must_qualify: wire
             .refund_policy
             .as_ref()
-            .is_some_and(|policy| policy.remaining_seats_must_qualify),
+            .is_some_and(|policy| policy.remaining_seats_must_qualify()),
         tax: check_tax(wire, wrong),
         transfer_policy: wire.transfer_policy.map(|policy| check_transfer_policy(policy, start_time, wrong)),
         resale_policy: wire.resale_policy.map(|policy| check_resale_policy(policy, start_time, wrong)),
@@ -78,6 +79,7 @@ pub(super) fn check_spec(
         is_draft: wire.draft,
         relative_times: store_relative_times(wire),
         refund_step_hours: read_step_hours(wire.refund_policy.as_ref()),
+        seat_notes: check_seat_notes(&wire.seat_notes, layout, wrong),
         ..TermsExtension::default()
     };
     let mut spec = PerformanceSpec {
@@ -158,6 +160,7 @@ fn show_terms(
     shown.start_time = start_time.map(wire_time);
     shown.ticket_types = wire_ticket_types(settings, categories);
     shown.seat_prices = wire_seat_prices(&settings.seat_prices, categories);
+    shown.seat_notes = wire_seat_notes(settings);
     shown.booking_fee_minor = settings.booking_fee_minor;
     shown.phases = settings.phases_with_rooms().map(|(phase, room)| wire_phase(phase, room)).collect();
     shown.limits = Some(wire_limits(&settings.limits));

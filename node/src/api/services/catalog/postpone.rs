@@ -1,13 +1,13 @@
 //! Moves a performance to another date, with every time that depends on its start.
 
-use earlybird_core::runtime::time::{from_calendar, to_calendar};
 use earlybird_engine::{Postponement, RequestStamp, Timestamp};
 use earlybird_proto::time::unix_ms;
 use earlybird_proto::v1;
-use jiff::Span;
 use jiff::tz::TimeZone;
 use tonic::Request;
 
+use super::defaults::find_zone;
+use super::former_starts::end_full_refunds;
 use super::update::TermsPlan;
 use crate::api::Api;
 use crate::api::auth::Caller;
@@ -15,8 +15,6 @@ use crate::api::errors::Problem;
 use crate::api::wire::fingerprint::fingerprint_postponement;
 use crate::api::wire::time::required_time;
 use crate::api::wire::{deadline, validate};
-
-const FULL_REFUND_DAYS: i64 = 14;
 
 impl Api {
     pub(in crate::api::services) async fn postpone_performance(
@@ -33,10 +31,9 @@ impl Api {
         let id = caller.see_performance("name", &request.name)?;
         validate::reason(&request.reason)?;
         let shard = self.find_shard(id).await?;
-        let plan = |present: &v1::Performance, zone: &TimeZone| {
-            plan_postponement(present, request, shard.now(), zone)
-        };
-        self.replace_terms(caller, &shard, (stamp, &request.etag), plan, expires_at).await
+        let zone = find_zone(&self.node, id, &shard.performance().venue).await?;
+        let plan = |present: &v1::Performance| plan_postponement(present, request, shard.now(), &zone);
+        self.replace_terms(caller, (&shard, &zone), (stamp, &request.etag), plan, expires_at).await
     }
 }
 
@@ -57,16 +54,7 @@ fn plan_postponement(
         ));
     }
     let refunds_until = match request.full_refund_close_time {
-        None => {
-            let last_day = to_calendar(now)
-                .to_zoned_datetime(zone.clone())
-                .saturating_add(Span::new().days(FULL_REFUND_DAYS));
-            last_day
-                .end_of_day()
-                .ok()
-                .and_then(|end| from_calendar(end.timestamp()))
-                .map_or(start, |end| end.min(start))
-        }
+        None => end_full_refunds(now, start, zone),
         given => required_time("full_refund_close_time", given)?,
     };
     if refunds_until <= now || refunds_until > start {
@@ -84,5 +72,6 @@ fn plan_postponement(
         wanted: v1::Performance { start_time: request.start_time, ..Default::default() },
         fields: vec!["start_time".to_owned()],
         postponement: Some(postponement),
+        ..TermsPlan::default()
     })
 }

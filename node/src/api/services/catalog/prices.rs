@@ -60,7 +60,7 @@ pub(super) fn add_ticket_rules(wire: &[v1::TicketType], settings: &mut Settings,
             );
             continue;
         }
-        if given.box_office_only && !given.grades.is_empty() {
+        if given.box_office_only() && !given.grades.is_empty() {
             wrong.add(
                 field.clone(),
                 "must be empty with box_office_only, because the box office sells to any buyer",
@@ -75,7 +75,7 @@ pub(super) fn add_ticket_rules(wire: &[v1::TicketType], settings: &mut Settings,
             wrong.check_value(format!("{field}[{index}]"), form);
         }
         let rules = TicketRules {
-            box_office_only: given.box_office_only,
+            box_office_only: given.box_office_only(),
             grades: given.grades.iter().map(|grade| grade.to_ascii_lowercase()).collect(),
             waives_booking_fee: given.waives_booking_fee,
         };

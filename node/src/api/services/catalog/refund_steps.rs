@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use earlybird_core::node::Node;
 use earlybird_core::runtime::time::{from_calendar, to_calendar};
 use earlybird_engine::{
     CloseBeforeStart, LocalClock, RefundFee, RefundSchedule, RefundStep, Timestamp, UtcOffset,
 };
-use earlybird_persistence::{AdminChangeStore, VenueId};
+use earlybird_persistence::VenueId;
 use earlybird_proto::v1;
 use jiff::Span;
 use jiff::civil::Time;
@@ -24,10 +25,11 @@ const CLOSE_DAYS_MAX: u32 = 365;
 const CLOCK_SPAN_MS: u64 = 3 * 366 * 24 * 3_600_000;
 const TIME_FORM: &str = "%H:%M";
 
-/// Has a refund policy count its days by the clocks of the venue, if that has a time zone: the policy need not name it, and may not
-/// name another.
+/// Has a refund policy count its days by the clocks of the venue, if that has a time zone: the policy need not name it,
+/// and may not name another. Otherwise a policy without a time zone gets that of the seller of the performance `id`.
 pub(super) async fn count_days_at_venue(
-    store: &dyn AdminChangeStore,
+    node: &Node,
+    id: &str,
     performance: &mut v1::Performance,
     venue: &VenueId,
 ) -> Result<(), Problem> {
@@ -35,23 +37,28 @@ pub(super) async fn count_days_at_venue(
         return Ok(());
     }
     // Not from the cache: the venue may have got its time zone at another node a moment ago.
-    let changes = store.venue_changes(venue, venue).await?.pop();
+    let zone = node.store.venue_changes(venue, venue).await?.pop().map(|changes| changes.time_zone);
     let mut wrong = Violations::default();
-    count_days_in_zone(
-        performance,
-        &changes.map(|changes| changes.time_zone).unwrap_or_default(),
-        &mut wrong,
-    );
+    count_days_in_zone(performance, &zone.unwrap_or_default(), &mut wrong);
+    count_days_at_seller(performance, &*node.catalog.sellers.find_seller_of(id).await?);
     wrong.into_result(Reason::InvalidPerformance)
 }
 
-/// As [`count_days_at_venue`], for a venue with this time zone. `zone` is empty if the venue has none.
+/// Gives the seller's time zone to a refund policy that needs one, and has none from the caller or the venue.
+pub(super) fn count_days_at_seller(performance: &mut v1::Performance, seller: &v1::Seller) {
+    let policy = performance.refund_policy.as_mut();
+    if let Some(policy) = policy.filter(|policy| depends_on_day(policy) && policy.time_zone.is_empty()) {
+        policy.time_zone.clone_from(&seller.time_zone);
+    }
+}
+
+/// The part of [`count_days_at_venue`] for a venue with this time zone. `zone` is empty if the venue has none.
 pub(super) fn count_days_in_zone(performance: &mut v1::Performance, zone: &str, wrong: &mut Violations) {
     let policy = performance.refund_policy.as_mut();
     let Some(policy) = policy.filter(|policy| depends_on_day(policy) && !zone.is_empty()) else { return };
-    if policy.time_zone.is_empty() {
+    if policy.time_zone.is_empty() || policy.time_zone.eq_ignore_ascii_case(zone) {
         policy.time_zone = zone.into();
-    } else if !policy.time_zone.eq_ignore_ascii_case(zone) {
+    } else {
         wrong.add(format!("{POLICY}.time_zone"), format!("must be that of the venue, {zone}, or empty"));
     }
 }

@@ -81,7 +81,7 @@ pub(super) fn wire_refund_policy(
             RefundFee::BasisPoints(points) => Fee::FeeBasisPoints(points),
             RefundFee::PerSeatMinor(fee) => Fee::FeePerSeatMinor(fee),
         }),
-        remaining_seats_must_qualify,
+        remaining_seats_must_qualify: Some(remaining_seats_must_qualify),
         steps: (0..)
             .zip(steps)
             .map(|(at, step)| wire_step(step, step_hours.get(&at).copied().unwrap_or(0)))

@@ -7,11 +7,13 @@ use earlybird_engine::{RelativeTime, Settings, Timestamp};
 use earlybird_proto::time::{duration, duration_ms, timestamp, unix_ms};
 use earlybird_proto::v1::{self, sale_phase::Kind};
 use jiff::tz::TimeZone;
-use jiff::{Span, Unit, ZonedDateTime};
+use jiff::{Span, ZonedDateTime};
 
 use crate::api::wire::violations::Violations;
 
 const DAY_MS: u64 = 86_400_000;
+/// A time that is nearer to the start, such as an hour before it, keeps its distance as elapsed time.
+const ELAPSED_DISTANCE_MS_MAX: u64 = 6 * 3_600_000;
 /// More than the times of 16 phases and 32 allotments.
 const TIMES_MAX: usize = 100;
 const REFUND_CLOSE: &str = "refund_policy.close_time";
@@ -31,7 +33,7 @@ pub(super) struct StartMove<'z> {
 }
 
 /// Each time that can be relative, with its path.
-fn list_slots(terms: &mut v1::Performance) -> Vec<(String, &mut Option<prost_types::Timestamp>)> {
+pub(super) fn list_slots(terms: &mut v1::Performance) -> Vec<(String, &mut Option<prost_types::Timestamp>)> {
     let mut slots = vec![(COMPANION_RELEASE.to_owned(), &mut terms.companion_release_time)];
     let policy = terms.refund_policy.as_mut().filter(|policy| policy.close_before_start.is_none());
     slots.extend(policy.map(|policy| (REFUND_CLOSE.to_owned(), &mut policy.close_time)));
@@ -170,10 +172,16 @@ impl StartMove<'_> {
         from_calendar(day.timestamp())?.0.checked_add_signed(duration_ms(&entry.offset.unwrap_or_default()))
     }
 
-    /// Keeps a time's distance from the start: whole days by the calendar, and the rest as elapsed time.
+    /// Keeps a time's distance from the start. A long distance counts by the clocks of the hall, so 23:59 on the eve
+    /// stays 23:59 when they change in that night.
     fn shift(&self, former_start_ms: u64, at_ms: u64, start_ms: u64) -> Option<u64> {
-        let distance = self.to_local(former_start_ms).until((Unit::Day, &self.to_local(at_ms))).ok()?;
-        Some(from_calendar(self.to_local(start_ms).checked_add(distance).ok()?.timestamp())?.0)
+        if at_ms.abs_diff(former_start_ms) < ELAPSED_DISTANCE_MS_MAX {
+            return start_ms.checked_add(at_ms)?.checked_sub(former_start_ms);
+        }
+        let [former_start, at, start] =
+            [former_start_ms, at_ms, start_ms].map(|ms| self.to_local(ms).datetime());
+        let moved = start.checked_add(former_start.duration_until(at)).ok()?;
+        Some(from_calendar(self.zone.to_timestamp(moved).ok()?)?.0)
     }
 
     fn to_local(&self, at_ms: u64) -> ZonedDateTime {

@@ -100,6 +100,24 @@ fn open_sale_stays_open_and_a_copy_opens_at_its_own_time() {
 }
 
 #[test]
+fn close_on_the_eve_keeps_its_time_of_day_when_the_clocks_change() {
+    for ([start, close], [new_start, new_close]) in [
+        (["03-20 19:30", "03-19 23:59"], ["03-28 19:30", "03-27 23:59"]),
+        (["03-28 19:30", "03-27 23:59"], ["04-02 19:30", "04-01 23:59"]),
+        (["03-20 19:30", "03-19 23:59"], ["10-31 19:30", "10-30 23:59"]),
+        // Two hours before the start stay two hours, although one of them is missing on the clocks.
+        (["03-20 03:30", "03-20 01:30"], ["03-28 03:30", "03-28 00:30"]),
+    ] {
+        let phase =
+            v1::SalePhase { open_time: at("03-01 10:00"), close_time: at(close), ..Default::default() };
+        let before = v1::Performance { start_time: at(start), phases: vec![phase], ..Default::default() };
+        for cause in [MoveCause::Copy, MoveCause::Postponement] {
+            assert_eq!(move_to(cause, &before, new_start).phases[0].close_time, at(new_close), "{new_start}");
+        }
+    }
+}
+
+#[test]
 fn entry_follows_its_time_to_another_position_and_ends_with_another_value() {
     let mut terms = evening();
     terms.allotments.insert(0, v1::Allotment::default());

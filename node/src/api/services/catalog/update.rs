@@ -3,13 +3,14 @@
 //! ```text
 //!  the performance as it is ──fields of the mask──► as it is to be ──check_spec──► Terms ──► shard ──► journal
 //!          ▲                                                                                  │
-//!          └───────────── somebody else was faster, and the caller has named no etag ◄────────┘
+//!          └───────────── somebody else was faster: a new etag, or the first buyer ◄──────────┘
 //! ```
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
 use earlybird_core::catalog::{PerformanceChanges, PerformanceInfo, PerformanceSpec};
+use earlybird_core::node::Node;
 use earlybird_core::sale::reply::Failure;
 use earlybird_core::sale::shard::Shard;
 use earlybird_engine::{
@@ -17,13 +18,16 @@ use earlybird_engine::{
     Terms, Timestamp, decode_entry,
 };
 use earlybird_persistence::{self as store, StoreError};
+use earlybird_proto::time::unix_ms;
 use earlybird_proto::v1;
 use jiff::tz::TimeZone;
 use tokio::time::Instant;
 use tonic::Request;
 
-use super::defaults::find_zone;
-use super::former_starts::record_former_starts;
+use super::defaults::{check_currency, fill_in_safe_terms, find_zone};
+use super::former_starts::{postpone_for_buyers, record_former_starts};
+use super::hall_starts::{HallClaim, HallDate};
+use super::open_ballots::check_open_ballots;
 use super::performance::{check_spec, show_changes, wire_performance};
 use super::refund_steps::count_days_at_venue;
 use super::relative_times::{MoveCause, StartMove, carry_over};
@@ -36,7 +40,7 @@ use crate::api::wire::violations::Violations;
 use crate::api::wire::{deadline, names, validate};
 
 /// What the mask may name.
-pub(super) const FIELDS: [&str; 24] = [
+pub(super) const FIELDS: [&str; 25] = [
     "display_name",
     "start_time",
     "prices",
@@ -61,6 +65,7 @@ pub(super) const FIELDS: [&str; 24] = [
     "sign_in_required",
     "draft",
     "relative_times",
+    "seat_notes",
 ];
 
 /// The fields of a performance that are to change, with their new values.
@@ -68,7 +73,34 @@ pub(super) const FIELDS: [&str; 24] = [
 pub(super) struct TermsPlan {
     pub(super) wanted: v1::Performance,
     pub(super) fields: Vec<String>,
+    /// The facts of a postponement that the caller has asked for. Without them, the buyers decide whether it is one.
     pub(super) postponement: Option<Postponement>,
+    /// Whether a new start only corrects a mistake, so that it postpones nothing.
+    pub(super) is_correction: bool,
+    /// Whether the caller has a [`HallClaim`] on the new start.
+    pub(super) is_hall_claimed: bool,
+}
+
+impl TermsPlan {
+    /// The plan of an update: these fields of `wanted`, and the safe terms for what the performance gains by them.
+    pub(super) fn of_update(
+        node: &Node,
+        id: &str,
+        present: &v1::Performance,
+        (wanted, fields): (&v1::Performance, &[String]),
+    ) -> Result<Self, Problem> {
+        let (mut changed, mut fields) = (present.clone(), fields.to_vec());
+        changed.copy_fields(wanted, &fields);
+        let stated_returns = changed.return_policy;
+        fill_in_safe_terms(Some(present), &mut changed);
+        if changed.return_policy != stated_returns {
+            fields.push("return_policy".to_owned());
+        }
+        let mut wrong = Violations::default();
+        check_currency(&node.payments, id, (Some(present), &changed), &mut wrong);
+        wrong.into_result(Reason::InvalidPerformance)?;
+        Ok(Self { wanted: changed, fields, ..Self::default() })
+    }
 }
 
 impl Api {
@@ -89,75 +121,98 @@ impl Api {
         let info = shard.performance();
         let is_new_policy = fields.iter().any(|field| field == "refund_policy");
         if is_new_policy && !shard.read_state(|state| state.has_answered(id)) {
-            count_days_at_venue(&*self.node.store, &mut wanted, &info.venue).await?;
+            count_days_at_venue(&self.node, info.id.as_str(), &mut wanted, &info.venue).await?;
         }
         let etag = wanted.etag.clone();
-        let plan = |_: &v1::Performance, _: &TimeZone| {
-            Ok(TermsPlan { wanted: wanted.clone(), fields: fields.clone(), postponement: None })
+        let plan = |present: &v1::Performance| {
+            let plan = TermsPlan::of_update(&self.node, info.id.as_str(), present, (&wanted, &fields))?;
+            Ok(TermsPlan { is_correction: request.correction, ..plan })
         };
-        self.replace_terms(caller, &shard, (stamp, &etag), plan, expires_at).await
+        let zone = find_zone(&self.node, info.id.as_str(), &info.venue).await?;
+        self.replace_terms(caller, (&shard, &zone), (stamp, &etag), plan, expires_at).await
     }
 
     /// Puts the terms into force that `plan` makes of the present ones. With an `etag`, the present ones must have it.
     pub(super) async fn replace_terms(
         &self,
         caller: &Caller,
-        shard: &Arc<Shard>,
+        (shard, zone): (&Arc<Shard>, &TimeZone),
         (stamp, etag): (RequestStamp, &str),
-        plan: impl Fn(&v1::Performance, &TimeZone) -> Result<TermsPlan, Problem>,
+        plan: impl Fn(&v1::Performance) -> Result<TermsPlan, Problem>,
         expires_at: Instant,
     ) -> Result<v1::Performance, Problem> {
         let (info, mut moves_cutoff) = (shard.performance(), false);
-        let zone = find_zone(&self.node, info.id.as_str(), &info.venue).await?;
         let answer = loop {
             // 2. Make the new terms from the present ones. A request that is repeated has changed the etag itself.
-            let (present, former_starts, is_repeated) = shard.read_state(|state| {
+            let (present, former_starts, is_repeated, has_buyers) = shard.read_state(|state| {
                 (
                     wire_present(info, state),
                     state.settings().former_starts().to_vec(),
                     state.has_answered(stamp.id),
+                    state.has_buyers(),
                 )
             });
             if !etag.is_empty() && etag != present.etag && !is_repeated {
                 return Err(Problem::from_rejection(Rejection::TermsChanged, &info.name));
             }
             // Its first answer comes again (I8), also if its fields would not go with what has changed since.
-            let TermsPlan { wanted, fields, postponement } =
-                if is_repeated { TermsPlan::default() } else { plan(&present, &zone)? };
-            let cause = if postponement.is_some() {
-                MoveCause::Postponement
-            } else {
-                MoveCause::Edit { has_buyers: shard.read_state(State::has_buyers) }
-            };
+            let TermsPlan { wanted, fields, mut postponement, is_correction, is_hall_claimed } =
+                if is_repeated { TermsPlan::default() } else { plan(&present)? };
+            let is_requested_postponement = postponement.is_some();
+            let depends_on_buyers = !is_requested_postponement
+                && !is_correction
+                && fields.iter().any(|field| field == "start_time");
+            if depends_on_buyers && has_buyers {
+                postponement = postpone_for_buyers(&present, wanted.start_time, shard.now(), zone)?;
+            }
+            let cause =
+                if postponement.is_some() { MoveCause::Postponement } else { MoveCause::Edit { has_buyers } };
             let mut terms = change_terms(
                 &present,
                 &wanted,
                 &fields,
                 &info.layout,
-                &StartMove { cause, zone: &zone, now: shard.now() },
+                &StartMove { cause, zone, now: shard.now() },
             )?;
             record_former_starts(&mut terms, former_starts, &present, postponement, shard.now());
             // The first attempt may have ended before it woke the deposits.
             moves_cutoff |= is_repeated
                 || fields.iter().any(|field| field == "start_time" || field.starts_with("resale_policy"));
-            if fields
-                .iter()
-                .any(|field| ["phases", "start_time", "relative_times", "draft"].contains(&field.as_str()))
-            {
-                require_same_sign_in(&self.node, &info.id, &terms.settings, &present.phases).await?;
-                join_rooms(&self.node, &info.id, &rooms_to_join(&present, &terms.settings, shard.now()))
-                    .await?;
-            }
+            let claimed = find_move(info, &present, &terms).filter(|_| !is_hall_claimed);
+            check_open_ballots(&self.node, &info.id, (&present, &terms), claimed.is_some()).await?;
+            let claim = HallClaim::take(&self.node, claimed.as_slice(), &HashSet::new()).await;
+            let claim = claim.map_err(|problem| match is_requested_postponement {
+                true => problem,
+                false => problem.inside_message("performance"),
+            })?;
 
-            // 3. Have the shard decide it. It refuses terms that were not made from the present ones. Past the deadline it decides
-            //    nothing, so this comes to an end.
-            let by = caller.name_in_journal(None).into();
-            let action = Action::ChangeTerms { terms: Box::new(terms) };
-            let command = Command { request: Some(stamp), by, ..action.into() };
-            match shard.submit_and_wait(command, Some(expires_at)).await {
-                Err(Failure::Rejected(Rejection::TermsChanged)) if etag.is_empty() => {}
-                Err(failure) => return Err(Problem::from_failure(failure, &info.name)),
-                Ok(answer) => break answer,
+            // 3. Have the shard decide it. It refuses terms that were not made from the present ones, and those that a
+            //    first buyer has overtaken. Past the deadline it decides nothing, so this comes to an end.
+            let is_new_start =
+                terms.start_time.map(|start| start.0) != present.start_time.as_ref().map(unix_ms);
+            let assumes_no_buyers = depends_on_buyers && !has_buyers && is_new_start;
+            let write = async {
+                let changes_rooms = |field: &String| {
+                    ["phases", "start_time", "relative_times", "draft"].contains(&field.as_str())
+                };
+                if fields.iter().any(changes_rooms) {
+                    require_same_sign_in(&self.node, &info.id, &terms.settings, &present.phases).await?;
+                    let rooms = rooms_to_join(&present, &terms.settings, shard.now());
+                    join_rooms(&self.node, &info.id, &rooms).await?;
+                }
+                let by = caller.name_in_journal(None).into();
+                let action = Action::ChangeTerms { terms: Box::new(terms), assumes_no_buyers };
+                let command = Command { request: Some(stamp), by, ..action.into() };
+                match shard.submit_and_wait(command, Some(expires_at)).await {
+                    Err(Failure::Rejected(Rejection::TermsChanged)) => Ok(None),
+                    Err(failure) => Err(Problem::from_failure(failure, &info.name)),
+                    Ok(answer) => Ok(Some(answer)),
+                }
+            };
+            let outcome = write.await;
+            claim.release_after(&self.node, &outcome).await;
+            if let Some(answer) = outcome? {
+                break answer;
             }
         };
         if moves_cutoff {
@@ -188,6 +243,16 @@ impl Api {
     }
 }
 
+/// The hall and the start that new terms move a performance to.
+pub(super) fn find_move(
+    info: &PerformanceInfo,
+    present: &v1::Performance,
+    terms: &Terms,
+) -> Option<HallDate> {
+    let start = terms.start_time.filter(|start| Some(start.0) != present.start_time.as_ref().map(unix_ms))?;
+    Some((info.id.clone(), info.venue.clone(), start))
+}
+
 /// The rooms of the new phases, except those that the performance has named before and needs no more: they may have been deleted.
 fn rooms_to_join<'s>(present: &v1::Performance, settings: &'s Settings, now: Timestamp) -> BTreeSet<&'s str> {
     let mut rooms = named_rooms(settings);
@@ -200,7 +265,7 @@ fn rooms_to_join<'s>(present: &v1::Performance, settings: &'s Settings, now: Tim
 }
 
 /// The performance as it is now.
-fn wire_present(info: &PerformanceInfo, state: &State) -> v1::Performance {
+pub(super) fn wire_present(info: &PerformanceInfo, state: &State) -> v1::Performance {
     let mut present = wire_performance(info.id.as_str(), info.venue.as_str(), &info.spec);
     show_changes(&mut present, &PerformanceChanges::of_state(state));
     present

@@ -1,4 +1,4 @@
-//! Changes the name, time zone, front and wheelchair categories of a venue, and deletes venues that nothing uses.
+//! Changes the name, time zone, address, front and wheelchair categories of a venue, and deletes unused venues.
 
 use earlybird_persistence::{VenueChangesRow, VenueId};
 use earlybird_plans::check_hints;
@@ -6,6 +6,7 @@ use earlybird_proto::v1;
 use prost::Message as _;
 
 use super::hints::{changed_hints, read_front};
+use super::zone_changes::require_zone_decision;
 use super::{CatalogService, see_venue, venue_not_found};
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
@@ -15,7 +16,10 @@ use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
 /// What the mask may name.
-const FIELDS: [&str; 4] = ["display_name", "time_zone", "front", "wheelchair_categories"];
+pub(super) const FIELDS: [&str; 5] =
+    ["display_name", "time_zone", "address", "front", "wheelchair_categories"];
+
+const ADDRESS_CHARS_MAX: usize = 500;
 
 /// Performances at a venue that are looked at together.
 const PERFORMANCES_PAGE: usize = 100;
@@ -32,6 +36,13 @@ impl CatalogService {
         let request_id = std::mem::take(&mut request.request_id);
         let now = self.node.clock.now();
         let change = changes::read_request(ChangeMethod::UpdateVenue, &request_id, &request, now)?;
+        let zone_change = match v1::ZoneChange::try_from(request.zone_change) {
+            Ok(known @ (v1::ZoneChange::Unspecified | v1::ZoneChange::KeepInstants)) => known,
+            _ => {
+                let what = "must be KEEP_INSTANTS or unset; to keep the local times, use ApplyShow";
+                return Err(Problem::invalid_field("zone_change", what));
+            }
+        };
         let fields = validate::update_mask(request.update_mask, &FIELDS)?;
         let wanted = request.venue.unwrap_or_default();
         let id = VenueId::from(names::venue("venue.name", &wanted.name)?);
@@ -43,8 +54,10 @@ impl CatalogService {
             }
             let present = present?;
             changes::check_etag(&wanted.name, &wanted.etag, &present.revision.to_string())?;
-            let mut changed = change_fields(present, &wanted, &fields)?;
+            let mut changed = change_fields(present.clone(), &wanted, &fields)?;
             self.change_hints(&mut changed, &wanted, &fields).await?;
+            require_zone_decision(&self.node, &id, (&present.time_zone, &changed.time_zone), zone_change)
+                .await?;
             let outcome = self.node.catalog.change_venue(&change, &changed).await;
             if changes::is_made(outcome?)? {
                 // Shows have the new name at once on this node, and within a second on the others.
@@ -123,6 +136,7 @@ impl CatalogService {
             revision: 0,
             display_name: imported.display_name.clone(),
             time_zone: "".into(),
+            address: "".into(),
             is_deleted: false,
             hints: None,
         });
@@ -169,10 +183,24 @@ pub(super) fn change_fields(
         } else if field == "time_zone" {
             let zone = wrong.check_value("venue.time_zone", check_time_zone(&wanted.time_zone));
             changed.time_zone = zone.unwrap_or_default();
+        } else if field == "address" {
+            changed.address =
+                wrong.check_value("venue.address", check_address(&wanted.address)).unwrap_or_default();
         }
     }
     wrong.into_result(Reason::InvalidVenue)?;
     Ok(changed)
+}
+
+/// An address without empty lines, and without spaces around its lines.
+fn check_address(address: &str) -> Result<Box<str>, String> {
+    if address.chars().count() > ADDRESS_CHARS_MAX || address.lines().any(validate::has_control_characters) {
+        return Err(format!(
+            "must have at most {ADDRESS_CHARS_MAX} characters, and no control characters but line breaks"
+        ));
+    }
+    let lines: Vec<&str> = address.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
+    Ok(lines.join("\n").into())
 }
 
 /// The name of a time zone as its database writes it; empty for none.
@@ -193,6 +221,7 @@ mod tests {
             revision: 2,
             display_name: "Hall".into(),
             time_zone: "Europe/Berlin".into(),
+            address: "".into(),
             is_deleted: false,
             hints: None,
         };
@@ -209,6 +238,15 @@ mod tests {
             (3, "Hall", "Asia/Seoul")
         );
         assert_eq!(&*change("", &["time_zone"]).expect("none is said").time_zone, "");
+    }
+
+    #[test]
+    fn an_address_is_tidied_and_bounded() {
+        assert_eq!(check_address(" The Headrow \r\n\nLeeds\n").as_deref(), Ok("The Headrow\nLeeds"));
+        assert!(check_address(&"길".repeat(ADDRESS_CHARS_MAX)).is_ok());
+        for wrong in ["길".repeat(ADDRESS_CHARS_MAX + 1), "Leeds\u{1b}[2J".into(), "a\rb".into()] {
+            assert!(check_address(&wrong).is_err(), "{wrong:?}");
+        }
     }
 
     #[test]

@@ -33,6 +33,7 @@ pub(super) fn wire_venue(venue: &VenueSummary) -> v1::Venue {
 pub(super) fn show_venue_changes(shown: &mut v1::Venue, changes: &VenueChangesRow) {
     shown.display_name = changes.display_name.to_string();
     shown.time_zone = changes.time_zone.to_string();
+    shown.address = changes.address.to_string();
     shown.etag = changes.revision.to_string();
     // Damaged hints are reported when a performance is created, so that they do not hide the venue.
     if let Ok(Some(hints)) = changed_hints(changes) {
