@@ -8,6 +8,7 @@ from shop import Shop
 POLICIES = {
     "transfer_policy": {"close_before_start": "3600s"},
     "resale_policy": {"close_before_start": "7200s", "fee_basis_points": 700, "fee_per_seat_minor": 300},
+    "return_policy": {},
 }
 
 

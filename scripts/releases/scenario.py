@@ -212,7 +212,8 @@ def manage_catalog(shop: Shop) -> None:
         "age_min": 12,
     }
     call("Shows/CreateShow", show_id="winter", show=show | {"dates": [{"performance": "performances/gala"}]})
-    call("Catalog/UpdateVenue", venue={"name": "venues/club", "time_zone": "Asia/Seoul"}, update_mask="timeZone")
+    in_seoul = {"name": "venues/club", "time_zone": "Asia/Seoul"}
+    call("Catalog/UpdateVenue", venue=in_seoul, update_mask="timeZone", zone_change="KEEP_INSTANTS")
     call("Admin/DeletePerformance", name=shop.create_performance("deleted"))
 
 

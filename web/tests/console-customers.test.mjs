@@ -357,7 +357,7 @@ test("an organiser's administrator finds only that organiser's customers", async
 });
 
 test("listed seats are withdrawn from resale", async () => {
-  const { name } = await buy(await open(toss, "resale", "Resale", { resalePolicy: {} }), "rex", [0]);
+  const { name } = await buy(await open(toss, "resale", "Resale", { resalePolicy: {}, returnPolicy: {} }), "rex", [0]);
   await toss.api.orders.listForResale({ name, buyerId: "rex", seats: [0], requestId: randomUUID() });
   const listed = await openToss(name);
   await press(listed, "Withdraw from resale");

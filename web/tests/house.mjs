@@ -90,7 +90,12 @@ export async function openHouse({ plan = "club", change = () => {}, limits = {},
   await writeFile(planFile, JSON.stringify(seatingPlan));
   const shop = await openShop();
   const provider = payments && (await start(join(PROGRAMS, "toss-sim"), ["--listen", "127.0.0.1:0", "--median", "1ms", "--sigma", "0"], join(folder, "provider.json"), { RUST_LOG: "error" }));
-  const gateway = provider && { EARLYBIRD_PAYMENTS__GATEWAY: "toss", EARLYBIRD_PAYMENTS__TOSS__BASE_URL: provider.url, EARLYBIRD_PAYMENTS__TOSS__SECRET_KEY: "test_sk_simulator" };
+  const gateway = provider && {
+    EARLYBIRD_PAYMENTS__GATEWAY: "toss",
+    EARLYBIRD_PAYMENTS__OWN_SERVICE: "true",
+    EARLYBIRD_PAYMENTS__TOSS__BASE_URL: provider.url,
+    EARLYBIRD_PAYMENTS__TOSS__SECRET_KEY: "test_sk_simulator",
+  };
   const startNode = ports => {
     const args = ["serve", "--grpc-listen", ports.grpc, "--http-listen", "127.0.0.1:0", "--store", `sqlite://${folder}/earlybird.db`];
     const ofBrowsers = { EARLYBIRD_BROWSERS__LISTEN: ports.browsers, EARLYBIRD_BROWSERS__ORIGINS: JSON.stringify([shop.url]) };

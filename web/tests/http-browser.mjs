@@ -34,7 +34,13 @@ export async function openMailingShop({ nodeSettings = {}, signIn = "optional", 
     ...house,
     inbox,
     folder,
-    sellDate: (terms = {}) => sell(house.api, join(PLANS, "club.json"), `date-${randomUUID()}`, "Gala", { transferPolicy: {}, resalePolicy: {}, exchangesMax: 2, ...terms }),
+    sellDate: (terms = {}) => sell(house.api, join(PLANS, "club.json"), `date-${randomUUID()}`, "Gala", {
+      transferPolicy: {},
+      resalePolicy: {},
+      returnPolicy: {},
+      exchangesMax: 2,
+      ...terms,
+    }),
     takeLink: async (address, subject = /Your booking/) => findLink(await inbox.take(address, subject)),
     async close() {
       await house.close();

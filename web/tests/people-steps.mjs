@@ -136,7 +136,11 @@ export const STEPS = {
   },
   async postpone({ house, model, performance: name }) {
     const startTime = timestampFromDate(new Date(Date.now() + (100 + ++model.lastId) * 86_400_000));
-    await house.api.admin.updatePerformance({ performance: { name, startTime }, updateMask: { paths: ["start_time"] } });
+    await house.api.admin.updatePerformance({
+      performance: { name, startTime },
+      updateMask: { paths: ["start_time"] },
+      correction: true,
+    });
     for (const order of model.orders.filter(each => !each.isOver)) {
       const addresses = [...model.listMoneyAddresses(order.share), order.received?.address];
       for (const address of new Set(addresses.filter(Boolean))) model.mail.push([address, /^New date/]);

@@ -86,6 +86,7 @@ export const giveCoupons = ({ coupons }) => coupons.createCampaign({
 /** The settings of a node that is paid through a simulated provider. */
 export const payThrough = provider => ({
   EARLYBIRD_PAYMENTS__GATEWAY: "toss",
+  EARLYBIRD_PAYMENTS__OWN_SERVICE: "true",
   EARLYBIRD_PAYMENTS__TOSS__BASE_URL: provider.url,
   // The simulator can lose its answers, and people should not wait for that.
   EARLYBIRD_PAYMENTS__TOSS__READ_TIMEOUT: "5s",

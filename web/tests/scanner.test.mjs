@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, afterEach, before, beforeEach, test } from "node:test";
-import { RecordedScan_Conflict as Conflict, Scan_Verdict as Verdict } from "@earlybird/sdk";
+import { RecordedScan_Conflict as Conflict, Scan_Verdict as Verdict, ZoneChange } from "@earlybird/sdk";
 import { openBrowser } from "./browser.mjs";
 import { checkPage } from "./house.mjs";
 import { photograph } from "./inventory.mjs";
@@ -336,7 +336,11 @@ test("the page speaks Korean, fits a small phone in the dark, and warns of a pai
 
 test("one link pairs a matinee and an evening, and the steward changes the date offline", async () => {
   const { etag } = await venue.api.catalog.getVenue({ name: "venues/club" });
-  await venue.api.catalog.updateVenue({ venue: { name: "venues/club", timeZone: "Asia/Seoul", etag }, updateMask: { paths: ["time_zone"] } });
+  await venue.api.catalog.updateVenue({
+    venue: { name: "venues/club", timeZone: "Asia/Seoul", etag },
+    updateMask: { paths: ["time_zone"] },
+    zoneChange: ZoneChange.KEEP_INSTANTS,
+  });
   const midnightUtc = (Math.floor(Date.now() / 86_400_000) + 2) * 86_400;
   const [matinee, evening] = await Promise.all([5, 10].map(hours => {
     const [startTime, openTime] = [hours, -72].map(offset => ({ seconds: BigInt(midnightUtc + offset * 3600) }));

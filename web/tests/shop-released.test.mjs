@@ -34,7 +34,12 @@ before(async () => {
   api = new Earlybird(`http://${node.grpc}`, { token: sign("ops", "admin") });
   member = await createAccount(api);
   const startTime = timestampFromDate(new Date("2046-11-14T10:30Z"));
-  const terms = { transferPolicy: {}, resalePolicy: {}, allotments: [{ id: "fans", seats: [59] }, { id: "club", seats: [58], grades: ["fan"] }] };
+  const terms = {
+    transferPolicy: {},
+    resalePolicy: {},
+    returnPolicy: {},
+    allotments: [{ id: "fans", seats: [59] }, { id: "club", seats: [58], grades: ["fan"] }],
+  };
   await sell(api, join(PLANS, "club.json"), "late-set", "Late set", async prices => ({ ...(await concert(prices)), startTime, ...terms }));
   const ballot = { displayName: "Fans", performances: [performance], allotment: "fans", closeTime: timestampFromDate(new Date(Date.now() + 2000)) };
   await api.ballots.createBallot({ name: "ballots/fans", ballot });

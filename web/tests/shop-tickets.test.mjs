@@ -145,7 +145,11 @@ test("a withheld code is not in the page, which gives its time at the venue", as
   const withheld = await readTickets();
   assert.match(withheld.words, /Your QR code is available from .*14 November 2046.* 17:30/);
   assert.equal(withheld.list("svg").length, 0);
-  await house.api.admin.updatePerformance({ performance: { name: performance, startTime: fromNow(7_000) }, updateMask: { paths: ["start_time"] } });
+  await house.api.admin.updatePerformance({
+    performance: { name: performance, startTime: fromNow(7_000) },
+    updateMask: { paths: ["start_time"] },
+    correction: true,
+  });
   assert.equal((await readTickets()).list("svg").length, 1);
 });
 
@@ -195,7 +199,11 @@ test("a cancelled performance has no tickets, and the page says why", async () =
 
 test("a moved date is on the ticket and the order, with the date that they were bought for", async () => {
   const { performance, order, buyer } = await buy([0]);
-  const moveBy = days => house.api.admin.updatePerformance({ performance: { name: performance, startTime: { seconds: START.seconds + days * 86_400n } }, updateMask: { paths: ["start_time"] } });
+  const moveBy = days => house.api.admin.updatePerformance({
+    performance: { name: performance, startTime: { seconds: START.seconds + days * 86_400n } },
+    updateMask: { paths: ["start_time"] },
+    correction: true,
+  });
   await moveBy(1n);
   await moveBy(2n);
   await house.api.admin.updatePerformance({ performance: { name: performance, displayName: "Renamed" }, updateMask: { paths: ["display_name"] } });

@@ -19,10 +19,10 @@ function drawPicture(width, height, paint) {
   return PNG.sync.write(picture);
 }
 
-/** London's clocks go forward on 29 March 2099. */
+/** London's clocks go forward on 29 March 2099. All shows start at one time, so each has its own hall. */
 export const writeSale = (id, { title = "The Tempest", terms = "", more = "", code = `${id}10`, poster = "poster.png" } = {}) => `
 [venue]
-id = "main"
+id = "main-${id.replace("--", "-")}"
 display_name = "Main House"
 time_zone = "Europe/London"
 seating_plan = "hall.csv"
@@ -48,6 +48,7 @@ allotments = [{ id = "house", grades = ["friend"], seats = [{ zone = "Circle", r
 exchanges_max = 1
 transfer_policy = {}
 resale_policy = { only_when_sold_out = true }
+return_policy = {}
 ${terms}
 [[access_codes]]
 id = "${id}"

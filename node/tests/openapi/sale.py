@@ -57,6 +57,7 @@ class Sale:
             "exchangesMax": 1,
             "transferPolicy": {},
             "resalePolicy": {},
+            "returnPolicy": {},
         }
 
     def describe_campaign(self):

@@ -215,14 +215,17 @@ impl Market {
                 fee_basis_points: 333,
                 ..Default::default()
             }),
+            // Listed seats go to the waitlist at once.
+            return_policy: Some(v1::ReturnPolicy::default()),
             ..Default::default()
         };
-        let update_mask =
-            Some(prost_types::FieldMask { paths: vec!["limits".into(), "resale_policy".into()] });
+        let paths = ["limits", "resale_policy", "return_policy"].map(String::from).into();
+        let update_mask = Some(prost_types::FieldMask { paths });
         let request = v1::UpdatePerformanceRequest {
             performance: Some(performance),
             update_mask,
             request_id: draw_request_id(),
+            correction: false,
         };
         admin(&self.wire).update_performance(request).await.context("resale could not be allowed").map(drop)
     }

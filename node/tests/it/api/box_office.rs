@@ -57,6 +57,7 @@ pub(super) async fn update(house: &House, field: &str, performance: v1::Performa
         performance: Some(v1::Performance { name: NAME.into(), ..performance }),
         update_mask: Some(prost_types::FieldMask { paths: vec![field.into()] }),
         request_id: request_id(),
+        ..Default::default()
     };
     house.admin.clone().update_performance(request).await.expect("valid terms");
 }

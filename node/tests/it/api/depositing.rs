@@ -98,6 +98,7 @@ impl Shop {
             performance: Some(v1::Performance { name: WITH_DEPOSITS.into(), ..performance }),
             update_mask: Some(prost_types::FieldMask { paths: vec![field.into()] }),
             request_id: request_id(),
+            correction: true,
         };
         self.house.admin.clone().update_performance(request).await.expect("it may change");
     }

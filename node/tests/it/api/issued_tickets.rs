@@ -216,6 +216,7 @@ async fn reveal_time_follows_the_terms() {
             performance: Some(performance),
             update_mask,
             request_id: request_id(),
+            ..Default::default()
         };
         house.admin.clone().update_performance(request).await.map(Response::into_inner)
     };

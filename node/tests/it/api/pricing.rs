@@ -20,7 +20,7 @@ const MEMBER_MINOR: i64 = 5_000;
 
 fn stalls_ticket(name: &str, amount_minor: i64) -> v1::TicketType {
     let prices = vec![v1::Price { category: "Stalls".into(), amount_minor }];
-    v1::TicketType { name: name.into(), prices, ..Default::default() }
+    v1::TicketType { name: name.into(), prices, box_office_only: Some(false), ..Default::default() }
 }
 
 async fn sell_as(house: &House, ticket_types: Vec<v1::TicketType>) -> Result<v1::Performance, Status> {
@@ -32,7 +32,7 @@ async fn sell_as(house: &House, ticket_types: Vec<v1::TicketType>) -> Result<v1:
 async fn open_house() -> House {
     let house = House::open().await;
     let types = vec![
-        v1::TicketType { box_office_only: true, waives_booking_fee: true, ..stalls_ticket("guest", 0) },
+        v1::TicketType { box_office_only: Some(true), waives_booking_fee: true, ..stalls_ticket("guest", 0) },
         v1::TicketType {
             grades: vec!["vip".into()],
             waives_booking_fee: true,
@@ -153,7 +153,7 @@ async fn wrong_rules_are_refused() {
         for_grades(vec![" ".into()]),
         for_grades(vec!["x".repeat(33)]),
         for_grades(vec!["vip".into(); 101]),
-        v1::TicketType { box_office_only: true, ..for_grades(vec!["vip".into()]) },
+        v1::TicketType { box_office_only: Some(true), ..for_grades(vec!["vip".into()]) },
     ] {
         let (status, reason, _) = failure(sell_as(&house, vec![wrong]).await);
         assert!(

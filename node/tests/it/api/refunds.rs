@@ -64,6 +64,7 @@ async fn days_are_those_of_the_venue() {
         }),
         update_mask: Some(prost_types::FieldMask { paths: vec!["time_zone".into()] }),
         request_id: request_id(),
+        ..Default::default()
     };
     catalog.update_venue(in_berlin).await.expect("a good time zone");
     for (number, (time_zone, expected)) in
@@ -86,7 +87,8 @@ async fn days_are_those_of_the_venue() {
             request_id: request_id(),
         };
         let created = catalog.create_performance(create).await.map(tonic::Response::into_inner);
-        for answer in [created, update(&house, terms, &["start_time", "refund_policy"]).await] {
+        let next_day = v1::Performance { start_time: Some(from_now(2 * 86_400)), ..terms };
+        for answer in [created, update(&house, next_day, &["start_time", "refund_policy"]).await] {
             match expected {
                 Some(zone) => {
                     assert_eq!(answer.expect("good terms").refund_policy.expect("a policy").time_zone, zone)
@@ -188,7 +190,7 @@ async fn declined_payments_of_a_hold_are_limited() {
 
 #[tokio::test]
 async fn free_seat_of_a_two_for_one_coupon_goes_back_with_the_paid_one() {
-    let policy = v1::RefundPolicy { remaining_seats_must_qualify: true, ..Default::default() };
+    let policy = v1::RefundPolicy { remaining_seats_must_qualify: Some(true), ..Default::default() };
     let house = house_with(policy).await;
     let campaign = Some(v1::Campaign {
         display_name: "Two for one".into(),

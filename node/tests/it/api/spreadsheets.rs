@@ -139,6 +139,7 @@ async fn report_of_a_day_uses_the_time_zone_of_the_venue() {
             venue: Some(venue),
             update_mask,
             request_id: super::house::request_id(),
+            ..Default::default()
         };
         CatalogClient::new(server.channel()).update_venue(request).await.unwrap();
         let day =

@@ -218,7 +218,8 @@ async fn dispute_withdraws_a_listing_and_forbids_a_new_one() {
     let shop = StripeShop::open(Plan::default()).await;
     shop.send_webhooks();
     let server = &shop.house.server;
-    let terms = json!({"performance": {"name": NAME, "resale_policy": {}}, "update_mask": "resalePolicy"});
+    let resale = json!({"name": NAME, "resale_policy": {}, "return_policy": {}});
+    let terms = json!({"performance": resale, "update_mask": "resalePolicy,returnPolicy"});
     call(server, "Admin/UpdatePerformance", terms).await;
     let order = shop.pay(0, "delay-1").await.expect("it is paid");
     let listing = json!({"name": order.name, "buyer_id": order.buyer_id, "seats": [0]});

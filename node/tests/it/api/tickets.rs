@@ -17,7 +17,8 @@ const FEE_MINOR: i64 = 1_000;
 async fn house_with_tickets() -> House {
     let house = House::open().await;
     let prices = vec![v1::Price { category: "Stalls".into(), amount_minor: CHILD_MINOR }];
-    let child = v1::TicketType { name: "child".into(), prices, ..Default::default() };
+    let child =
+        v1::TicketType { name: "child".into(), prices, box_office_only: Some(false), ..Default::default() };
     let terms =
         v1::Performance { ticket_types: vec![child], booking_fee_minor: FEE_MINOR, ..Default::default() };
     let shown =

@@ -36,6 +36,7 @@ async fn update(house: &House, performance: v1::Performance, fields: &[&str]) ->
         performance: Some(v1::Performance { name: NAME.into(), ..performance }),
         update_mask: Some(FieldMask { paths: fields.iter().map(|field| (*field).to_owned()).collect() }),
         request_id: request_id(),
+        ..Default::default()
     };
     house.admin.clone().update_performance(request).await.expect("good terms").into_inner()
 }

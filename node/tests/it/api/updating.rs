@@ -15,6 +15,7 @@ fn update_request(performance: v1::Performance, fields: &[&str]) -> v1::UpdatePe
         performance: Some(v1::Performance { name: NAME.into(), ..performance }),
         update_mask: Some(prost_types::FieldMask { paths }),
         request_id: request_id(),
+        ..Default::default()
     }
 }
 

@@ -74,6 +74,7 @@ impl Queue {
             performance: Some(v1::Performance { name, phases: vec![phase], ..Default::default() }),
             update_mask: Some(prost_types::FieldMask { paths: vec!["phases".into()] }),
             request_id: request_id(),
+            ..Default::default()
         };
         AdminClient::new(self.channel.clone()).update_performance(request).await.map(drop)
     }

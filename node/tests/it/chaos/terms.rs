@@ -33,6 +33,7 @@ pub(super) fn rename(name: &str, display_name: &str) -> v1::UpdatePerformanceReq
         performance: Some(v1::Performance { name, display_name, ..Default::default() }),
         update_mask: Some(prost_types::FieldMask { paths: vec!["display_name".into()] }),
         request_id: request_id(),
+        ..Default::default()
     }
 }
 

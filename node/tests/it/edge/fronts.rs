@@ -55,6 +55,7 @@ async fn update(server: &Server, venue: v1::Venue, field: &str) -> Result<v1::Ve
         venue: Some(v1::Venue { name: "venues/club".into(), ..venue }),
         update_mask: Some(prost_types::FieldMask { paths: vec![field.into()] }),
         request_id: request_id(),
+        ..Default::default()
     };
     catalog(server).update_venue(request).await.map(tonic::Response::into_inner)
 }

@@ -178,6 +178,7 @@ async fn only_the_box_office_gets_codes_before_the_reveal_time() {
         performance: Some(v1::Performance { name: NIGHT.into(), ..Default::default() }),
         update_mask: Some(prost_types::FieldMask { paths: vec!["reveal_before_start".into()] }),
         request_id: request_id(),
+        ..Default::default()
     };
     administer::<()>(&server, "Admin/UpdatePerformance", &request).await;
     assert_eq!(has_code("ann", "buyer", NIGHT, "ann").await, Ok(true));

@@ -18,6 +18,7 @@ fn update_request(venue: v1::Venue, fields: &[&str]) -> v1::UpdateVenueRequest {
         venue: Some(v1::Venue { name: NAME.into(), ..venue }),
         update_mask: Some(prost_types::FieldMask { paths }),
         request_id: request_id(),
+        ..Default::default()
     }
 }
 
@@ -130,7 +131,7 @@ async fn wrong_changes_of_venues_are_refused_by_their_field() {
         assert_eq!(reason(&status), (Code::InvalidArgument, Reason::InvalidField));
         assert_eq!(
             status.message(),
-            "update_mask: must name some of display_name, time_zone, front, wheelchair_categories"
+            "update_mask: must name some of display_name, time_zone, address, front, wheelchair_categories"
         );
     }
     let mut request = update_request(named("Barn", ""), &["display_name"]);

@@ -13,8 +13,11 @@ impl Theatre {
         let link = ("TRANSFER_URL", "https://tickets.example/{performance}/gift/{token}");
         let mut theatre = Self::open_unreachable(&[link]).await?;
         theatre.inbox.start(&[]).await;
-        let terms = json!({"transfer_policy": {}, "resale_policy": {"fee_basis_points": 1_000}, "tax_rates": [{"name": "VAT", "basis_points": 1_000}]});
-        theatre.update_performance("transferPolicy,resalePolicy,taxRates", terms).await;
+        let terms = json!({
+            "transfer_policy": {}, "resale_policy": {"fee_basis_points": 1_000}, "return_policy": {},
+            "tax_rates": [{"name": "VAT", "basis_points": 1_000}],
+        });
+        theatre.update_performance("transferPolicy,resalePolicy,returnPolicy,taxRates", terms).await;
         for (buyer, email) in [("ann", ANN), ("bob", BOB)] {
             theatre.update_contact(json!({"buyer_id": buyer, "name": buyer, "email": email})).await;
         }

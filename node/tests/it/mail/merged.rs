@@ -30,6 +30,24 @@ async fn corrected_postponement_keeps_the_booked_date_the_reason_and_the_refund(
 }
 
 #[tokio::test]
+async fn cleared_start_is_not_mailed_and_the_next_start_is() {
+    let Some(theatre) = Theatre::open().await else { return };
+    let venue = json!({"name": "venues/hall", "address": "175 Sejong-daero\nSeoul"});
+    theatre.call("Catalog/UpdateVenue", json!({"venue": venue, "update_mask": "address"})).await;
+    theatre.update_performance("seatNotes", json!({"seat_notes": [{"seats": [0], "text": "Pillar"}]})).await;
+    theatre.buy_as(ANN, 0).await;
+    theatre.inbox.take(ANN, "Your booking").await.assert_says(&["175 Sejong-daero, Seoul", "Pillar"]);
+
+    theatre.update_performance("startTime", json!({})).await;
+    // The node reads the feed in order, so this confirmation shows that it has passed the update.
+    theatre.buy_as("bob@example.com", 1).await;
+    theatre.inbox.take("bob@example.com", "Your booking").await;
+    theatre.wait_until_idle().await;
+    theatre.update_performance("startTime", json!({"start_time": "2100-02-01T10:30:00Z"})).await;
+    theatre.inbox.take(ANN, "New date").await.assert_says(&["1 January 2100", "1 February 2100"]);
+}
+
+#[tokio::test]
 async fn seller_is_not_told_that_listed_tickets_stay_valid() {
     let Some(theatre) = Theatre::open_market().await else { return };
     theatre.list(&theatre.buy_with("ann", 0, "key").await, &[0]).await;

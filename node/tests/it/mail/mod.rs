@@ -96,9 +96,11 @@ impl Theatre {
         self.call("Contacts/UpdateContact", json!({"contact": contact})).await;
     }
 
+    /// A new start is a correction.
     async fn update_performance(&self, mask: &str, mut fields: Value) {
         fields["name"] = json!(CARMEN);
-        self.call("Admin/UpdatePerformance", json!({"performance": fields, "update_mask": mask})).await;
+        let request = json!({"performance": fields, "update_mask": mask, "correction": true});
+        self.call("Admin/UpdatePerformance", request).await;
     }
 
     /// The buyer's id is the local part of the address.

@@ -141,6 +141,10 @@ async fn assert_same_answers(store: &ReleasedStore, server: &Server, calls: &[Re
         if method == "Payments/ListDifferences" {
             [&mut expected, &mut today].into_iter().for_each(remove_refused_refunds);
         }
+        if method == "CheckIns/GetScannerTable" && expected["time_zone"] == "" {
+            // A venue without a time zone now has the seller's.
+            expected["time_zone"] = today["time_zone"].clone();
+        }
         for (path, difference) in find_differences(&expected, &today, "") {
             if !recorded.may_differ_in(&path) {
                 differences.push(format!("{method} {request}: {path} {difference}"));
