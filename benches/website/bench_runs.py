@@ -111,6 +111,10 @@ def measure_run(programs: Path, dates: int, rounds: int) -> Figures:
             house = House(Path(folder), None, cleanup)
             house.start_node(programs)
             samples["Create the run"].append(measure_apply(house, programs, dates, 66_000))
+            # A manager edits a run days later, when none of its dates is in memory.
+            house.stop()
+            house.start_node(programs)
+            time.sleep(SETTLE_S)
             samples["Edit a price of all dates"].append(measure_apply(house, programs, dates, 77_000))
             house.start_shop(programs)
             for name, path in PAGES.items():

@@ -4,6 +4,7 @@ pub mod encode;
 pub mod fields;
 mod free_seats_changes;
 pub mod json;
+pub mod masked;
 pub mod methods;
 pub mod names;
 pub mod reflection;
@@ -16,6 +17,7 @@ mod unary;
 mod unary_client;
 
 pub use free_seats_changes::{FreeSeatsChanges, encode_free_seats_changes};
+pub use masked::Masked;
 pub use seat_changes::{SeatChanges, encode_seat_changes};
 pub use session::{BATCH_SESSION, Batched, SESSION, SeatingService};
 pub use unary::{StatusAsValue, UnreadDecoder};

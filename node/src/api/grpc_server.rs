@@ -15,6 +15,7 @@ use earlybird_proto::FILE_DESCRIPTOR_SET;
 use earlybird_proto::cluster::peer_server::PeerServer;
 use earlybird_proto::v1::browsers_server::BrowsersServer;
 use earlybird_proto::v1::catalog_server::CatalogServer;
+use earlybird_proto::v1::productions_server::ProductionsServer;
 use earlybird_proto::v1::shows_server::ShowsServer;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
@@ -110,6 +111,7 @@ impl GrpcServer {
             names: vec!["", SeatingCalls::NAME],
         };
         api.add(catalog.max_decoding_message_size(IMPORT_BYTES_MAX));
+        api.add(ProductionsServer::new(services.clone()).max_decoding_message_size(IMPORT_BYTES_MAX));
         api.add(shows.max_decoding_message_size(max));
         let seating = seating_service(&services);
         add_services(&mut api, &services, max);

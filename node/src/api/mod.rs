@@ -52,6 +52,7 @@ use tokio_util::sync::CancellationToken;
 
 use audits::Audits;
 use metrics::Meters;
+use services::catalog::ApplyShowJob;
 #[cfg(any(test, feature = "fuzzing"))]
 pub use session::fuzz::check_session_message;
 
@@ -75,6 +76,8 @@ impl Services {
     #[must_use]
     pub fn new(node: Arc<Node>, config: GrpcConfig, draining: CancellationToken) -> Self {
         let meters = Meters::new(commands::MUTATIONS.iter().map(|&(kind, label, _)| (kind, label)));
-        Self(Arc::new(Api { node, config, draining, meters, audits: Audits::default() }))
+        let api = Arc::new(Api { node, config, draining, meters, audits: Audits::default() });
+        api.node.jobs.add_kind(Arc::new(ApplyShowJob(Arc::downgrade(&api))));
+        Self(api)
     }
 }

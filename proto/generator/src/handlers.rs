@@ -37,12 +37,12 @@ pub(crate) fn write_handlers(api: &DescriptorPool) -> String {
     code
 }
 
-/// Writes a function for `node/src/api/grpc_server.rs`. `Seating` has a route of its own there.
+/// Writes a function for `node/src/api/grpc_server.rs`. `Seating` and `Productions` have routes of their own there.
 pub(crate) fn write_routes(api: &DescriptorPool) -> String {
     let mut code = "fn add_services(api: &mut NamedRoutes, services: &Services, max: usize) {\n".to_owned();
-    for service in
-        api.services().filter(|it| find_server(it.name()).0 == "Services" && it.name() != "Seating")
-    {
+    let is_plain =
+        |name: &str| find_server(name).0 == "Services" && !["Seating", "Productions"].contains(&name);
+    for service in api.services().filter(|it| is_plain(it.name())) {
         let server = format!(
             "earlybird_proto::v1::{}_server::{}Server",
             in_snake_case(service.name()),

@@ -19,9 +19,10 @@ use protox::prost_reflect::DescriptorPool;
 use crate::names::in_rust;
 use crate::unary_calls::{shorten_client_calls, shorten_unary_calls};
 
-const FILES: [&str; 28] = [
+const FILES: [&str; 29] = [
     "catalog",
     "shows",
+    "apply_show",
     "seating",
     "waitlist",
     "orders",

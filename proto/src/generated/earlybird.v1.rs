@@ -168,6 +168,9 @@ pub struct Venue {
     /// The standing areas, in the order of their places. `capacity` includes their places.
     #[prost(message, repeated, tag = "13")]
     pub standing_areas: ::prost::alloc::vec::Vec<StandingArea>,
+    /// The postal address, for pages, tickets and calendars; at most 500 characters, in one or more lines.
+    #[prost(string, tag = "14")]
+    pub address: ::prost::alloc::string::String,
 }
 /// An area without seats. Its places are in the seat index, after the seats: entry number 1 is `first_seat`, entry number 2 is the next.
 /// `HoldBestAvailable` with its `zone` holds the lowest free entry numbers.
@@ -303,12 +306,16 @@ pub struct UpdateVenueRequest {
     /// The venue of this `name`, with its new values. If `etag` is set, nothing is changed unless it is still that of the venue.
     #[prost(message, optional, tag = "1")]
     pub venue: ::core::option::Option<Venue>,
-    /// Which fields to change: `display_name`, `time_zone`, `front`, `wheelchair_categories`.
+    /// Which fields to change: `display_name`, `time_zone`, `front`, `wheelchair_categories`, `address`.
     #[prost(message, optional, tag = "2")]
     pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "3")]
     pub request_id: ::prost::alloc::string::String,
+    /// A new `time_zone` shifts the shown starts of coming dates, so it then needs `KEEP_INSTANTS`. To keep their local
+    /// times, use `ApplyShow`.
+    #[prost(enumeration = "ZoneChange", tag = "4")]
+    pub zone_change: i32,
 }
 /// Request of `DeleteVenue`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -547,6 +554,15 @@ pub struct Performance {
     /// is not set. A time that a request sets to another value becomes fixed, and loses its entry.
     #[prost(message, repeated, tag = "37")]
     pub relative_times: ::prost::alloc::vec::Vec<RelativeTime>,
+    /// Remarks on single seats, such as "Restricted view", which buyers see before they pay; at most 50.
+    #[prost(message, repeated, tag = "38")]
+    pub seat_notes: ::prost::alloc::vec::Vec<SeatNote>,
+    /// `shows/{show}` that have it as a date. Set by the server in `GetPerformance` and `ListPerformances`.
+    #[prost(string, repeated, tag = "39")]
+    pub shows: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Set by the server in `ListPerformances`, with `with_summaries`; not set for a damaged performance.
+    #[prost(message, optional, tag = "40")]
+    pub summary: ::core::option::Option<SaleSummary>,
 }
 /// A time of a performance, as its start plus `days` plus `offset`. Negative values are before the start.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -588,7 +604,8 @@ pub struct Allotment {
     /// The name for people; at most 200 characters.
     #[prost(string, tag = "2")]
     pub display_name: ::prost::alloc::string::String,
-    /// The seats, each once; at least one. Standing places are named by their index too.
+    /// The seats, each once; at least one. Standing places are named by their index too. Buyers see them only if
+    /// `release_time` is set.
     #[prost(uint32, repeated, tag = "3")]
     pub seats: ::prost::alloc::vec::Vec<u32>,
     /// The grades that may hold its seats; at most 100. A token whose claim `allotment` has the id may hold them too, and so may the box
@@ -653,15 +670,15 @@ pub struct RefundPolicy {
     #[prost(message, optional, tag = "6")]
     pub close_before_start: ::core::option::Option<CloseBeforeStart>,
     /// Time zone of the venue by its IANA name, such as `Asia/Seoul`: the days of `steps` and `close_before_start` are calendar days there.
-    /// Where the `Venue` has one, that is the default, and another is refused; else it must be set with them.
+    /// Where the `Venue` has one, that is the default, and another is refused; else the `Seller`'s is the default.
     #[prost(string, tag = "7")]
     pub time_zone: ::prost::alloc::string::String,
     /// A buyer may keep only seats that could be bought without those that go back: no companion seat without its
     /// wheelchair place, and no discount below its coupon's `spend_min_minor`. Otherwise the refund fails with
     /// `REFUND_NOT_ALLOWED`, whose metadata `seats` names the seats that must go back too. It also applies to a buyer's
-    /// exchange.
-    #[prost(bool, tag = "8")]
-    pub remaining_seats_must_qualify: bool,
+    /// exchange. If it is not set, it is true in a new performance, and false in an update.
+    #[prost(bool, optional, tag = "8")]
+    pub remaining_seats_must_qualify: ::core::option::Option<bool>,
     /// What is kept of what was paid for the seats, and never more than that; nothing when not set.
     #[prost(oneof = "refund_policy::Fee", tags = "3, 4")]
     pub fee: ::core::option::Option<refund_policy::Fee>,
@@ -772,9 +789,10 @@ pub struct TicketType {
     /// One price for each category that is sold so; the others are not. At least one.
     #[prost(message, repeated, tag = "2")]
     pub prices: ::prost::alloc::vec::Vec<Price>,
-    /// Whether only the box office may sell it.
-    #[prost(bool, tag = "3")]
-    pub box_office_only: bool,
+    /// Whether only the box office may sell it. If it is not set, it is true for a new type that has a price of 0 and no
+    /// `grades`, and otherwise false.
+    #[prost(bool, optional, tag = "3")]
+    pub box_office_only: ::core::option::Option<bool>,
     /// The grades that may buy it; at most 100, or empty for every buyer. The box office may sell it to any buyer.
     #[prost(string, repeated, tag = "4")]
     pub grades: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
@@ -939,6 +957,12 @@ pub struct ListPerformancesRequest {
     /// Only performances that start, or whose last phase closes, then or later. Past performances add nothing to the cost of such a list.
     #[prost(message, optional, tag = "3")]
     pub from_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// `shows/{show}`: only the dates of this show. `NOT_FOUND` (`SHOW_NOT_FOUND`).
+    #[prost(string, tag = "4")]
+    pub show: ::prost::alloc::string::String,
+    /// Whether to set the `summary` of each performance.
+    #[prost(bool, tag = "5")]
+    pub with_summaries: bool,
 }
 /// Response of `ListPerformances`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1008,12 +1032,45 @@ pub struct ResalePolicy {
 /// The body of `GET /v1/performances/{performance}/terms` on the browser port, which needs no token.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PublicTerms {
-    /// Without `relative_times` and `cancellation.cancelled_by`. `allotments` has one empty entry if the performance has any.
+    /// Without `relative_times` and `cancellation.cancelled_by`. Of each allotment it has only `release_time`, and with
+    /// such a time `seats`.
     #[prost(message, optional, tag = "1")]
     pub performance: ::core::option::Option<Performance>,
     /// Its venue.
     #[prost(message, optional, tag = "2")]
     pub venue: ::core::option::Option<Venue>,
+}
+/// A remark on some seats of a performance.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SeatNote {
+    /// The seats, at least one. A seat has at most one note.
+    #[prost(uint32, repeated, tag = "1")]
+    pub seats: ::prost::alloc::vec::Vec<u32>,
+    /// The text for buyers; 1 to 200 characters.
+    #[prost(string, tag = "2")]
+    pub text: ::prost::alloc::string::String,
+}
+/// The figures of a sale for lists. The owner node stores them every two seconds, so reading them loads no performance.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SaleSummary {
+    /// The seats that the public can hold.
+    #[prost(uint32, tag = "1")]
+    pub free_seats: u32,
+    /// The seats that are sold. Not set for buyers.
+    #[prost(uint32, optional, tag = "2")]
+    pub sold_seats: ::core::option::Option<u32>,
+    /// The seats that are held or being paid. Not set for buyers.
+    #[prost(uint32, optional, tag = "3")]
+    pub held_seats: ::core::option::Option<u32>,
+    /// The tickets that have entered. Not set for buyers.
+    #[prost(uint32, optional, tag = "4")]
+    pub attendance: ::core::option::Option<u32>,
+    /// The lowest price of an ordinary ticket that anybody can buy, without the booking fee, in minor units.
+    #[prost(int64, tag = "5")]
+    pub price_min_minor: i64,
+    /// The highest price of an ordinary ticket, without the booking fee, in minor units.
+    #[prost(int64, tag = "6")]
+    pub price_max_minor: i64,
 }
 /// When the reply to a hold leaves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -1045,6 +1102,39 @@ impl HoldAck {
             "HOLD_ACK_UNSPECIFIED" => Some(Self::Unspecified),
             "DURABLE" => Some(Self::Durable),
             "MEMORY" => Some(Self::Memory),
+            _ => None,
+        }
+    }
+}
+/// What a new time zone of a venue means for its coming dates.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ZoneChange {
+    /// Not decided: the change is refused if it shifts a shown start.
+    Unspecified = 0,
+    /// Each date starts at the same instant, so it shows another time of day.
+    KeepInstants = 1,
+    /// Each date keeps its time of day, so its start is corrected. Only in `ApplyShow`.
+    KeepLocalTimes = 2,
+}
+impl ZoneChange {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "ZONE_CHANGE_UNSPECIFIED",
+            Self::KeepInstants => "KEEP_INSTANTS",
+            Self::KeepLocalTimes => "KEEP_LOCAL_TIMES",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "ZONE_CHANGE_UNSPECIFIED" => Some(Self::Unspecified),
+            "KEEP_INSTANTS" => Some(Self::KeepInstants),
+            "KEEP_LOCAL_TIMES" => Some(Self::KeepLocalTimes),
             _ => None,
         }
     }
@@ -1428,6 +1518,12 @@ pub struct ShowDate {
     /// Only administrators and cashiers get drafts.
     #[prost(bool, tag = "11")]
     pub draft: bool,
+    /// The seats that are sold. Only `ListShows` sets it, not for buyers, and once the date has a stored `SaleSummary`.
+    #[prost(uint32, optional, tag = "12")]
+    pub sold_seats: ::core::option::Option<u32>,
+    /// The tickets that have entered. Set with `sold_seats`.
+    #[prost(uint32, optional, tag = "13")]
+    pub attendance: ::core::option::Option<u32>,
 }
 /// Request of `CreateShow`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1600,6 +1696,33 @@ pub struct ValidateShowRequest {
 /// Response of `ValidateShow`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ValidateShowResponse {}
+/// Request of `ListShows`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListShowsRequest {
+    /// Only shows with a date at or after this time. Not set for no such limit. A date without a start, and a show
+    /// without dates, count as later than any time.
+    #[prost(message, optional, tag = "1")]
+    pub from_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Only shows with such a date before this time. Not set for no such limit.
+    #[prost(message, optional, tag = "2")]
+    pub to_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// At most so many shows; 100 when 0, never more than 1,000. A page also ends after 20,000 dates.
+    #[prost(int32, tag = "3")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "4")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListShows`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListShowsResponse {
+    /// The page. The dates of each show are sorted by their start, and those without one are last.
+    #[prost(message, repeated, tag = "1")]
+    pub shows: ::prost::alloc::vec::Vec<Show>,
+    /// Asks for the next page; empty when this is the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
 /// Generated client implementations.
 pub mod shows_client {
     #![allow(
@@ -1755,6 +1878,18 @@ pub mod shows_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Shows/SearchShows", request);
             crate::unary_client::decode_reply(reply.await)
         }
+        /// Lists shows by name, each with all its dates: past and cancelled ones too, and drafts for staff.
+        pub async fn list_shows(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListShowsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListShowsResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Shows/ListShows", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
         /// Checks a new or changed show, and changes nothing. It needs the role `admin`.
         ///
         /// Errors: those of `CreateShow` for a new show, and of `UpdateShow` for an existing one.
@@ -1771,181 +1906,181 @@ pub mod shows_client {
         }
     }
 }
-/// A place in the queue of a seat, or in that of a group.
+/// An access code.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct WaitlistEntry {
-    /// `performances/{performance}`.
+pub struct AccessCode {
+    /// The code, as it was generated or imported.
     #[prost(string, tag = "1")]
-    pub performance: ::prost::alloc::string::String,
-    /// The seat.
-    #[prost(uint32, tag = "2")]
-    pub seat: u32,
-    /// Who waits.
-    #[prost(string, tag = "3")]
-    pub buyer_id: ::prost::alloc::string::String,
-    /// 1 for the first. A group's position is among those with the same `category` and `count`.
-    #[prost(uint32, tag = "4")]
-    pub position: u32,
-    /// The category that a group waits for; empty for a seat. Then `seat` means nothing.
-    #[prost(string, tag = "5")]
-    pub category: ::prost::alloc::string::String,
-    /// The number of seats that the group waits for.
-    #[prost(uint32, tag = "6")]
-    pub count: u32,
-}
-/// Request of `JoinWaitlist`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct JoinWaitlistRequest {
-    /// `performances/{performance}`.
-    #[prost(string, tag = "1")]
-    pub performance: ::prost::alloc::string::String,
-    /// The seat.
-    #[prost(uint32, tag = "2")]
-    pub seat: u32,
-    /// Who waits.
-    #[prost(string, tag = "3")]
-    pub buyer_id: ::prost::alloc::string::String,
-    /// The buyer's member grade, as in `HoldSeatsRequest`.
-    #[prost(string, tag = "4")]
+    pub code: ::prost::alloc::string::String,
+    /// The grade that it stands for.
+    #[prost(string, tag = "2")]
     pub grade: ::prost::alloc::string::String,
-    /// Makes a retry harmless; a UUID.
-    #[prost(string, tag = "5")]
-    pub request_id: ::prost::alloc::string::String,
-    /// An access code, as in `HoldSeatsRequest`.
-    #[prost(string, tag = "6")]
-    pub access_code: ::prost::alloc::string::String,
-    /// In place of `seat`: waits for `count` seats of this category, side by side or in one standing area. A buyer has one such place in a category.
-    #[prost(string, tag = "7")]
-    pub category: ::prost::alloc::string::String,
-    /// With `category`: from 1 to `seats_per_hold_max`.
+    /// `performances/{performance}` that it is valid for; empty for all of the set's organiser.
+    #[prost(string, repeated, tag = "3")]
+    pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The most buyers who may redeem it.
+    #[prost(uint32, tag = "4")]
+    pub buyers_max: u32,
+    /// The number of buyers whom it is bound to.
+    #[prost(uint32, tag = "5")]
+    pub buyers: u32,
+    /// When it was created.
+    #[prost(message, optional, tag = "6")]
+    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When it was revoked; not set while it is valid.
+    #[prost(message, optional, tag = "7")]
+    pub revoke_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The most tickets that its buyers may have together, over all performances; 0 for no limit.
     #[prost(uint32, tag = "8")]
-    pub count: u32,
+    pub tickets_max: u32,
+    /// Whether only a hold or an order keeps it bound to a buyer.
+    #[prost(bool, tag = "9")]
+    pub frees_when_unused: bool,
+    /// The number of seats in the holds and orders that it has opened. Counted only with `tickets_max` or `frees_when_unused`.
+    #[prost(uint32, tag = "10")]
+    pub tickets: u32,
+    /// `shows/{show}` whose new dates it opens too; empty for none.
+    #[prost(string, tag = "11")]
+    pub show: ::prost::alloc::string::String,
 }
-/// Request of `LeaveWaitlist`.
+/// Request of `CreateAccessCodes`. It has either `count` or `codes`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct LeaveWaitlistRequest {
-    /// `performances/{performance}`.
-    #[prost(string, tag = "1")]
-    pub performance: ::prost::alloc::string::String,
-    /// The seat.
-    #[prost(uint32, tag = "2")]
-    pub seat: u32,
-    /// Who waits.
-    #[prost(string, tag = "3")]
-    pub buyer_id: ::prost::alloc::string::String,
-    /// Makes a retry harmless; a UUID.
-    #[prost(string, tag = "4")]
-    pub request_id: ::prost::alloc::string::String,
-    /// In place of `seat`: the category of the buyer's group.
-    #[prost(string, tag = "5")]
-    pub category: ::prost::alloc::string::String,
-}
-/// Response of `LeaveWaitlist`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct LeaveWaitlistResponse {}
-/// Request of `GetWaitlistEntry`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetWaitlistEntryRequest {
-    /// `performances/{performance}`.
-    #[prost(string, tag = "1")]
-    pub performance: ::prost::alloc::string::String,
-    /// The seat.
-    #[prost(uint32, tag = "2")]
-    pub seat: u32,
-    /// Who waits.
-    #[prost(string, tag = "3")]
-    pub buyer_id: ::prost::alloc::string::String,
-    /// In place of `seat`: the category of the buyer's group.
-    #[prost(string, tag = "4")]
-    pub category: ::prost::alloc::string::String,
-}
-/// Request of `ListWaitlistEntries`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListWaitlistEntriesRequest {
-    /// `performances/{performance}`.
+pub struct CreateAccessCodesRequest {
+    /// `accessCodeSets/{set}`.
     #[prost(string, tag = "1")]
     pub parent: ::prost::alloc::string::String,
-    /// Who waits.
+    /// The grade that the codes stand for.
     #[prost(string, tag = "2")]
-    pub buyer_id: ::prost::alloc::string::String,
+    pub grade: ::prost::alloc::string::String,
+    /// `performances/{performance}` that they are valid for, at most 1,000; empty for all of the set's organiser.
+    #[prost(string, repeated, tag = "3")]
+    pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The most buyers who may redeem each code: 1 for personal codes, which is the default, or more for shared ones.
+    #[prost(uint32, tag = "4")]
+    pub buyers_max: u32,
+    /// The number of codes to generate, at most 10,000. Each has 60 random bits.
+    #[prost(uint32, tag = "5")]
+    pub count: u32,
+    /// Codes to import, at most 10,000, each of 3 to 64 characters.
+    #[prost(string, repeated, tag = "6")]
+    pub codes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Makes a retry harmless; a UUID. A retry returns the same codes.
+    #[prost(string, tag = "7")]
+    pub request_id: ::prost::alloc::string::String,
+    /// The most seats in the holds and orders that each code has opened, over all its buyers and performances; 0 for no limit. Beyond it a
+    /// request fails with `LIMIT_REACHED`. Seats that are released, expire or are refunded no longer count.
+    #[prost(uint32, tag = "8")]
+    pub tickets_max: u32,
+    /// Whether only a hold or an order keeps a code bound to a buyer. If false, its first use binds it until `FreeAccessCode`.
+    /// If it is not set, it is true for personal codes, whose `buyers_max` is 1.
+    #[prost(bool, optional, tag = "9")]
+    pub frees_when_unused: ::core::option::Option<bool>,
+    /// `shows/{show}`: the codes are valid for its dates, also for those that it gains later. The show must have a date.
+    #[prost(string, tag = "10")]
+    pub show: ::prost::alloc::string::String,
 }
-/// Response of `ListWaitlistEntries`. Limits keep it short, so there are no pages.
+/// Response of `CreateAccessCodes`.
 #[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListWaitlistEntriesResponse {
-    /// The places, by seat.
+pub struct CreateAccessCodesResponse {
+    /// The codes that were generated or named.
     #[prost(message, repeated, tag = "1")]
-    pub entries: ::prost::alloc::vec::Vec<WaitlistEntry>,
-    /// The places as a group, by category.
-    #[prost(message, repeated, tag = "2")]
-    pub group_entries: ::prost::alloc::vec::Vec<WaitlistEntry>,
+    pub access_codes: ::prost::alloc::vec::Vec<AccessCode>,
 }
-/// Request of `WatchOffers`.
+/// Request of `ListAccessCodes`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListAccessCodesRequest {
+    /// `accessCodeSets/{set}`.
+    #[prost(string, tag = "1")]
+    pub parent: ::prost::alloc::string::String,
+    /// The most codes in the page; 1,000 when 0, never more than 10,000.
+    #[prost(int32, tag = "2")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListAccessCodes`.
 #[derive(Clone, PartialEq, ::prost::Message)]
-pub struct WatchOffersRequest {
+pub struct ListAccessCodesResponse {
+    /// The page.
+    #[prost(message, repeated, tag = "1")]
+    pub access_codes: ::prost::alloc::vec::Vec<AccessCode>,
+    /// Asks for the next page; empty when this is the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `RedeemAccessCode`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RedeemAccessCodeRequest {
     /// `performances/{performance}`.
     #[prost(string, tag = "1")]
     pub performance: ::prost::alloc::string::String,
-    /// Who waits.
+    /// The buyer.
     #[prost(string, tag = "2")]
     pub buyer_id: ::prost::alloc::string::String,
-    /// To go on after a break: the offers that were told and whose end was not, at most 1,000. Those that have lapsed since are told
-    /// first; those that are still open are told again only if `expire_time` has changed. `hold`, `seat` and `expire_time` are read.
-    #[prost(message, repeated, tag = "3")]
-    pub known_offers: ::prost::alloc::vec::Vec<Offer>,
+    /// The code, as the buyer typed it.
+    #[prost(string, tag = "3")]
+    pub code: ::prost::alloc::string::String,
 }
-/// One piece of news for a waiter.
+/// Response of `RedeemAccessCode`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct WatchOffersResponse {
-    /// What happened.
-    #[prost(oneof = "watch_offers_response::News", tags = "1, 2")]
-    pub news: ::core::option::Option<watch_offers_response::News>,
-}
-/// Nested message and enum types in `WatchOffersResponse`.
-pub mod watch_offers_response {
-    /// What happened.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
-    pub enum News {
-        /// A seat is offered: it is held for the buyer until `expire_time`. Pay it like any hold. It may come again with a later
-        /// `expire_time`, if the buyer could not hear of it in time.
-        #[prost(message, tag = "1")]
-        Offer(super::Offer),
-        /// An offer is over. To be offered the seat again, join its waitlist again.
-        #[prost(message, tag = "2")]
-        Lapsed(super::OfferLapsed),
-    }
-}
-/// A hold given to a waiter.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Offer {
-    /// `performances/{performance}/holds/{hold}`.
+pub struct RedeemAccessCodeResponse {
+    /// The grade that the code stands for.
     #[prost(string, tag = "1")]
-    pub hold: ::prost::alloc::string::String,
-    /// The seat; the first one for a group. `GetHold` has all.
-    #[prost(uint32, tag = "2")]
-    pub seat: u32,
-    /// When it lapses.
-    #[prost(message, optional, tag = "3")]
-    pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// The server's time.
-    #[prost(message, optional, tag = "4")]
-    pub server_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// `expire_time` less `server_time`.
-    #[prost(message, optional, tag = "5")]
-    pub remaining: ::core::option::Option<::prost_types::Duration>,
+    pub grade: ::prost::alloc::string::String,
 }
-/// An offer that is over and was not paid for: its time ran out, its buyer released it, its payment was declined when no time was
-/// left, or the performance was cancelled. What was paid for is an order: nothing is told of it here, not even when it is refunded.
+/// Request of `GetAccessCodeGrades`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct OfferLapsed {
-    /// `performances/{performance}/holds/{hold}`.
+pub struct GetAccessCodeGradesRequest {
+    /// `performances/{performance}`. It does not have to exist.
     #[prost(string, tag = "1")]
-    pub hold: ::prost::alloc::string::String,
-    /// The seat.
-    #[prost(uint32, tag = "2")]
-    pub seat: u32,
+    pub performance: ::prost::alloc::string::String,
 }
+/// Response of `GetAccessCodeGrades`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AccessCodeGrades {
+    /// The grades of the codes that are valid for the performance and not revoked, sorted; at most 1,000.
+    #[prost(string, repeated, tag = "1")]
+    pub grades: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Request of `RevokeAccessCode`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RevokeAccessCodeRequest {
+    /// `accessCodeSets/{set}`.
+    #[prost(string, tag = "1")]
+    pub parent: ::prost::alloc::string::String,
+    /// The code.
+    #[prost(string, tag = "2")]
+    pub code: ::prost::alloc::string::String,
+}
+/// Request of `FreeAccessCode`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FreeAccessCodeRequest {
+    /// `accessCodeSets/{set}`.
+    #[prost(string, tag = "1")]
+    pub parent: ::prost::alloc::string::String,
+    /// The code.
+    #[prost(string, tag = "2")]
+    pub code: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `ValidateAccessCodes`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ValidateAccessCodesRequest {
+    /// Its `request_id` is ignored.
+    #[prost(message, optional, tag = "1")]
+    pub creation: ::core::option::Option<CreateAccessCodesRequest>,
+    /// Codes that other sets of the organiser will get before these.
+    #[prost(string, repeated, tag = "2")]
+    pub planned_codes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Response of `ValidateAccessCodes`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ValidateAccessCodesResponse {}
 /// Generated client implementations.
-pub mod waitlist_client {
+pub mod access_codes_client {
     #![allow(
         unused_variables,
         dead_code,
@@ -1956,20 +2091,14 @@ pub mod waitlist_client {
     )]
     use tonic::codegen::*;
     use tonic::codegen::http::Uri;
-    /// The queue of each seat. When a seat frees it is offered, as a hold, to the first of its queue that may have it; the offer
-    /// and the freeing are one step, so nobody slips in between. Where the `return_policy` of the performance says so, it is offered to one who
-    /// is drawn among all who queue for a seat of its category: then a buyer may be offered another seat than the one that they queue for.
-    ///
-    /// A group queues for a `count` of seats together in a `category`, and is offered them as one hold. All waiters share one order: the earliest
-    /// whose wish the seats satisfy gets them.
-    ///
-    /// No offer is made after the last sale phase has closed. Waiters keep their positions, and get the free seats first if
-    /// `UpdatePerformance` reopens the sale.
+    /// Access codes. A code stands for a member grade, so it opens the presales, allotments and ticket types of that grade. Codes are compared
+    /// without letter case, spaces and hyphens, and are unique within an organiser. They are grouped in sets, `accessCodeSets/{set}`, whose ids
+    /// are chosen like those of campaigns.
     #[derive(Debug, Clone)]
-    pub struct WaitlistClient<T> {
+    pub struct AccessCodesClient<T> {
         inner: tonic::client::Grpc<T>,
     }
-    impl WaitlistClient<tonic::transport::Channel> {
+    impl AccessCodesClient<tonic::transport::Channel> {
         /// Attempt to create a new client by connecting to a given endpoint.
         pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
         where
@@ -1980,7 +2109,7 @@ pub mod waitlist_client {
             Ok(Self::new(conn))
         }
     }
-    impl<T> WaitlistClient<T>
+    impl<T> AccessCodesClient<T>
     where
         T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
         T::Error: Into<StdError>,
@@ -1998,7 +2127,7 @@ pub mod waitlist_client {
         pub fn with_interceptor<F>(
             inner: T,
             interceptor: F,
-        ) -> WaitlistClient<InterceptedService<T, F>>
+        ) -> AccessCodesClient<InterceptedService<T, F>>
         where
             F: tonic::service::Interceptor,
             T::ResponseBody: Default,
@@ -2014,7 +2143,7 @@ pub mod waitlist_client {
                 http::Request<tonic::body::Body>,
             >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
         {
-            WaitlistClient::new(InterceptedService::new(inner, interceptor))
+            AccessCodesClient::new(InterceptedService::new(inner, interceptor))
         }
         /// Compress requests with the given encoding.
         ///
@@ -2047,81 +2176,1763 @@ pub mod waitlist_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Queues for a seat that is taken, or as a group. A group fails with `NOT_ENOUGH_SEATS` if the venue has no such
-        /// seats together.
+        /// Adds codes to a set, all or none. The set exists from its first codes on.
         ///
-        /// Errors: `FAILED_PRECONDITION` (`SEAT_FREE`: hold it; `SEAT_BLOCKED`, `SEAT_GIVEN_BACK`, `ALREADY_HOLDER`, `WAITLIST_NOT_OPEN`,
-        /// `SALE_NOT_OPEN`, `PRESALE_ONLY`, `SALE_PAUSED`, `PERFORMANCE_CANCELLED`, `NOT_ADMITTED`); `ALREADY_EXISTS` (`ALREADY_WAITING`);
-        /// `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`); `INVALID_ARGUMENT` (`INVALID_SEATS`).
-        pub async fn join_waitlist(
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`CODE_EXISTS`): another set of the organiser has
+        /// one of the codes. A code that this set already has stays as it is.
+        pub async fn create_access_codes(
             &mut self,
-            request: impl tonic::IntoRequest<super::JoinWaitlistRequest>,
-        ) -> std::result::Result<tonic::Response<super::WaitlistEntry>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Waitlist/JoinWaitlist", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Stops queueing for a seat, or as a group. `NOT_FOUND` (`NOT_WAITING`).
-        pub async fn leave_waitlist(
-            &mut self,
-            request: impl tonic::IntoRequest<super::LeaveWaitlistRequest>,
+            request: impl tonic::IntoRequest<super::CreateAccessCodesRequest>,
         ) -> std::result::Result<
-            tonic::Response<super::LeaveWaitlistResponse>,
+            tonic::Response<super::CreateAccessCodesResponse>,
             tonic::Status,
         > {
             let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Waitlist/LeaveWaitlist", request);
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/CreateAccessCodes", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Returns a buyer's place in the queue of a seat. `NOT_FOUND` (`NOT_WAITING`).
-        pub async fn get_waitlist_entry(
+        /// Lists the codes of a set.
+        pub async fn list_access_codes(
             &mut self,
-            request: impl tonic::IntoRequest<super::GetWaitlistEntryRequest>,
-        ) -> std::result::Result<tonic::Response<super::WaitlistEntry>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Waitlist/GetWaitlistEntry", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Lists the places of one buyer in a performance, by seat.
-        pub async fn list_waitlist_entries(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListWaitlistEntriesRequest>,
+            request: impl tonic::IntoRequest<super::ListAccessCodesRequest>,
         ) -> std::result::Result<
-            tonic::Response<super::ListWaitlistEntriesResponse>,
+            tonic::Response<super::ListAccessCodesResponse>,
             tonic::Status,
         > {
             let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Waitlist/ListWaitlistEntries", request);
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/ListAccessCodes", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Streams what a waiter needs to hear: the offers that are open, then new ones and those that lapsed.
+        /// Binds a code to a buyer, and returns its grade. Repeating it changes nothing until the code is freed. A request with an
+        /// `access_code` does the same, so a shop needs this method only to check a code before the buyer chooses seats. A code with
+        /// `frees_when_unused` is only checked.
         ///
-        /// The stream goes on when the performance changes its owner. When the node that it comes from is stopped or lost, it ends with
-        /// `UNAVAILABLE` (`DRAINING`, `OWNER_LOST`), or is cut: call again at any node with `known_offers`, and nothing is missed or
-        /// told twice. Some minutes after its token it ends with `UNAUTHENTICATED` (`TOKEN_EXPIRED`): call again with a new one.
-        pub async fn watch_offers(
+        /// Errors: `FAILED_PRECONDITION` (`ACCESS_CODE_INVALID`, `ACCESS_CODE_USED`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`) after many wrong codes.
+        pub async fn redeem_access_code(
             &mut self,
-            request: impl tonic::IntoRequest<super::WatchOffersRequest>,
+            request: impl tonic::IntoRequest<super::RedeemAccessCodeRequest>,
         ) -> std::result::Result<
-            tonic::Response<tonic::codec::Streaming<super::WatchOffersResponse>>,
+            tonic::Response<super::RedeemAccessCodeResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/earlybird.v1.Waitlist/WatchOffers",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("earlybird.v1.Waitlist", "WatchOffers"));
-            self.inner.server_streaming(req, path, codec).await
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/RedeemAccessCode", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Returns the grades for which a performance has valid codes. A shop asks for a code only if one can open something.
+        pub async fn get_access_code_grades(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetAccessCodeGradesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AccessCodeGrades>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/GetAccessCodeGrades", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Revokes a code, also for the buyers who have redeemed it. Their holds and orders stay. Every node refuses it within five seconds.
+        ///
+        /// Errors: `NOT_FOUND` (`ACCESS_CODE_NOT_FOUND`).
+        pub async fn revoke_access_code(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RevokeAccessCodeRequest>,
+        ) -> std::result::Result<tonic::Response<super::AccessCode>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/RevokeAccessCode", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Frees a code from all its buyers, so that it has room for `buyers_max` new ones. Their holds and orders stay, and still count towards
+        /// `tickets_max`. Every node follows within five seconds.
+        ///
+        /// Errors: `NOT_FOUND` (`ACCESS_CODE_NOT_FOUND`); `FAILED_PRECONDITION` (`ACCESS_CODE_INVALID`): the code is revoked.
+        pub async fn free_access_code(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FreeAccessCodeRequest>,
+        ) -> std::result::Result<tonic::Response<super::AccessCode>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/FreeAccessCode", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Checks codes as `CreateAccessCodes` does, with its errors, and stores nothing. Their performances do not have to exist yet.
+        pub async fn validate_access_codes(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ValidateAccessCodesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ValidateAccessCodesResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/ValidateAccessCodes", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+    }
+}
+/// The settings of a waiting room.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WaitingRoom {
+    /// `waitingRooms/{room}`. Output only. The id follows the rules for the id of a performance.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The name for people, which the buyer's page shows; at most 200 characters.
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+    /// `performances/{performance}` that have named the room in a phase, at most 100. Output only.
+    #[prost(string, repeated, tag = "3")]
+    pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The member grades that may enter, for a presale; empty for everyone.
+    #[prost(string, repeated, tag = "4")]
+    pub grades: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// From when buyers may enter. By default, at once.
+    #[prost(message, optional, tag = "5")]
+    pub open_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Buyers who enter before this time get their numbers in a random order; later ones queue behind them. Usually the opening of the sale.
+    /// If it is not set, there is no draw, and numbers follow the order of arrival.
+    #[prost(message, optional, tag = "6")]
+    pub draw_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The most admissions per minute, over all performances; 0 for no cap.
+    #[prost(uint32, tag = "7")]
+    pub admissions_per_minute_max: u32,
+    /// Whether admissions are paused. Buyers can still enter.
+    #[prost(bool, tag = "8")]
+    pub paused: bool,
+    /// How long an admitted buyer may hold seats and join waitlists: by default 10 minutes, from 1 second to 24 hours. Paying needs no admission.
+    #[prost(message, optional, tag = "9")]
+    pub admission_ttl: ::core::option::Option<::prost_types::Duration>,
+    /// How often the room decides: by default 1 second, from 10 ms to 10 seconds. The pace and the room's other periods are counted in ticks,
+    /// so a rehearsal shortens it to compress time.
+    #[prost(message, optional, tag = "10")]
+    pub tick: ::core::option::Option<::prost_types::Duration>,
+    /// Changes with every update. If an update has it, it must be the current one.
+    #[prost(string, tag = "11")]
+    pub etag: ::prost::alloc::string::String,
+}
+/// The public status of a waiting room. It is the same for all buyers, so a CDN can cache it.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct WaitingRoomStatus {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The room's name for people.
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+    /// The stage.
+    #[prost(enumeration = "waiting_room_status::State", tag = "3")]
+    pub state: i32,
+    /// When the status was written, by the node's clock.
+    #[prost(message, optional, tag = "4")]
+    pub update_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// As in `WaitingRoom`.
+    #[prost(message, optional, tag = "5")]
+    pub open_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// As in `WaitingRoom`.
+    #[prost(message, optional, tag = "6")]
+    pub draw_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The draw, from its announcement on.
+    #[prost(message, optional, tag = "7")]
+    pub draw: ::core::option::Option<QueueDraw>,
+    /// The highest arrival that was given.
+    #[prost(uint32, tag = "8")]
+    pub entered: u32,
+    /// The highest number that was called. `entered - called` numbers are still waiting.
+    #[prost(uint32, tag = "9")]
+    pub called: u32,
+    /// Numbers called per minute, recently; 0 if none are. `(number - called) / calls_per_minute` estimates a buyer's wait.
+    #[prost(double, tag = "10")]
+    pub calls_per_minute: f64,
+    /// Buyers admitted per minute, recently.
+    #[prost(double, tag = "11")]
+    pub admissions_per_minute: f64,
+    /// The number of turns that were given.
+    #[prost(uint32, tag = "12")]
+    pub admitted: u32,
+    /// Numbers from this one on are unlikely to get a seat; 0 while there is no forecast.
+    #[prost(uint32, tag = "13")]
+    pub unlikely_from: u32,
+    /// The performances that name the room, by start time.
+    #[prost(message, repeated, tag = "14")]
+    pub dates: ::prost::alloc::vec::Vec<WaitingRoomDate>,
+    /// As in `WaitingRoom`.
+    #[prost(message, optional, tag = "15")]
+    pub tick: ::core::option::Option<::prost_types::Duration>,
+}
+/// Nested message and enum types in `WaitingRoomStatus`.
+pub mod waiting_room_status {
+    /// The stage of a room.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum State {
+        /// Not used.
+        Unspecified = 0,
+        /// Buyers cannot enter yet.
+        NotOpen = 1,
+        /// Buyers can enter, and will get their numbers in the draw.
+        BeforeDraw = 2,
+        /// The draw is due, and waits for the beacon.
+        Drawing = 3,
+        /// Numbers are known, but no performance is on sale yet.
+        BeforeSale = 4,
+        /// Buyers are admitted as seats allow.
+        Admitting = 5,
+        /// Nobody is admitted for now: the room or all its sales are paused, or the seat counts are unknown.
+        Paused = 6,
+        /// All seats are sold. Buyers keep their numbers, and admissions go on if seats come back. Open waitlists keep admitting buyers.
+        SoldOut = 7,
+        /// Every phase that names the room has closed.
+        Closed = 8,
+    }
+    impl State {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "STATE_UNSPECIFIED",
+                Self::NotOpen => "NOT_OPEN",
+                Self::BeforeDraw => "BEFORE_DRAW",
+                Self::Drawing => "DRAWING",
+                Self::BeforeSale => "BEFORE_SALE",
+                Self::Admitting => "ADMITTING",
+                Self::Paused => "PAUSED",
+                Self::SoldOut => "SOLD_OUT",
+                Self::Closed => "CLOSED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
+                "NOT_OPEN" => Some(Self::NotOpen),
+                "BEFORE_DRAW" => Some(Self::BeforeDraw),
+                "DRAWING" => Some(Self::Drawing),
+                "BEFORE_SALE" => Some(Self::BeforeSale),
+                "ADMITTING" => Some(Self::Admitting),
+                "PAUSED" => Some(Self::Paused),
+                "SOLD_OUT" => Some(Self::SoldOut),
+                "CLOSED" => Some(Self::Closed),
+                _ => None,
+            }
+        }
+    }
+}
+/// One performance in the status of a waiting room.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct WaitingRoomDate {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// Its name for people.
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+    /// When it starts.
+    #[prost(message, optional, tag = "3")]
+    pub start_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// One of `BEFORE_SALE`, `ADMITTING`, `PAUSED`, `SOLD_OUT` and `CLOSED`, for this performance.
+    #[prost(enumeration = "waiting_room_status::State", tag = "4")]
+    pub state: i32,
+    /// When the current or next phase with this room opens; not set if there is none.
+    #[prost(message, optional, tag = "5")]
+    pub sale_open_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The currency of its prices.
+    #[prost(string, tag = "6")]
+    pub currency: ::prost::alloc::string::String,
+    /// The seats that the room's buyers may hold, by category.
+    #[prost(message, repeated, tag = "7")]
+    pub categories: ::prost::alloc::vec::Vec<SeatsLeft>,
+    /// The number of buyers in its ready line.
+    #[prost(uint32, tag = "8")]
+    pub ready: u32,
+    /// The number of buyers who were admitted in the last 60 ticks, have held nothing yet, and are on no waitlist.
+    #[prost(uint32, tag = "9")]
+    pub choosing: u32,
+    /// The time zone of its venue, or else of its seller, for showing `start_time`; empty if both have none.
+    #[prost(string, tag = "10")]
+    pub time_zone: ::prost::alloc::string::String,
+    /// Whether buyers are admitted for its waitlists while no seat is free.
+    #[prost(bool, tag = "11")]
+    pub waitlist_open: bool,
+}
+/// The seats of one category that are not sold.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SeatsLeft {
+    /// The name of the category.
+    #[prost(string, tag = "1")]
+    pub category: ::prost::alloc::string::String,
+    /// The price of an ordinary ticket with its booking fee, in minor units of the currency.
+    #[prost(int64, tag = "2")]
+    pub amount_minor: i64,
+    /// Seats that can be held now.
+    #[prost(uint32, tag = "3")]
+    pub free: u32,
+    /// Seats that are held or being paid, and may come back.
+    #[prost(uint32, tag = "4")]
+    pub held: u32,
+}
+/// The draw that orders the buyers who entered before `draw_time`. With `‖` for concatenation and big-endian integers:
+///
+/// `seed` is SHA-256(`earlybird draw 1` ‖ 0x00 ‖ the room's `name` ‖ 0x00 ‖ `count` in 4 bytes ‖ `randomness`). Start with `i = arrival - 1`.
+/// For each byte `r` from 0 to 89: `pivot` is the first 8 bytes of SHA-256(`seed` ‖ `r`) modulo `count`, and `partner` is
+/// `(pivot + count - i) % count`. If the first byte of SHA-256(`seed` ‖ `r` ‖ `max(i, partner)` in 4 bytes) is odd, `i` becomes `partner`.
+/// The number is `i + 1`. An arrival above `count` is its own number.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct QueueDraw {
+    /// The number of arrivals that take part.
+    #[prost(uint32, tag = "1")]
+    pub count: u32,
+    /// When `count` and the beacon's round were fixed.
+    #[prost(message, optional, tag = "2")]
+    pub announce_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The round of the drand beacon that decides. Not set for a local draw, which cannot be verified.
+    #[prost(message, optional, tag = "3")]
+    pub beacon: ::core::option::Option<BeaconRound>,
+    /// 32 bytes: SHA-256 of the beacon's signature, or drawn by the node. Empty until the draw is complete.
+    #[prost(bytes = "vec", tag = "4")]
+    pub randomness: ::prost::alloc::vec::Vec<u8>,
+}
+/// A round of a drand beacon with the scheme `bls-unchained-g1-rfc9380`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BeaconRound {
+    /// The beacon's public key, 96 bytes.
+    #[prost(bytes = "vec", tag = "1")]
+    pub public_key: ::prost::alloc::vec::Vec<u8>,
+    /// The number of the round.
+    #[prost(uint64, tag = "2")]
+    pub round: u64,
+    /// When the beacon publishes the round: at least 10 seconds after the announcement.
+    #[prost(message, optional, tag = "3")]
+    pub round_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The beacon's signature of the round, 48 bytes. Empty until it is published.
+    #[prost(bytes = "vec", tag = "4")]
+    pub signature: ::prost::alloc::vec::Vec<u8>,
+}
+/// A buyer in a waiting room.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Entrant {
+    /// The buyer.
+    #[prost(string, tag = "1")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The place in the order of arrival, from 1.
+    #[prost(uint32, tag = "2")]
+    pub arrival: u32,
+    /// The queue number, from 1; 0 before the draw.
+    #[prost(uint32, tag = "3")]
+    pub number: u32,
+    /// The stage.
+    #[prost(enumeration = "entrant::State", tag = "4")]
+    pub state: i32,
+    /// `performances/{performance}` that the buyer is ready for, or had the turn for. A turn is for one performance.
+    #[prost(string, tag = "5")]
+    pub performance: ::prost::alloc::string::String,
+    /// How long the admission is still valid. It does not shrink while the sale is paused or postponed.
+    #[prost(message, optional, tag = "6")]
+    pub remaining: ::core::option::Option<::prost_types::Duration>,
+}
+/// Nested message and enum types in `Entrant`.
+pub mod entrant {
+    /// The stage of a buyer.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum State {
+        /// Not used.
+        Unspecified = 0,
+        /// The buyer has an arrival, and gets a number in the draw.
+        BeforeDraw = 1,
+        /// The buyer has a number, and is not in a ready line.
+        Waiting = 2,
+        /// The buyer is in the ready line of `performance`, or is being admitted. Keep calling `TakeTurn`.
+        Ready = 3,
+        /// The buyer may hold seats of `performance` for `remaining`.
+        Admitted = 4,
+        /// The admission has ended, or the buyer has left. `EnterWaitingRoom` with `rejoin` gives a new number.
+        Over = 5,
+        /// The buyer has none of the room's grades, and has not entered.
+        NotEligible = 6,
+    }
+    impl State {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "STATE_UNSPECIFIED",
+                Self::BeforeDraw => "BEFORE_DRAW",
+                Self::Waiting => "WAITING",
+                Self::Ready => "READY",
+                Self::Admitted => "ADMITTED",
+                Self::Over => "OVER",
+                Self::NotEligible => "NOT_ELIGIBLE",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
+                "BEFORE_DRAW" => Some(Self::BeforeDraw),
+                "WAITING" => Some(Self::Waiting),
+                "READY" => Some(Self::Ready),
+                "ADMITTED" => Some(Self::Admitted),
+                "OVER" => Some(Self::Over),
+                "NOT_ELIGIBLE" => Some(Self::NotEligible),
+                _ => None,
+            }
+        }
+    }
+}
+/// Request of `CreateWaitingRoom`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateWaitingRoomRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The settings.
+    #[prost(message, optional, tag = "2")]
+    pub waiting_room: ::core::option::Option<WaitingRoom>,
+}
+/// Request of `GetWaitingRoom`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetWaitingRoomRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Request of `ListWaitingRooms`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListWaitingRoomsRequest {
+    /// The most rooms in the page; 100 when 0, never more than 1,000.
+    #[prost(int32, tag = "1")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListWaitingRooms`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListWaitingRoomsResponse {
+    /// The page.
+    #[prost(message, repeated, tag = "1")]
+    pub waiting_rooms: ::prost::alloc::vec::Vec<WaitingRoom>,
+    /// Asks for the next page; empty when this is the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `UpdateWaitingRoom`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateWaitingRoomRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The new values, and optionally the `etag`.
+    #[prost(message, optional, tag = "2")]
+    pub waiting_room: ::core::option::Option<WaitingRoom>,
+    /// The fields to change. Required.
+    #[prost(message, optional, tag = "3")]
+    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
+}
+/// Request of `DeleteWaitingRoom`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DeleteWaitingRoomRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Response of `DeleteWaitingRoom`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DeleteWaitingRoomResponse {}
+/// Request of `GetWaitingRoomStatus`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetWaitingRoomStatusRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Request of `EnterWaitingRoom`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EnterWaitingRoomRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The buyers, from 1 to 1,000.
+    #[prost(string, repeated, tag = "2")]
+    pub buyer_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether a buyer whose state is `OVER` gets a new number at the end of the queue.
+    #[prost(bool, tag = "3")]
+    pub rejoin: bool,
+    /// An access code that stands for one of the room's grades. It needs exactly one buyer, and `performance`.
+    #[prost(string, tag = "4")]
+    pub access_code: ::prost::alloc::string::String,
+    /// `performances/{performance}` that `access_code` is redeemed for: one of the room's.
+    #[prost(string, tag = "5")]
+    pub performance: ::prost::alloc::string::String,
+}
+/// Response of `EnterWaitingRoom`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct EnterWaitingRoomResponse {
+    /// One for each of `buyer_ids`, in their order.
+    #[prost(message, repeated, tag = "1")]
+    pub entrants: ::prost::alloc::vec::Vec<Entrant>,
+}
+/// Request of `TakeTurn`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TakeTurnRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The buyer.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// `performances/{performance}` that the buyer wants. Until the buyer is admitted, a later call may name another one.
+    #[prost(string, tag = "3")]
+    pub performance: ::prost::alloc::string::String,
+}
+/// Request of `LeaveWaitingRoom`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LeaveWaitingRoomRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The buyer.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+}
+/// Request of `AdmitBuyer`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AdmitBuyerRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The buyer.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// `performances/{performance}`.
+    #[prost(string, tag = "3")]
+    pub performance: ::prost::alloc::string::String,
+}
+/// Request of `DrawLocally`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DrawLocallyRequest {
+    /// `waitingRooms/{room}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod waiting_rooms_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Waiting rooms. A room gives each buyer a queue number, and admits buyers to a performance as fast as its free seats allow. A performance
+    /// joins a room by naming it in `SalePhase.waiting_room`. In that phase, only admitted buyers can hold seats or join waitlists.
+    ///
+    /// A browser session may call the buyers' methods of a room that its performance has joined, and takes turns for that performance only.
+    /// Every method that names a room fails with `NOT_FOUND` (`WAITING_ROOM_NOT_FOUND`) if there is none.
+    #[derive(Debug, Clone)]
+    pub struct WaitingRoomsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl WaitingRoomsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> WaitingRoomsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> WaitingRoomsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            WaitingRoomsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Creates a room. Repeating the call with the same values returns the room.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a `draw_time` if the node's beacon relay does not serve the
+        /// configured chain; `ALREADY_EXISTS` (`WAITING_ROOM_EXISTS`).
+        pub async fn create_waiting_room(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateWaitingRoomRequest>,
+        ) -> std::result::Result<tonic::Response<super::WaitingRoom>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/CreateWaitingRoom", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Returns the settings of a room.
+        pub async fn get_waiting_room(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetWaitingRoomRequest>,
+        ) -> std::result::Result<tonic::Response<super::WaitingRoom>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/GetWaitingRoom", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Lists the rooms by name.
+        pub async fn list_waiting_rooms(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListWaitingRoomsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListWaitingRoomsResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/ListWaitingRooms", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Changes the settings of a room. This also pauses and resumes admissions.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a new `open_time` or `draw_time` once the draw is announced; `ABORTED`
+        /// (`ETAG_MISMATCH`).
+        pub async fn update_waiting_room(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateWaitingRoomRequest>,
+        ) -> std::result::Result<tonic::Response<super::WaitingRoom>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/UpdateWaitingRoom", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Deletes a room with its queue. A room is deleted by itself a week after the last phase that names it has closed.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_IN_USE`): a phase that has not closed names the room.
+        pub async fn delete_waiting_room(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DeleteWaitingRoomRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::DeleteWaitingRoomResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/DeleteWaitingRoom", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Returns the public status of a room. The port for browsers serves the same message as JSON, without a token, at
+        /// `GET /v1/waitingRooms/{room}`.
+        pub async fn get_waiting_room_status(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetWaitingRoomStatusRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::WaitingRoomStatus>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/GetWaitingRoomStatus", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Puts buyers into the queue. A buyer who is in it already keeps the same place, so a retry or a second device is harmless.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_NOT_OPEN`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`): the room is full, or the only buyer
+        /// has left and rejoined 10 times within 600 ticks. In a call with several buyers, such a buyer stays `OVER`.
+        pub async fn enter_waiting_room(
+            &mut self,
+            request: impl tonic::IntoRequest<super::EnterWaitingRoomRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::EnterWaitingRoomResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/EnterWaitingRoom", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Says that a buyer is present and wants seats of a performance. Once the buyer's number is called, this puts the buyer into that
+        /// performance's ready line, from which the lowest number is admitted. Repeat the call every `tick` until the state is `ADMITTED`: five
+        /// ticks without a call remove the buyer from the line, but not from the queue. Before the number is called, the call changes nothing. The
+        /// state `ADMITTED` is durable.
+        ///
+        /// A performance without free seats admits buyers for its waitlists, if they are open. That turn does not cost the number: the buyer
+        /// can still take a turn for another performance, or for this one if seats are free after the admission has ended.
+        ///
+        /// Errors: `NOT_FOUND` (`ENTRANT_NOT_FOUND`); `INVALID_ARGUMENT` (`INVALID_FIELD`): the performance has not joined the room.
+        pub async fn take_turn(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TakeTurnRequest>,
+        ) -> std::result::Result<tonic::Response<super::Entrant>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/TakeTurn", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Gives up a buyer's number. An admission that the buyer has stays valid.
+        ///
+        /// Errors: `NOT_FOUND` (`ENTRANT_NOT_FOUND`).
+        pub async fn leave_waiting_room(
+            &mut self,
+            request: impl tonic::IntoRequest<super::LeaveWaitingRoomRequest>,
+        ) -> std::result::Result<tonic::Response<super::Entrant>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/LeaveWaitingRoom", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Admits a buyer at once for `admission_ttl`, with or without a number, for example after a call to support. A buyer without a number
+        /// gets one at the end of the queue.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`): the performance has not joined the room; `FAILED_PRECONDITION` if no phase with this room
+        /// is on sale.
+        pub async fn admit_buyer(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AdmitBuyerRequest>,
+        ) -> std::result::Result<tonic::Response<super::Entrant>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/AdmitBuyer", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Ends the wait for a beacon that is down, with a draw that cannot be verified. If the draw is complete, it changes nothing.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`DRAW_NOT_DUE`) before `draw_time`.
+        pub async fn draw_locally(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DrawLocallyRequest>,
+        ) -> std::result::Result<tonic::Response<super::QueueDraw>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/DrawLocally", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+    }
+}
+/// A ballot.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Ballot {
+    /// `ballots/{ballot}`. Set by the server.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The name for people; at most 200 characters.
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+    /// 1 to 100 `performances/{performance}` of the ballot's organiser. The server sorts them.
+    #[prost(string, repeated, tag = "3")]
+    pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The id of an allotment that each performance has, without a release time. The ballot releases it after the last round.
+    #[prost(string, tag = "4")]
+    pub allotment: ::prost::alloc::string::String,
+    /// When applications begin; not set for at once.
+    #[prost(message, optional, tag = "5")]
+    pub open_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When applications end. Required, and in the future.
+    #[prost(message, optional, tag = "6")]
+    pub close_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The earliest time of the draw; not set for right after the close.
+    #[prost(message, optional, tag = "7")]
+    pub draw_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The grades that may apply, at most 100; empty for everyone.
+    #[prost(string, repeated, tag = "8")]
+    pub grades: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The most seats of one application, at most 100 and each performance's `seats_per_buyer_max`; 0 for 2.
+    #[prost(uint32, tag = "9")]
+    pub seats_max: u32,
+    /// The most choices of one application, at most 5; 0 for 5.
+    #[prost(uint32, tag = "10")]
+    pub choices_max: u32,
+    /// How long a winner's hold lasts, from 1 second to 14 days; not set for 2 days.
+    #[prost(message, optional, tag = "11")]
+    pub pay_within: ::core::option::Option<::prost_types::Duration>,
+    /// The most rounds, at most 10; 0 for 1.
+    #[prost(uint32, tag = "12")]
+    pub rounds: u32,
+    /// Set by the server.
+    #[prost(message, optional, tag = "13")]
+    pub status: ::core::option::Option<BallotStatus>,
+}
+/// The progress and the figures of a ballot.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BallotStatus {
+    /// Its stage.
+    #[prost(enumeration = "ballot_status::State", tag = "1")]
+    pub state: i32,
+    /// When its next step is due: the close, the draw, the next round or the release. Not set after the last.
+    #[prost(message, optional, tag = "2")]
+    pub next_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The applications that are not withdrawn.
+    #[prost(uint64, tag = "3")]
+    pub applications: u64,
+    /// The categories that have seats or applications, by performance.
+    #[prost(message, repeated, tag = "4")]
+    pub options: ::prost::alloc::vec::Vec<BallotOption>,
+    /// The decided rounds.
+    #[prost(message, repeated, tag = "5")]
+    pub rounds: ::prost::alloc::vec::Vec<BallotRound>,
+    /// The digest of the published list, in hexadecimal; empty before it is published.
+    #[prost(string, tag = "6")]
+    pub list_digest: ::prost::alloc::string::String,
+    /// The announced round of the beacon; not set before the list is published, and for a local draw.
+    #[prost(message, optional, tag = "7")]
+    pub beacon: ::core::option::Option<BeaconRound>,
+    /// The seated winners with more than one seat.
+    #[prost(uint32, tag = "8")]
+    pub groups: u32,
+    /// Those of them whose seats are side by side.
+    #[prost(uint32, tag = "9")]
+    pub groups_together: u32,
+    /// Why the draw is late, such as a beacon that is down; empty if it is not. Only administrators get it.
+    #[prost(string, tag = "10")]
+    pub obstacle: ::prost::alloc::string::String,
+    /// The ballot's page in the shop, from the setting `mail.ballot_url`; empty without it. Only `GetBallot` sets it.
+    #[prost(string, tag = "11")]
+    pub shop_url: ::prost::alloc::string::String,
+}
+/// Nested message and enum types in `BallotStatus`.
+pub mod ballot_status {
+    /// A stage of a ballot.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum State {
+        /// Not given.
+        Unspecified = 0,
+        /// It opens at `open_time`.
+        Scheduled = 1,
+        /// Buyers can apply.
+        Open = 2,
+        /// Applications have ended, and the first round is not decided yet.
+        Closed = 3,
+        /// A round is decided, and its winners can pay.
+        Drawn = 4,
+        /// The last round has ended, and the allotment is released.
+        Finished = 5,
+        /// It was called off.
+        Cancelled = 6,
+    }
+    impl State {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "STATE_UNSPECIFIED",
+                Self::Scheduled => "SCHEDULED",
+                Self::Open => "OPEN",
+                Self::Closed => "CLOSED",
+                Self::Drawn => "DRAWN",
+                Self::Finished => "FINISHED",
+                Self::Cancelled => "CANCELLED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
+                "SCHEDULED" => Some(Self::Scheduled),
+                "OPEN" => Some(Self::Open),
+                "CLOSED" => Some(Self::Closed),
+                "DRAWN" => Some(Self::Drawn),
+                "FINISHED" => Some(Self::Finished),
+                "CANCELLED" => Some(Self::Cancelled),
+                _ => None,
+            }
+        }
+    }
+}
+/// One category on one date, which applications can choose.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BallotOption {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The name of the category.
+    #[prost(string, tag = "2")]
+    pub category: ::prost::alloc::string::String,
+    /// The supply of the first round. Before the close it is the size of the allotment, without wheelchair places and companion seats.
+    #[prost(uint32, tag = "3")]
+    pub seats: u32,
+    /// The seats that applications want as their first choice.
+    #[prost(uint64, tag = "4")]
+    pub first_choice_seats: u64,
+    /// The seats that applications want as any choice.
+    #[prost(uint64, tag = "5")]
+    pub requested_seats: u64,
+    /// The seats that were won, summed over all rounds.
+    #[prost(uint32, tag = "6")]
+    pub won_seats: u32,
+    /// The seats that were sold from the allotment and not returned. Only with `with_payments`.
+    #[prost(uint32, tag = "7")]
+    pub paid_seats: u32,
+    /// The seats that the latest round has left, or after the last round those that were released.
+    #[prost(uint32, tag = "8")]
+    pub leftover_seats: u32,
+    /// Whether the performance is cancelled.
+    #[prost(bool, tag = "9")]
+    pub cancelled: bool,
+}
+/// A decided round.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BallotRound {
+    /// The seats that it could give.
+    #[prost(uint64, tag = "1")]
+    pub supply: u64,
+    /// The applications that won.
+    #[prost(uint32, tag = "2")]
+    pub winners: u32,
+    /// The seats that they won.
+    #[prost(uint64, tag = "3")]
+    pub won_seats: u64,
+}
+/// One choice of an application.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BallotChoice {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The name of a category. Letter case is ignored.
+    #[prost(string, tag = "2")]
+    pub category: ::prost::alloc::string::String,
+}
+/// A buyer's application.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Application {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub ballot: ::prost::alloc::string::String,
+    /// The applicant; empty after an erasure.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// A random number of 15 digits, under which the published record has the application.
+    #[prost(uint64, tag = "3")]
+    pub receipt: u64,
+    /// The number of seats; 0 if it is withdrawn.
+    #[prost(uint32, tag = "4")]
+    pub seats: u32,
+    /// The choices, the best first.
+    #[prost(message, repeated, tag = "5")]
+    pub choices: ::prost::alloc::vec::Vec<BallotChoice>,
+    /// Its result.
+    #[prost(enumeration = "application::State", tag = "6")]
+    pub state: i32,
+    /// Its wins by round. All but the last are on dates that were cancelled.
+    #[prost(message, repeated, tag = "7")]
+    pub wins: ::prost::alloc::vec::Vec<BallotWin>,
+}
+/// Nested message and enum types in `Application`.
+pub mod application {
+    /// The result of an application.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum State {
+        /// Not given.
+        Unspecified = 0,
+        /// The draw has not taken place, or the winner is just being seated.
+        Pending = 1,
+        /// It has won the last of `wins`. `Contacts.ListBuyerClaims` has the hold until it is paid or lapses.
+        Won = 2,
+        /// It has no seats yet, and takes part in the next round.
+        Waiting = 3,
+        /// It has not won, and no round follows.
+        Lost = 4,
+        /// The buyer has withdrawn it.
+        Withdrawn = 5,
+        /// The ballot was called off.
+        Cancelled = 6,
+    }
+    impl State {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "STATE_UNSPECIFIED",
+                Self::Pending => "PENDING",
+                Self::Won => "WON",
+                Self::Waiting => "WAITING",
+                Self::Lost => "LOST",
+                Self::Withdrawn => "WITHDRAWN",
+                Self::Cancelled => "CANCELLED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
+                "PENDING" => Some(Self::Pending),
+                "WON" => Some(Self::Won),
+                "WAITING" => Some(Self::Waiting),
+                "LOST" => Some(Self::Lost),
+                "WITHDRAWN" => Some(Self::Withdrawn),
+                "CANCELLED" => Some(Self::Cancelled),
+                _ => None,
+            }
+        }
+    }
+}
+/// A win of an application.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BallotWin {
+    /// The round, from 1.
+    #[prost(uint32, tag = "1")]
+    pub round: u32,
+    /// The choice that it got.
+    #[prost(message, optional, tag = "2")]
+    pub choice: ::core::option::Option<BallotChoice>,
+    /// Whether that performance is cancelled.
+    #[prost(bool, tag = "3")]
+    pub cancelled: bool,
+}
+/// Request of `CreateBallot`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CreateBallotRequest {
+    /// `ballots/{ballot}`, with an id of 1 to 63 of `a-z`, `0-9` and `-`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The settings.
+    #[prost(message, optional, tag = "2")]
+    pub ballot: ::core::option::Option<Ballot>,
+    /// Stores nothing, and checks only what does not depend on the performances, which need not exist yet.
+    #[prost(bool, tag = "3")]
+    pub validate_only: bool,
+}
+/// Request of `UpdateBallot`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct UpdateBallotRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The new values.
+    #[prost(message, optional, tag = "2")]
+    pub ballot: ::core::option::Option<Ballot>,
+    /// The fields to change. Required.
+    #[prost(message, optional, tag = "3")]
+    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
+    /// Checks the change, and stores nothing.
+    #[prost(bool, tag = "4")]
+    pub validate_only: bool,
+}
+/// Request of `CancelBallot`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CancelBallotRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Request of `GetBallot`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetBallotRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// Also counts `paid_seats`, which reads all orders of the performances. Needs an administrator.
+    #[prost(bool, tag = "2")]
+    pub with_payments: bool,
+}
+/// Request of `ListBallots`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListBallotsRequest {
+    /// Leaves out the ballots whose last step is done.
+    #[prost(bool, tag = "1")]
+    pub unfinished_only: bool,
+    /// At most so many; 100 when 0, never more than 100.
+    #[prost(int32, tag = "2")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListBallots`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListBallotsResponse {
+    /// The ballots.
+    #[prost(message, repeated, tag = "1")]
+    pub ballots: ::prost::alloc::vec::Vec<Ballot>,
+    /// For the next page; empty on the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `Apply`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ApplyRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub ballot: ::prost::alloc::string::String,
+    /// The applicant.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The number of seats, which are won together or not at all.
+    #[prost(uint32, tag = "3")]
+    pub seats: u32,
+    /// 1 to `choices_max` different choices, the best first.
+    #[prost(message, repeated, tag = "4")]
+    pub choices: ::prost::alloc::vec::Vec<BallotChoice>,
+    /// The buyer's grade, as in `HoldSeats`; empty for that of the member.
+    #[prost(string, tag = "5")]
+    pub grade: ::prost::alloc::string::String,
+}
+/// Request of `WithdrawApplication`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WithdrawApplicationRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub ballot: ::prost::alloc::string::String,
+    /// The applicant.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+}
+/// Request of `GetApplication`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetApplicationRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub ballot: ::prost::alloc::string::String,
+    /// The applicant.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+}
+/// Request of `ListApplications`, with exactly one of `ballot` and `buyer_id`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListApplicationsRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub ballot: ::prost::alloc::string::String,
+    /// The applicant.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// At most so many; 100 when 0, never more than 1,000.
+    #[prost(int32, tag = "3")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "4")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListApplications`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListApplicationsResponse {
+    /// The applications, also withdrawn ones.
+    #[prost(message, repeated, tag = "1")]
+    pub applications: ::prost::alloc::vec::Vec<Application>,
+    /// For the next page; empty on the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `GetBallotRecord`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetBallotRecordRequest {
+    /// `ballots/{ballot}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `GetBallotRecord`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetBallotRecordResponse {
+    /// Whole lines of the record, with at most 10,000 applications or wins.
+    #[prost(string, tag = "1")]
+    pub text: ::prost::alloc::string::String,
+    /// For the next page; empty on the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod ballots_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Sales by a draw. Buyers apply until a close, and winners get holds, which they pay as usual. `docs/api/ballots.md` is the guide.
+    #[derive(Debug, Clone)]
+    pub struct BallotsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl BallotsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> BallotsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> BallotsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            BallotsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Creates a ballot. A repetition with the same settings returns it.
+        ///
+        /// Errors: `ALREADY_EXISTS` (`BALLOT_EXISTS`).
+        pub async fn create_ballot(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateBallotRequest>,
+        ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/CreateBallot", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Changes settings until the close. `performances` and `allotment` never change. `open_time`, `grades`, `seats_max` and `choices_max`
+        /// change only until the ballot opens.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
+        pub async fn update_ballot(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateBallotRequest>,
+        ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/UpdateBallot", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Calls a ballot off before its close, and mails its applicants. The allotment stays as it is. A repetition changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
+        pub async fn cancel_ballot(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CancelBallotRequest>,
+        ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/CancelBallot", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Returns a ballot with the figures of its options.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`).
+        pub async fn get_ballot(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetBallotRequest>,
+        ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/GetBallot", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Lists ballots by name, without `status.options` and, before the close, without `status.applications`.
+        pub async fn list_ballots(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListBallotsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListBallotsResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/ListBallots", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Creates or replaces the buyer's one application. Its receipt stays the same. An application that succeeds takes part in the draw. A
+        /// repetition of the stored application also succeeds after the close.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`, `PRESALE_ONLY`); `RESOURCE_EXHAUSTED` (`OVERLOADED`).
+        pub async fn apply(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ApplyRequest>,
+        ) -> std::result::Result<tonic::Response<super::Application>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/Apply", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Withdraws an application until the close. A repetition changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`, `APPLICATION_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
+        pub async fn withdraw_application(
+            &mut self,
+            request: impl tonic::IntoRequest<super::WithdrawApplicationRequest>,
+        ) -> std::result::Result<tonic::Response<super::Application>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/WithdrawApplication", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Returns a buyer's application with its result.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`, `APPLICATION_NOT_FOUND`).
+        pub async fn get_application(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetApplicationRequest>,
+        ) -> std::result::Result<tonic::Response<super::Application>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/GetApplication", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Lists the applications of a buyer by ballot, or for an administrator those of a ballot by receipt.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`).
+        pub async fn list_applications(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListApplicationsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListApplicationsResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/ListApplications", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Returns a page of the published record. All pages together are the file that `earlybirdctl verify-ballot` checks. It names no buyer.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`DRAW_NOT_DUE`).
+        pub async fn get_ballot_record(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetBallotRecordRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetBallotRecordResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/GetBallotRecord", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+    }
+}
+/// A job.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Job {
+    /// `jobs/{job}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// What kind of work it is, such as `birthday`.
+    #[prost(string, tag = "2")]
+    pub kind: ::prost::alloc::string::String,
+    /// What it is about, in the words of its kind.
+    #[prost(map = "string, string", tag = "3")]
+    pub arguments: ::std::collections::HashMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    /// Where it stands.
+    #[prost(enumeration = "job::State", tag = "4")]
+    pub state: i32,
+    /// What is done, in the units of its kind, such as coupons.
+    #[prost(uint64, tag = "5")]
+    pub done: u64,
+    /// What there is to do in the same units; not set while that is not known.
+    #[prost(uint64, optional, tag = "6")]
+    pub total: ::core::option::Option<u64>,
+    /// The node that is at it; empty if none is.
+    #[prost(string, tag = "7")]
+    pub node: ::prost::alloc::string::String,
+    /// How often it was taken up.
+    #[prost(uint64, tag = "8")]
+    pub attempt: u64,
+    /// Why it failed, or what went wrong with the step that is being tried again; empty if nothing did.
+    #[prost(string, tag = "9")]
+    pub error: ::prost::alloc::string::String,
+    /// Whether it is to stop after its step.
+    #[prost(bool, tag = "10")]
+    pub cancelling: bool,
+    /// When it was created.
+    #[prost(message, optional, tag = "11")]
+    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When it last changed.
+    #[prost(message, optional, tag = "12")]
+    pub update_time: ::core::option::Option<::prost_types::Timestamp>,
+}
+/// Nested message and enum types in `Job`.
+pub mod job {
+    /// Where it stands.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum State {
+        /// Not given.
+        Unspecified = 0,
+        /// Nobody has begun it.
+        Pending = 1,
+        /// A node is at it, or was when it went away; then another takes it up.
+        Running = 2,
+        /// It is done.
+        Succeeded = 3,
+        /// It cannot be done; `error` says why.
+        Failed = 4,
+        /// It was stopped.
+        Cancelled = 5,
+    }
+    impl State {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "STATE_UNSPECIFIED",
+                Self::Pending => "PENDING",
+                Self::Running => "RUNNING",
+                Self::Succeeded => "SUCCEEDED",
+                Self::Failed => "FAILED",
+                Self::Cancelled => "CANCELLED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
+                "PENDING" => Some(Self::Pending),
+                "RUNNING" => Some(Self::Running),
+                "SUCCEEDED" => Some(Self::Succeeded),
+                "FAILED" => Some(Self::Failed),
+                "CANCELLED" => Some(Self::Cancelled),
+                _ => None,
+            }
+        }
+    }
+}
+/// Request of `GetJob`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetJobRequest {
+    /// `jobs/{job}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Request of `ListJobs`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListJobsRequest {
+    /// At most so many; 50 when 0, never more than 1,000.
+    #[prost(int32, tag = "1")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListJobs`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListJobsResponse {
+    /// The page.
+    #[prost(message, repeated, tag = "1")]
+    pub jobs: ::prost::alloc::vec::Vec<Job>,
+    /// Asks for the next page; empty when this is the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `StartJob`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StartJobRequest {
+    /// What kind of work: `birthday` with the arguments `campaign` and `date`, such as `2026-02-28`, issues coupons to those
+    /// whose birthday is on that date; `coupon-expiry` without arguments ends coupons whose date has passed;
+    /// `performance-cancellation` with the argument `performance`, such as `carmen`, cancels it and refunds its orders;
+    /// `buyer-erasure` with the argument `buyer`, such as `ann`, takes this name out of everything that is stored, but for free text such
+    /// as the note of a refund. It fails where the buyer still has a ticket, a hold, an admission by a waiting room, a refund or
+    /// money to get back, and names the performances.
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    /// What it is about, in the words of its kind.
+    #[prost(map = "string, string", tag = "2")]
+    pub arguments: ::std::collections::HashMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `CancelJob`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CancelJobRequest {
+    /// `jobs/{job}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod jobs_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Jobs: work that takes long, done in steps on one node at a time. A job whose node dies goes on elsewhere from where it
+    /// was. Needs the role `admin`. Jobs that ended are kept for 30 days.
+    #[derive(Debug, Clone)]
+    pub struct JobsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl JobsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> JobsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> JobsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            JobsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Returns a job. `NOT_FOUND` (`JOB_NOT_FOUND`).
+        pub async fn get_job(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetJobRequest>,
+        ) -> std::result::Result<tonic::Response<super::Job>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Jobs/GetJob", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Lists jobs, newest first.
+        pub async fn list_jobs(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListJobsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListJobsResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Jobs/ListJobs", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Starts a job by hand. `INVALID_ARGUMENT` (`INVALID_FIELD`) names the kinds that there are, or the argument.
+        pub async fn start_job(
+            &mut self,
+            request: impl tonic::IntoRequest<super::StartJobRequest>,
+        ) -> std::result::Result<tonic::Response<super::Job>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Jobs/StartJob", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Stops a job: one that nobody has begun at once, one that is running after its step. What it did stays done. A job that
+        /// has ended is returned as it is, so a repetition does no harm. `NOT_FOUND` (`JOB_NOT_FOUND`).
+        pub async fn cancel_job(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CancelJobRequest>,
+        ) -> std::result::Result<tonic::Response<super::Job>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Jobs/CancelJob", request);
+            crate::unary_client::decode_reply(reply.await)
         }
     }
 }
@@ -3484,6 +5295,1548 @@ pub mod orders_client {
         }
     }
 }
+/// A campaign.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Campaign {
+    /// `campaigns/{campaign}`. Set by the server.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// Name for people; 1 to 200 characters.
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+    /// ISO 4217 code of all amounts. A coupon is good for performances in this currency alone; empty for any, which is possible
+    /// only for a share without a maximum and without a minimum spend.
+    #[prost(string, tag = "5")]
+    pub currency_code: ::prost::alloc::string::String,
+    /// The most that a share takes off, in minor units; 0 for no maximum.
+    #[prost(int64, tag = "6")]
+    pub discount_max_minor: i64,
+    /// The minimum total price of the seats that the coupon applies to, in minor units; 0 for no minimum. The node checks it at payment.
+    /// After a partial refund the other seats keep their discount, but `RefundPolicy.remaining_seats_must_qualify` refuses a buyer's refund that
+    /// leaves less than this minimum.
+    #[prost(int64, tag = "7")]
+    pub spend_min_minor: i64,
+    /// First moment at which its coupons may be used; not set for any time.
+    #[prost(message, optional, tag = "8")]
+    pub valid_from: ::core::option::Option<::prost_types::Timestamp>,
+    /// First moment at which they may not be used any more. One of this and `valid_days` is needed.
+    #[prost(message, optional, tag = "9")]
+    pub valid_until: ::core::option::Option<::prost_types::Timestamp>,
+    /// They may be used for so many days of 24 hours after their issue; 1 to 3,650.
+    #[prost(uint32, tag = "10")]
+    pub valid_days: u32,
+    /// The most coupons that are ever issued; not set for no limit.
+    #[prost(uint64, optional, tag = "11")]
+    pub stock: ::core::option::Option<u64>,
+    /// The most coupons that one member is ever issued; 0 for no limit. Must be 0 for a birthday campaign, and at least 1 if
+    /// `claimable`: else one buyer could take them all.
+    #[prost(uint32, tag = "12")]
+    pub per_member_max: u32,
+    /// Names of the seat categories that it is good for, at most 100; empty for all.
+    #[prost(string, repeated, tag = "13")]
+    pub categories: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// `performances/{performance}` that it is good for, at most 1,000; empty for all. `performances/blue--` stands for all performances of the
+    /// organiser `blue`. A campaign of an organiser, as `campaigns/blue--summer`, is good for that one's performances alone, whoever creates it:
+    /// no others can be named, and empty stands for them.
+    #[prost(string, repeated, tag = "14")]
+    pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether a full refund of the order gives a used coupon back, if its date has not passed. Where the performance was cancelled it
+    /// always comes back, and may be used for two more weeks at least.
+    #[prost(bool, tag = "15")]
+    pub returns_on_refund: bool,
+    /// Whether every member is issued one on their birthday, once a year.
+    #[prost(bool, tag = "16")]
+    pub birthday: bool,
+    /// Nothing is issued before; not set for at once.
+    #[prost(message, optional, tag = "17")]
+    pub open_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Nothing is issued from here on; not set for no end.
+    #[prost(message, optional, tag = "18")]
+    pub end_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Coupons issued so far. Set by the server.
+    #[prost(uint64, tag = "19")]
+    pub issued: u64,
+    /// When it was created. Set by the server.
+    #[prost(message, optional, tag = "20")]
+    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When it last changed, issues aside. Set by the server.
+    #[prost(message, optional, tag = "21")]
+    pub update_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Whether buyers may take its coupons for themselves, with `ClaimCoupon`. If not, they get those that an administrator
+    /// issues. Must be false for a birthday campaign.
+    #[prost(bool, tag = "22")]
+    pub claimable: bool,
+    /// The member grades that may claim, such as `vip`, at most 100; empty for every buyer. The grade is that of the member, as
+    /// imported. Must be empty unless `claimable`.
+    #[prost(string, repeated, tag = "23")]
+    pub claim_grades: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Changes with each `UpdateCampaign` and `EndCampaign`. Set by the server.
+    #[prost(string, tag = "24")]
+    pub etag: ::prost::alloc::string::String,
+    /// A text that a buyer types to claim a coupon, such as `SPRING10`: 3 to 64 characters, or empty. It is compared without letter case, spaces
+    /// and hyphens, and is unique among the campaigns of an organiser. With a code, a claim must name the code. Needs `claimable`.
+    #[prost(string, tag = "25")]
+    pub promo_code: ::prost::alloc::string::String,
+    /// The most seats of one order that a coupon discounts, the most expensive first; 0 for no limit.
+    #[prost(uint32, tag = "26")]
+    pub discounted_seats_max: u32,
+    /// Whether the seats that a coupon discounts are sold without the booking fee.
+    #[prost(bool, tag = "27")]
+    pub waives_booking_fee: bool,
+    /// The most orders that may use its coupons; 0 for no limit. Unlike `stock`, it does not count coupons that are only claimed. At the
+    /// limit, claims, quotes and payments fail with `CAMPAIGN_OUT_OF_STOCK`.
+    #[prost(uint32, tag = "28")]
+    pub orders_max: u32,
+    /// The number of its coupons that an order has used or is being paid with. Counted only with `orders_max`. Set by the server.
+    #[prost(uint32, tag = "29")]
+    pub orders: u32,
+    /// `shows/{show}`: the server adds its dates to `performances`, also those that it gains later. The show must have a
+    /// date.
+    #[prost(string, tag = "30")]
+    pub show: ::prost::alloc::string::String,
+    /// The discount of a coupon. One of both, or neither with `waives_booking_fee`.
+    #[prost(oneof = "campaign::Discount", tags = "3, 4")]
+    pub discount: ::core::option::Option<campaign::Discount>,
+}
+/// Nested message and enum types in `Campaign`.
+pub mod campaign {
+    /// The discount of a coupon. One of both, or neither with `waives_booking_fee`.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Discount {
+        /// A share, in hundredths of a percent: 1 to 10,000. Fractions of a minor unit are cut off.
+        #[prost(uint32, tag = "3")]
+        PercentBasisPoints(u32),
+        /// An amount, in minor units of `currency_code`: 1 or more. At most the price itself.
+        #[prost(int64, tag = "4")]
+        AmountMinor(i64),
+    }
+}
+/// A coupon.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Coupon {
+    /// `coupons/{coupon}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// `campaigns/{campaign}`.
+    #[prost(string, tag = "2")]
+    pub campaign: ::prost::alloc::string::String,
+    /// Whose.
+    #[prost(string, tag = "3")]
+    pub member_id: ::prost::alloc::string::String,
+    /// Where it stands. One whose date has passed is `EXPIRED`, also before a job has noted it.
+    #[prost(enumeration = "coupon::State", tag = "4")]
+    pub state: i32,
+    /// When it was issued.
+    #[prost(message, optional, tag = "5")]
+    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// First moment at which it may not be used any more.
+    #[prost(message, optional, tag = "6")]
+    pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// `performances/{performance}/orders/{order}` that uses or used it; empty if none does.
+    #[prost(string, tag = "7")]
+    pub order: ::prost::alloc::string::String,
+}
+/// Nested message and enum types in `Coupon`.
+pub mod coupon {
+    /// Where it stands.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum State {
+        /// Not given.
+        Unspecified = 0,
+        /// It may be used, within its dates.
+        Issued = 1,
+        /// A payment with it is under way.
+        Reserved = 2,
+        /// It was used.
+        Redeemed = 3,
+        /// Its date passed.
+        Expired = 4,
+    }
+    impl State {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "STATE_UNSPECIFIED",
+                Self::Issued => "ISSUED",
+                Self::Reserved => "RESERVED",
+                Self::Redeemed => "REDEEMED",
+                Self::Expired => "EXPIRED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
+                "ISSUED" => Some(Self::Issued),
+                "RESERVED" => Some(Self::Reserved),
+                "REDEEMED" => Some(Self::Redeemed),
+                "EXPIRED" => Some(Self::Expired),
+                _ => None,
+            }
+        }
+    }
+}
+/// Request of `CreateCampaign`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateCampaignRequest {
+    /// The `{campaign}` part of the name to be: 1 to 63 of `a-z`, `0-9` and `-`, starting with a letter and not ending in `-`.
+    #[prost(string, tag = "1")]
+    pub campaign_id: ::prost::alloc::string::String,
+    /// The campaign; fields that the server sets are ignored.
+    #[prost(message, optional, tag = "2")]
+    pub campaign: ::core::option::Option<Campaign>,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `GetCampaign`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetCampaignRequest {
+    /// `campaigns/{campaign}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Request of `ListCampaigns`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListCampaignsRequest {
+    /// At most so many; 50 when 0, never more than 1,000.
+    #[prost(int32, tag = "1")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListCampaigns`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListCampaignsResponse {
+    /// The page.
+    #[prost(message, repeated, tag = "1")]
+    pub campaigns: ::prost::alloc::vec::Vec<Campaign>,
+    /// Asks for the next page; empty when this is the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `UpdateCampaign`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateCampaignRequest {
+    /// The campaign of this `name`, with its new values. If `etag` is set, nothing is changed unless it is still that of the campaign.
+    #[prost(message, optional, tag = "1")]
+    pub campaign: ::core::option::Option<Campaign>,
+    /// Which fields to change: `display_name`, `valid_until`, `valid_days`, `stock`, `per_member_max`, `performances`, `open_time`,
+    /// `end_time`, `claimable`, `claim_grades`, `promo_code`, `orders_max`. Each is replaced as a whole. `stock` cannot be less than
+    /// `issued`, and `performances` must name those that it has named, or none for all.
+    #[prost(message, optional, tag = "2")]
+    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `EndCampaign`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EndCampaignRequest {
+    /// `campaigns/{campaign}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// When it ends, which may be past; not set for no end.
+    #[prost(message, optional, tag = "2")]
+    pub end_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Optional; a UUID. With it, a late retry does not undo a later change of the end.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `IssueCoupon`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IssueCouponRequest {
+    /// `campaigns/{campaign}`.
+    #[prost(string, tag = "1")]
+    pub campaign: ::prost::alloc::string::String,
+    /// For whom.
+    #[prost(string, tag = "2")]
+    pub member_id: ::prost::alloc::string::String,
+    /// Makes a retry harmless, for good; a UUID.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `IssueCoupons`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IssueCouponsRequest {
+    /// `campaigns/{campaign}`.
+    #[prost(string, tag = "1")]
+    pub campaign: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "5")]
+    pub request_id: ::prost::alloc::string::String,
+    /// For whom: one of these.
+    #[prost(oneof = "issue_coupons_request::Audience", tags = "2, 3, 4")]
+    pub audience: ::core::option::Option<issue_coupons_request::Audience>,
+}
+/// Nested message and enum types in `IssueCouponsRequest`.
+pub mod issue_coupons_request {
+    /// For whom: one of these.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Audience {
+        /// These members.
+        #[prost(message, tag = "2")]
+        Members(super::MemberList),
+        /// All members of a grade.
+        #[prost(string, tag = "3")]
+        Grade(::prost::alloc::string::String),
+        /// All members; must be true.
+        #[prost(bool, tag = "4")]
+        Everyone(bool),
+    }
+}
+/// Some members.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MemberList {
+    /// 1 to 10,000 of them, each once.
+    #[prost(string, repeated, tag = "1")]
+    pub member_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Request of `ClaimCoupon`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ClaimCouponRequest {
+    /// `campaigns/{campaign}`.
+    #[prost(string, tag = "1")]
+    pub campaign: ::prost::alloc::string::String,
+    /// Who claims.
+    #[prost(string, tag = "2")]
+    pub member_id: ::prost::alloc::string::String,
+    /// Makes a retry harmless, for good; a UUID.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+    /// The `promo_code` of a campaign, in place of `campaign`. A member who already has an unused coupon of that campaign gets it again.
+    #[prost(string, tag = "4")]
+    pub promo_code: ::prost::alloc::string::String,
+    /// `performances/{performance}` that the buyer is buying for. Required with `promo_code`: only the campaigns for it are searched.
+    #[prost(string, tag = "5")]
+    pub performance: ::prost::alloc::string::String,
+}
+/// Request of `RevokeCoupon`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RevokeCouponRequest {
+    /// `coupons/{coupon}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `GetCoupon`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetCouponRequest {
+    /// `coupons/{coupon}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+}
+/// Request of `ListCoupons`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListCouponsRequest {
+    /// Whose.
+    #[prost(string, tag = "1")]
+    pub member_id: ::prost::alloc::string::String,
+    /// At most so many; 50 when 0, never more than 1,000.
+    #[prost(int32, tag = "2")]
+    pub page_size: i32,
+    /// `next_page_token` of the page before; empty for the first.
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
+}
+/// Response of `ListCoupons`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListCouponsResponse {
+    /// The page.
+    #[prost(message, repeated, tag = "1")]
+    pub coupons: ::prost::alloc::vec::Vec<Coupon>,
+    /// Asks for the next page; empty when this is the last.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// Request of `QuotePrice`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct QuotePriceRequest {
+    /// `performances/{performance}/holds/{hold}`.
+    #[prost(string, tag = "1")]
+    pub hold: ::prost::alloc::string::String,
+    /// Whose hold and coupon.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// `coupons/{coupon}`; empty for none.
+    #[prost(string, tag = "3")]
+    pub coupon: ::prost::alloc::string::String,
+    /// The ticket types that were chosen, as `PayHold` will name them.
+    #[prost(message, repeated, tag = "4")]
+    pub tickets: ::prost::alloc::vec::Vec<Ticket>,
+    /// The buyer's grade, as in `HoldSeatsRequest`. It matters only for a ticket type with `grades`.
+    #[prost(string, tag = "5")]
+    pub grade: ::prost::alloc::string::String,
+    /// An access code, as in `HoldSeatsRequest`. It matters only for a ticket type with `grades`.
+    #[prost(string, tag = "6")]
+    pub access_code: ::prost::alloc::string::String,
+}
+/// What a hold costs.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PriceQuote {
+    /// What the seats cost together with their booking fees, in minor units.
+    #[prost(int64, tag = "1")]
+    pub amount_minor: i64,
+    /// The discount of the coupon, including the booking fees that it waives. In `charges`, a waived fee is 0 and is no discount.
+    #[prost(int64, tag = "2")]
+    pub discount_minor: i64,
+    /// What is left to pay: the `amount_minor` of `PayHold`.
+    #[prost(int64, tag = "3")]
+    pub payable_minor: i64,
+    /// ISO 4217 code of the amounts.
+    #[prost(string, tag = "4")]
+    pub currency_code: ::prost::alloc::string::String,
+    /// What each seat costs, as its order will have it.
+    #[prost(message, repeated, tag = "5")]
+    pub charges: ::prost::alloc::vec::Vec<SeatCharge>,
+    /// The ticket types that the buyer may choose; all for a hold of the box office. They have the prices that the hold keeps when those of
+    /// the performance change. The first is the ordinary ticket, which has no name. Seats in `Performance.seat_prices` cost something else:
+    /// see `charges`.
+    #[prost(message, repeated, tag = "6")]
+    pub ticket_types: ::prost::alloc::vec::Vec<TicketType>,
+    /// The tax in `payable_minor`, by rate; empty if the performance has no `tax_rates`.
+    #[prost(message, repeated, tag = "7")]
+    pub taxes: ::prost::alloc::vec::Vec<TaxAmount>,
+    /// The part of `payable_minor` whose rate is 0: the `taxFreeAmount` of Toss's payment window.
+    #[prost(int64, tag = "8")]
+    pub tax_free_minor: i64,
+    /// The provider that `PayHold` charges through: `toss` or `stripe`. Empty if payments are off.
+    #[prost(string, tag = "9")]
+    pub payment_provider: ::prost::alloc::string::String,
+    /// The organiser whose own account takes the payment; empty for the house. The buyer's browser needs the public key of that account.
+    #[prost(string, tag = "10")]
+    pub payment_organiser: ::prost::alloc::string::String,
+}
+/// Request of `ValidateCampaign`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ValidateCampaignRequest {
+    /// The campaign, with its `name`.
+    #[prost(message, optional, tag = "1")]
+    pub campaign: ::core::option::Option<Campaign>,
+    /// The fields to change, as in `UpdateCampaign`. Not set for a new campaign.
+    #[prost(message, optional, tag = "2")]
+    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
+    /// Campaigns that will be stored before this one. Only `name` and `promo_code` are read.
+    #[prost(message, repeated, tag = "3")]
+    pub planned_campaigns: ::prost::alloc::vec::Vec<Campaign>,
+}
+/// Response of `ValidateCampaign`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ValidateCampaignResponse {}
+/// Request of `FindPromoCode`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FindPromoCodeRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The buyer who has typed the code.
+    #[prost(string, tag = "2")]
+    pub member_id: ::prost::alloc::string::String,
+    /// The code as it was typed.
+    #[prost(string, tag = "3")]
+    pub promo_code: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod coupons_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Coupons, and the campaigns that they come from. One coupon may be used with an order: it is named in `PayHold`, taken for
+    /// the payment, used up when the order is paid, and free again when the payment is declined.
+    ///
+    /// Errors of every call about a campaign: `NOT_FOUND` (`CAMPAIGN_NOT_FOUND`); about a coupon: `NOT_FOUND`
+    /// (`COUPON_NOT_FOUND`).
+    #[derive(Debug, Clone)]
+    pub struct CouponsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl CouponsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> CouponsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> CouponsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            CouponsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Creates a campaign. Needs the role `admin`.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the field; `ALREADY_EXISTS` (`CAMPAIGN_EXISTS`,
+        /// `CODE_EXISTS`).
+        pub async fn create_campaign(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateCampaignRequest>,
+        ) -> std::result::Result<tonic::Response<super::Campaign>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/CreateCampaign", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Returns a campaign. Needs the role `bff` or `admin`.
+        pub async fn get_campaign(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetCampaignRequest>,
+        ) -> std::result::Result<tonic::Response<super::Campaign>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/GetCampaign", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Lists campaigns by name. Needs the role `bff` or `admin`.
+        pub async fn list_campaigns(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListCampaignsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListCampaignsResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/ListCampaigns", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Changes a campaign while it runs: its name, its stock and limits, its times, who may claim, and for how long and for which performances
+        /// its coupons are good. What a coupon takes off never changes, and a coupon that was issued keeps its own date. Needs the role `admin`.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the fields; `ABORTED` (`ETAG_MISMATCH`); for a new `promo_code`, those of
+        /// `CreateCampaign`.
+        pub async fn update_campaign(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateCampaignRequest>,
+        ) -> std::result::Result<tonic::Response<super::Campaign>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/UpdateCampaign", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Sets when a campaign ends, in whatever state it is. Coupons that were issued keep their own dates. A repetition does no harm. Needs
+        /// the role `admin`.
+        pub async fn end_campaign(
+            &mut self,
+            request: impl tonic::IntoRequest<super::EndCampaignRequest>,
+        ) -> std::result::Result<tonic::Response<super::Campaign>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/EndCampaign", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Issues a coupon to a member, also of a campaign whose coupons cannot be claimed. Needs the role `admin`. Errors: as
+        /// `ClaimCoupon`.
+        pub async fn issue_coupon(
+            &mut self,
+            request: impl tonic::IntoRequest<super::IssueCouponRequest>,
+        ) -> std::result::Result<tonic::Response<super::Coupon>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/IssueCoupon", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Issues a coupon to each of many members: a job, whose progress `GetJob` shows. One coupon for each member, however
+        /// often the job runs or crashes; members who had as many as the campaign grants are passed over. Needs the role `admin`.
+        /// An organiser's token hears `RESOURCE_EXHAUSTED` (`OVERLOADED`) while four such jobs of that organiser have not ended.
+        pub async fn issue_coupons(
+            &mut self,
+            request: impl tonic::IntoRequest<super::IssueCouponsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Job>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/IssueCoupons", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Takes a coupon of a campaign for oneself, first come, first served, as long as there are some. The campaign must be
+        /// `claimable`. Many claims are decided together; the stock is never exceeded.
+        /// The role `cashier` may claim for any buyer, but only with a `promo_code`.
+        ///
+        /// Errors: `RESOURCE_EXHAUSTED` (`CAMPAIGN_OUT_OF_STOCK`; `LIMIT_REACHED` with `QuotaFailure` when the member has had as
+        /// many as the campaign grants; `OVERLOADED` with `RetryInfo` when too many wait: nothing was done);
+        /// `FAILED_PRECONDITION` (`CAMPAIGN_NOT_CLAIMABLE`; `CAMPAIGN_NOT_OPEN`, metadata `open_time`; `CAMPAIGN_ENDED`; `PROMO_CODE_INVALID`).
+        pub async fn claim_coupon(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ClaimCouponRequest>,
+        ) -> std::result::Result<tonic::Response<super::Coupon>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/ClaimCoupon", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Takes a coupon back that was not used: it is `EXPIRED` at once. Its place in the stock stays taken. One that has expired is returned as
+        /// it is. Needs the role `admin`.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`COUPON_RESERVED`: a payment with it is under way, which may be declined; `COUPON_USED`: refund its order).
+        pub async fn revoke_coupon(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RevokeCouponRequest>,
+        ) -> std::result::Result<tonic::Response<super::Coupon>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/RevokeCoupon", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Returns a coupon.
+        pub async fn get_coupon(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetCouponRequest>,
+        ) -> std::result::Result<tonic::Response<super::Coupon>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/GetCoupon", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Lists the coupons of a member, newest first.
+        pub async fn list_coupons(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListCouponsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListCouponsResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/ListCoupons", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Tells what a hold costs with these tickets and a coupon, and changes nothing. Pay with `payable_minor` as the amount.
+        ///
+        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`, `COUPON_NOT_OWNER`); `FAILED_PRECONDITION`
+        /// (`COUPON_USED`, `COUPON_RESERVED` when another payment has it, `COUPON_EXPIRED`, `COUPON_NOT_YET_VALID`, metadata
+        /// `valid_from`; `COUPON_NOT_APPLICABLE`; `MINIMUM_SPEND`, metadata `minimum_minor` and `currency_code`; `TICKET_TYPE_RESTRICTED`);
+        /// `INVALID_ARGUMENT` (`TICKET_TYPE_UNKNOWN`, `INVALID_SEATS`); `RESOURCE_EXHAUSTED` (`CAMPAIGN_OUT_OF_STOCK`).
+        pub async fn quote_price(
+            &mut self,
+            request: impl tonic::IntoRequest<super::QuotePriceRequest>,
+        ) -> std::result::Result<tonic::Response<super::PriceQuote>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/QuotePrice", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Checks a new or changed campaign, and changes nothing.
+        ///
+        /// Errors: those of `CreateCampaign` for a new campaign, and of `UpdateCampaign` for an existing one.
+        pub async fn validate_campaign(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ValidateCampaignRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ValidateCampaignResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/ValidateCampaign", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Returns the campaign of a promo code, and takes no coupon. Wrong codes are limited as in `ClaimCoupon`, and have its errors.
+        pub async fn find_promo_code(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FindPromoCodeRequest>,
+        ) -> std::result::Result<tonic::Response<super::Campaign>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/FindPromoCode", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+    }
+}
+/// Request of `ApplyShow`. All resources belong to one organiser, except the hall.
+///
+/// Each resource has a mask of its stated fields. A path is a field, or a key of a message such as `limits.hold_ttl`. A
+/// list is stated whole. Without a mask, each field that is set is stated. A field that is not stated keeps its value,
+/// or gets its default in a new resource. A resource's `etag`, if set, must be the present one.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ApplyShowRequest {
+    /// The show. The dates of `groups` join its other dates. Not set for dates without a show.
+    #[prost(message, optional, tag = "1")]
+    pub show: ::core::option::Option<StatedShow>,
+    /// The hall of each new date whose terms name none.
+    #[prost(message, optional, tag = "2")]
+    pub venue: ::core::option::Option<StatedVenue>,
+    /// The dates, at most 20,000 in all, and 1,000 with a show.
+    #[prost(message, repeated, tag = "3")]
+    pub groups: ::prost::alloc::vec::Vec<DateGroup>,
+    /// Waiting rooms; at most 1,000.
+    #[prost(message, repeated, tag = "4")]
+    pub rooms: ::prost::alloc::vec::Vec<StatedRoom>,
+    /// Access codes; at most 1,000 sets.
+    #[prost(message, repeated, tag = "5")]
+    pub code_sets: ::prost::alloc::vec::Vec<StatedCodeSet>,
+    /// Campaigns, such as promo codes; at most 1,000.
+    #[prost(message, repeated, tag = "6")]
+    pub campaigns: ::prost::alloc::vec::Vec<StatedCampaign>,
+    /// Ballots; at most 1,000.
+    #[prost(message, repeated, tag = "7")]
+    pub ballots: ::prost::alloc::vec::Vec<StatedBallot>,
+    /// Whether the request comes from a file that is applied again and again. The node then remembers the stated values.
+    /// Next time it writes only those that the file has changed, and refuses one that was also changed elsewhere. It also
+    /// refuses a new date while a date that the file has dropped is on sale.
+    #[prost(bool, tag = "8")]
+    pub from_file: bool,
+    /// With `from_file`: writes every stated value, also over changes from elsewhere.
+    #[prost(bool, tag = "9")]
+    pub overwrite: bool,
+    /// Whether a new start only corrects a mistake. Otherwise it postpones a date that has buyers, as
+    /// `PostponePerformance` does.
+    #[prost(bool, tag = "10")]
+    pub correction: bool,
+    /// With `from_file`: dates that the file has dropped stay on sale beside its new dates.
+    #[prost(bool, tag = "11")]
+    pub keep_omitted_dates: bool,
+    /// Returns the changes, and makes none. The hall and the poster do not have to exist yet.
+    #[prost(bool, tag = "12")]
+    pub validate_only: bool,
+    /// With `validate_only`: returns all violations in the response, instead of the first 50 in an error.
+    #[prost(bool, tag = "13")]
+    pub list_violations: bool,
+    /// The `plan_etag` of a response. If it is set, the node makes the changes of that response, or none.
+    #[prost(string, tag = "14")]
+    pub plan_etag: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID. A retry returns only the first `job`. It is not needed with `validate_only`.
+    #[prost(string, tag = "15")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// A show in `ApplyShow`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StatedShow {
+    /// The show, with its `name`. If `dates` is stated, it replaces the dates that are not in `groups`.
+    #[prost(message, optional, tag = "1")]
+    pub show: ::core::option::Option<Show>,
+    /// Its stated fields.
+    #[prost(message, optional, tag = "2")]
+    pub stated: ::core::option::Option<::prost_types::FieldMask>,
+}
+/// A hall in `ApplyShow`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StatedVenue {
+    /// The hall, with its `name`. If it does not exist yet, `validate_only` reads its `categories` and `capacity`.
+    #[prost(message, optional, tag = "1")]
+    pub venue: ::core::option::Option<Venue>,
+    /// Its stated fields, of those that `UpdateVenue` changes.
+    #[prost(message, optional, tag = "2")]
+    pub stated: ::core::option::Option<::prost_types::FieldMask>,
+    /// What a new `time_zone` means for the hall's coming dates. It is needed if the request does not state the start of
+    /// each of them.
+    #[prost(enumeration = "ZoneChange", tag = "3")]
+    pub zone_change: i32,
+}
+/// Dates that share their terms.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DateGroup {
+    /// The terms. `name`, `etag` and `start_time` are ignored. A time that follows the start is left unset, and has an
+    /// entry in `relative_times`, which is stated together with the field that has the time.
+    #[prost(message, optional, tag = "1")]
+    pub terms: ::core::option::Option<Performance>,
+    /// The stated fields of `terms`.
+    #[prost(message, optional, tag = "2")]
+    pub stated: ::core::option::Option<::prost_types::FieldMask>,
+    /// At least one date.
+    #[prost(message, repeated, tag = "3")]
+    pub dates: ::prost::alloc::vec::Vec<StatedDate>,
+    /// `waitingRooms/{room}` for every phase, or empty for no room. It applies only if `phases` is not stated.
+    #[prost(string, optional, tag = "4")]
+    pub waiting_room: ::core::option::Option<::prost::alloc::string::String>,
+    /// Gives a new date the unstated terms of `performances/{performance}`, as `CopyPerformance` does. With
+    /// `shows/{show}`, they are the terms that most dates of that show have.
+    #[prost(string, tag = "5")]
+    pub original: ::prost::alloc::string::String,
+}
+/// One date of a `DateGroup`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StatedDate {
+    /// The `{performance}` part of its name, or see `is_id_derived`.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// Whether the id comes from the start, as in `carmen-20270501-1930`. Then `id` is such an id, or only its run
+    /// (`carmen`), or empty for the id of the show. The node looks for the date of that run which had this start when the
+    /// file was last applied, or has it now, or has the derived id. Without `from_file`, the date is always new.
+    #[prost(bool, tag = "2")]
+    pub is_id_derived: bool,
+    /// When it starts. If it is not set, an existing date keeps its start, unless `stated` names `start_time`.
+    #[prost(message, optional, tag = "3")]
+    pub start_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// If set, it must be the present `etag` of the performance.
+    #[prost(string, tag = "4")]
+    pub etag: ::prost::alloc::string::String,
+}
+/// A waiting room in `ApplyShow`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StatedRoom {
+    /// The room, with its `name`. If `draw_time` is not stated, the draw takes place when the room's first phase opens.
+    #[prost(message, optional, tag = "1")]
+    pub waiting_room: ::core::option::Option<WaitingRoom>,
+    /// Its stated fields.
+    #[prost(message, optional, tag = "2")]
+    pub stated: ::core::option::Option<::prost_types::FieldMask>,
+}
+/// Access codes in `ApplyShow`. Codes are only added, and an existing code keeps its terms.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StatedCodeSet {
+    /// The set with its `codes`; `count` and `request_id` are not used. If neither `show` nor `performances` is stated,
+    /// new codes are valid for the request's show, or else for its dates.
+    #[prost(message, optional, tag = "1")]
+    pub code_set: ::core::option::Option<CreateAccessCodesRequest>,
+    /// Its stated fields.
+    #[prost(message, optional, tag = "2")]
+    pub stated: ::core::option::Option<::prost_types::FieldMask>,
+}
+/// A campaign in `ApplyShow`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StatedCampaign {
+    /// The campaign, with its `name`. If neither `show` nor `performances` is stated, a new campaign is valid for the
+    /// request's show, or else for its dates.
+    #[prost(message, optional, tag = "1")]
+    pub campaign: ::core::option::Option<Campaign>,
+    /// Its stated fields.
+    #[prost(message, optional, tag = "2")]
+    pub stated: ::core::option::Option<::prost_types::FieldMask>,
+}
+/// A ballot in `ApplyShow`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StatedBallot {
+    /// The ballot, with its `name`. If `performances` is not stated, a new ballot has the request's dates.
+    #[prost(message, optional, tag = "1")]
+    pub ballot: ::core::option::Option<Ballot>,
+    /// Its stated fields.
+    #[prost(message, optional, tag = "2")]
+    pub stated: ::core::option::Option<::prost_types::FieldMask>,
+}
+/// Response of `ApplyShow`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ApplyShowResponse {
+    /// One entry for each resource that is created or changed.
+    #[prost(message, repeated, tag = "1")]
+    pub changes: ::prost::alloc::vec::Vec<PlannedChange>,
+    /// What the caller should know before confirming.
+    #[prost(message, repeated, tag = "2")]
+    pub warnings: ::prost::alloc::vec::Vec<Finding>,
+    /// Identifies these changes. It is empty if there are violations.
+    #[prost(string, tag = "3")]
+    pub plan_etag: ::prost::alloc::string::String,
+    /// The job that makes the changes; follow it with `GetJob`. Not set with `validate_only`.
+    #[prost(message, optional, tag = "4")]
+    pub job: ::core::option::Option<Job>,
+    /// Why the request would be refused. Only with `list_violations`, and then there are no `changes`.
+    #[prost(message, repeated, tag = "5")]
+    pub violations: ::prost::alloc::vec::Vec<Finding>,
+    /// `performances/{performance}` of each date of the request, in its order.
+    #[prost(string, repeated, tag = "6")]
+    pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// The creation or change of one resource.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PlannedChange {
+    /// The name of the resource, such as `performances/carmen`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// Its place in the request, such as `groups\[0\].dates\[2\]`, `show` or `campaigns\[1\]`.
+    #[prost(string, tag = "2")]
+    pub origin: ::prost::alloc::string::String,
+    /// The stated fields that change; empty for a new resource. Others may follow them, such as times after a new start.
+    #[prost(string, repeated, tag = "3")]
+    pub fields: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The resource as it is; not set for a new one. The `allotments`, `seat_prices` and `seat_notes` of a performance are
+    /// left out here and in `after`, unless they change.
+    #[prost(message, optional, tag = "4")]
+    pub before: ::core::option::Option<PlannedResource>,
+    /// The resource as it will be, with its defaults. A code set has only the codes that are added.
+    #[prost(message, optional, tag = "5")]
+    pub after: ::core::option::Option<PlannedResource>,
+    /// Whether the new start is a postponement, because the date has buyers now.
+    #[prost(bool, tag = "6")]
+    pub is_postponement: bool,
+    /// The sold seats whose buyers get a mail about the change, if the node sends mail.
+    #[prost(uint32, tag = "7")]
+    pub mailed_seats: u32,
+}
+/// One resource of a `PlannedChange`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PlannedResource {
+    /// The resource.
+    #[prost(oneof = "planned_resource::Resource", tags = "1, 2, 3, 4, 5, 6, 7")]
+    pub resource: ::core::option::Option<planned_resource::Resource>,
+}
+/// Nested message and enum types in `PlannedResource`.
+pub mod planned_resource {
+    /// The resource.
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Resource {
+        /// A hall.
+        #[prost(message, tag = "1")]
+        Venue(super::Venue),
+        /// A waiting room.
+        #[prost(message, tag = "2")]
+        WaitingRoom(super::WaitingRoom),
+        /// A date.
+        #[prost(message, tag = "3")]
+        Performance(super::Performance),
+        /// A show. Of each date only `performance` is set.
+        #[prost(message, tag = "4")]
+        Show(super::Show),
+        /// Access codes.
+        #[prost(message, tag = "5")]
+        CodeSet(super::CreateAccessCodesRequest),
+        /// A campaign.
+        #[prost(message, tag = "6")]
+        Campaign(super::Campaign),
+        /// A ballot.
+        #[prost(message, tag = "7")]
+        Ballot(super::Ballot),
+    }
+}
+/// A violation or a warning of `ApplyShow`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Finding {
+    /// What was found.
+    #[prost(enumeration = "finding::Kind", tag = "1")]
+    pub kind: i32,
+    /// The place of the resource in the request, as in `PlannedChange`; empty for the whole request.
+    #[prost(string, tag = "2")]
+    pub origin: ::prost::alloc::string::String,
+    /// The name of the resource; empty if the request has no valid one.
+    #[prost(string, tag = "3")]
+    pub name: ::prost::alloc::string::String,
+    /// The path of the field within the resource, such as `prices\[0\].amount_minor`; empty for the whole resource.
+    #[prost(string, tag = "4")]
+    pub field: ::prost::alloc::string::String,
+    /// The cause, in English.
+    #[prost(string, tag = "5")]
+    pub message: ::prost::alloc::string::String,
+    /// The names of other resources that it concerns; at most 20.
+    #[prost(string, repeated, tag = "6")]
+    pub related: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Nested message and enum types in `Finding`.
+pub mod finding {
+    /// What was found, for clients that have their own words or offer a remedy. More kinds may be added.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Kind {
+        /// Anything else; see `message`.
+        Unspecified = 0,
+        /// The date in `related` has this hall and start.
+        HallTaken = 1,
+        /// The file has dropped the dates in `related`, which are on sale.
+        DateOmitted = 2,
+        /// The field was changed elsewhere since the file was last applied.
+        ChangedElsewhere = 3,
+        /// The date gains a waiting room or a ballot, so `sign_in_required` must be stated.
+        SignInNotStated = 4,
+        /// A promo code equals an access code.
+        CodeTaken = 5,
+        /// The ballot closes after the date in `related` starts.
+        BallotClosesLate = 6,
+        /// The allotment is missing, or others than the winners of the ballot could get its seats.
+        BallotAllotment = 7,
+        /// The new time zone shifts the shown starts of the dates in `related`; set `zone_change`.
+        ZoneChangeNeeded = 8,
+        /// A date with buyers can lose its start, or get a past one, only with `correction`.
+        CorrectionNeeded = 9,
+        /// The terms let buyers get round a rule.
+        UnsafeTerms = 10,
+        /// The codes are valid for every performance.
+        UnlimitedScope = 11,
+        /// The date is cancelled and cannot change, so it is skipped.
+        Cancelled = 12,
+    }
+    impl Kind {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "KIND_UNSPECIFIED",
+                Self::HallTaken => "HALL_TAKEN",
+                Self::DateOmitted => "DATE_OMITTED",
+                Self::ChangedElsewhere => "CHANGED_ELSEWHERE",
+                Self::SignInNotStated => "SIGN_IN_NOT_STATED",
+                Self::CodeTaken => "CODE_TAKEN",
+                Self::BallotClosesLate => "BALLOT_CLOSES_LATE",
+                Self::BallotAllotment => "BALLOT_ALLOTMENT",
+                Self::ZoneChangeNeeded => "ZONE_CHANGE_NEEDED",
+                Self::CorrectionNeeded => "CORRECTION_NEEDED",
+                Self::UnsafeTerms => "UNSAFE_TERMS",
+                Self::UnlimitedScope => "UNLIMITED_SCOPE",
+                Self::Cancelled => "CANCELLED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "KIND_UNSPECIFIED" => Some(Self::Unspecified),
+                "HALL_TAKEN" => Some(Self::HallTaken),
+                "DATE_OMITTED" => Some(Self::DateOmitted),
+                "CHANGED_ELSEWHERE" => Some(Self::ChangedElsewhere),
+                "SIGN_IN_NOT_STATED" => Some(Self::SignInNotStated),
+                "CODE_TAKEN" => Some(Self::CodeTaken),
+                "BALLOT_CLOSES_LATE" => Some(Self::BallotClosesLate),
+                "BALLOT_ALLOTMENT" => Some(Self::BallotAllotment),
+                "ZONE_CHANGE_NEEDED" => Some(Self::ZoneChangeNeeded),
+                "CORRECTION_NEEDED" => Some(Self::CorrectionNeeded),
+                "UNSAFE_TERMS" => Some(Self::UnsafeTerms),
+                "UNLIMITED_SCOPE" => Some(Self::UnlimitedScope),
+                "CANCELLED" => Some(Self::Cancelled),
+                _ => None,
+            }
+        }
+    }
+}
+/// Generated client implementations.
+pub mod productions_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Creates and changes a whole show in one call. `docs/api/apply-show.md` is the guide.
+    #[derive(Debug, Clone)]
+    pub struct ProductionsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl ProductionsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> ProductionsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> ProductionsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            ProductionsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Makes a show, its dates, waiting rooms, codes and ballots as the request describes them. The node checks the final
+        /// state, returns the changes, and makes them in a job, which another node continues after a crash. New dates go on
+        /// sale last. Nothing is deleted, and a refused request changes nothing. Import the hall and upload the poster first.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the first 50 violations; `ABORTED` (`ETAG_MISMATCH`) if an `etag`
+        /// or `plan_etag` is outdated; `RESOURCE_EXHAUSTED` (`OVERLOADED`, with `RetryInfo` and metadata `job`) while another
+        /// such job of the organiser is open.
+        pub async fn apply_show(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ApplyShowRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ApplyShowResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Productions/ApplyShow", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+    }
+}
+/// A place in the queue of a seat, or in that of a group.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WaitlistEntry {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The seat.
+    #[prost(uint32, tag = "2")]
+    pub seat: u32,
+    /// Who waits.
+    #[prost(string, tag = "3")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// 1 for the first. A group's position is among those with the same `category` and `count`.
+    #[prost(uint32, tag = "4")]
+    pub position: u32,
+    /// The category that a group waits for; empty for a seat. Then `seat` means nothing.
+    #[prost(string, tag = "5")]
+    pub category: ::prost::alloc::string::String,
+    /// The number of seats that the group waits for.
+    #[prost(uint32, tag = "6")]
+    pub count: u32,
+}
+/// Request of `JoinWaitlist`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct JoinWaitlistRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The seat.
+    #[prost(uint32, tag = "2")]
+    pub seat: u32,
+    /// Who waits.
+    #[prost(string, tag = "3")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The buyer's member grade, as in `HoldSeatsRequest`.
+    #[prost(string, tag = "4")]
+    pub grade: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "5")]
+    pub request_id: ::prost::alloc::string::String,
+    /// An access code, as in `HoldSeatsRequest`.
+    #[prost(string, tag = "6")]
+    pub access_code: ::prost::alloc::string::String,
+    /// In place of `seat`: waits for `count` seats of this category, side by side or in one standing area. A buyer has one such place in a category.
+    #[prost(string, tag = "7")]
+    pub category: ::prost::alloc::string::String,
+    /// With `category`: from 1 to `seats_per_hold_max`.
+    #[prost(uint32, tag = "8")]
+    pub count: u32,
+}
+/// Request of `LeaveWaitlist`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LeaveWaitlistRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The seat.
+    #[prost(uint32, tag = "2")]
+    pub seat: u32,
+    /// Who waits.
+    #[prost(string, tag = "3")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+    /// In place of `seat`: the category of the buyer's group.
+    #[prost(string, tag = "5")]
+    pub category: ::prost::alloc::string::String,
+}
+/// Response of `LeaveWaitlist`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LeaveWaitlistResponse {}
+/// Request of `GetWaitlistEntry`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetWaitlistEntryRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The seat.
+    #[prost(uint32, tag = "2")]
+    pub seat: u32,
+    /// Who waits.
+    #[prost(string, tag = "3")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// In place of `seat`: the category of the buyer's group.
+    #[prost(string, tag = "4")]
+    pub category: ::prost::alloc::string::String,
+}
+/// Request of `ListWaitlistEntries`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListWaitlistEntriesRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub parent: ::prost::alloc::string::String,
+    /// Who waits.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+}
+/// Response of `ListWaitlistEntries`. Limits keep it short, so there are no pages.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListWaitlistEntriesResponse {
+    /// The places, by seat.
+    #[prost(message, repeated, tag = "1")]
+    pub entries: ::prost::alloc::vec::Vec<WaitlistEntry>,
+    /// The places as a group, by category.
+    #[prost(message, repeated, tag = "2")]
+    pub group_entries: ::prost::alloc::vec::Vec<WaitlistEntry>,
+}
+/// Request of `WatchOffers`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct WatchOffersRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// Who waits.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// To go on after a break: the offers that were told and whose end was not, at most 1,000. Those that have lapsed since are told
+    /// first; those that are still open are told again only if `expire_time` has changed. `hold`, `seat` and `expire_time` are read.
+    #[prost(message, repeated, tag = "3")]
+    pub known_offers: ::prost::alloc::vec::Vec<Offer>,
+}
+/// One piece of news for a waiter.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WatchOffersResponse {
+    /// What happened.
+    #[prost(oneof = "watch_offers_response::News", tags = "1, 2")]
+    pub news: ::core::option::Option<watch_offers_response::News>,
+}
+/// Nested message and enum types in `WatchOffersResponse`.
+pub mod watch_offers_response {
+    /// What happened.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum News {
+        /// A seat is offered: it is held for the buyer until `expire_time`. Pay it like any hold. It may come again with a later
+        /// `expire_time`, if the buyer could not hear of it in time.
+        #[prost(message, tag = "1")]
+        Offer(super::Offer),
+        /// An offer is over. To be offered the seat again, join its waitlist again.
+        #[prost(message, tag = "2")]
+        Lapsed(super::OfferLapsed),
+    }
+}
+/// A hold given to a waiter.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Offer {
+    /// `performances/{performance}/holds/{hold}`.
+    #[prost(string, tag = "1")]
+    pub hold: ::prost::alloc::string::String,
+    /// The seat; the first one for a group. `GetHold` has all.
+    #[prost(uint32, tag = "2")]
+    pub seat: u32,
+    /// When it lapses.
+    #[prost(message, optional, tag = "3")]
+    pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The server's time.
+    #[prost(message, optional, tag = "4")]
+    pub server_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// `expire_time` less `server_time`.
+    #[prost(message, optional, tag = "5")]
+    pub remaining: ::core::option::Option<::prost_types::Duration>,
+}
+/// An offer that is over and was not paid for: its time ran out, its buyer released it, its payment was declined when no time was
+/// left, or the performance was cancelled. What was paid for is an order: nothing is told of it here, not even when it is refunded.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct OfferLapsed {
+    /// `performances/{performance}/holds/{hold}`.
+    #[prost(string, tag = "1")]
+    pub hold: ::prost::alloc::string::String,
+    /// The seat.
+    #[prost(uint32, tag = "2")]
+    pub seat: u32,
+}
+/// Generated client implementations.
+pub mod waitlist_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// The queue of each seat. When a seat frees it is offered, as a hold, to the first of its queue that may have it; the offer
+    /// and the freeing are one step, so nobody slips in between. Where the `return_policy` of the performance says so, it is offered to one who
+    /// is drawn among all who queue for a seat of its category: then a buyer may be offered another seat than the one that they queue for.
+    ///
+    /// A group queues for a `count` of seats together in a `category`, and is offered them as one hold. All waiters share one order: the earliest
+    /// whose wish the seats satisfy gets them.
+    ///
+    /// No offer is made after the last sale phase has closed. Waiters keep their positions, and get the free seats first if
+    /// `UpdatePerformance` reopens the sale.
+    #[derive(Debug, Clone)]
+    pub struct WaitlistClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl WaitlistClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> WaitlistClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> WaitlistClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            WaitlistClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Queues for a seat that is taken, or as a group. A group fails with `NOT_ENOUGH_SEATS` if the venue has no such
+        /// seats together.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`SEAT_FREE`: hold it; `SEAT_BLOCKED`, `SEAT_GIVEN_BACK`, `ALREADY_HOLDER`, `WAITLIST_NOT_OPEN`,
+        /// `SALE_NOT_OPEN`, `PRESALE_ONLY`, `SALE_PAUSED`, `PERFORMANCE_CANCELLED`, `NOT_ADMITTED`); `ALREADY_EXISTS` (`ALREADY_WAITING`);
+        /// `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`); `INVALID_ARGUMENT` (`INVALID_SEATS`).
+        pub async fn join_waitlist(
+            &mut self,
+            request: impl tonic::IntoRequest<super::JoinWaitlistRequest>,
+        ) -> std::result::Result<tonic::Response<super::WaitlistEntry>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Waitlist/JoinWaitlist", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Stops queueing for a seat, or as a group. `NOT_FOUND` (`NOT_WAITING`).
+        pub async fn leave_waitlist(
+            &mut self,
+            request: impl tonic::IntoRequest<super::LeaveWaitlistRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::LeaveWaitlistResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Waitlist/LeaveWaitlist", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Returns a buyer's place in the queue of a seat. `NOT_FOUND` (`NOT_WAITING`).
+        pub async fn get_waitlist_entry(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetWaitlistEntryRequest>,
+        ) -> std::result::Result<tonic::Response<super::WaitlistEntry>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Waitlist/GetWaitlistEntry", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Lists the places of one buyer in a performance, by seat.
+        pub async fn list_waitlist_entries(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListWaitlistEntriesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListWaitlistEntriesResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Waitlist/ListWaitlistEntries", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Streams what a waiter needs to hear: the offers that are open, then new ones and those that lapsed.
+        ///
+        /// The stream goes on when the performance changes its owner. When the node that it comes from is stopped or lost, it ends with
+        /// `UNAVAILABLE` (`DRAINING`, `OWNER_LOST`), or is cut: call again at any node with `known_offers`, and nothing is missed or
+        /// told twice. Some minutes after its token it ends with `UNAUTHENTICATED` (`TOKEN_EXPIRED`): call again with a new one.
+        pub async fn watch_offers(
+            &mut self,
+            request: impl tonic::IntoRequest<super::WatchOffersRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::WatchOffersResponse>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/earlybird.v1.Waitlist/WatchOffers",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("earlybird.v1.Waitlist", "WatchOffers"));
+            self.inner.server_streaming(req, path, codec).await
+        }
+    }
+}
 /// Request of `GetSeatMap`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetSeatMapRequest {
@@ -4457,12 +7810,17 @@ pub struct UpdatePerformanceRequest {
     /// Which fields to change: `display_name`, `start_time`, `prices`, `ticket_types`, `seat_prices`, `booking_fee_minor`, `phases`, `limits`,
     /// `refund_policy`, `return_policy`, `deposit_ttl`, `allotments`, `companion_release_time`, `exchanges_max`, `reveal_before_start`,
     /// `tax_rates`, `default_tax_rate`, `fee_tax_rate`, `transfer_policy`, `resale_policy`,
-    /// `offer_ttl_max`, `sign_in_required`, `draft`, `relative_times`. Each is replaced as a whole; what is not set in it gets its default.
+    /// `offer_ttl_max`, `sign_in_required`, `draft`, `relative_times`, `seat_notes`. Each is replaced as a whole; what is
+    /// not set in it gets its default.
     #[prost(message, optional, tag = "2")]
     pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "3")]
     pub request_id: ::prost::alloc::string::String,
+    /// Whether a new `start_time` only corrects a mistake. Otherwise it postpones a performance that has buyers, as
+    /// `PostponePerformance` does. Clearing the start of such a performance needs it.
+    #[prost(bool, tag = "4")]
+    pub correction: bool,
 }
 /// Request of `PostponePerformance`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4793,7 +8151,8 @@ pub mod admin_client {
         /// and the deadline that it was given, and an order the refund policy under which its payment began, unless the new one gives more back
         /// or the performance has begun.
         /// Who has more seats than a new limit allows keeps them; who may have more now is offered what they wait for. Venue, currency and
-        /// `hold_ack` cannot change.
+        /// `hold_ack` cannot change. A new start must be free in its venue. It postpones a performance that has buyers, unless
+        /// it is a `correction`.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_PERFORMANCE`) with the fields; `ABORTED` (`ETAG_MISMATCH`);
         /// `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`).
@@ -4813,6 +8172,8 @@ pub mod admin_client {
         /// - the release of each allotment that is still to come, and `companion_release_time`;
         /// - an allotment's opening within a day before the former start, if it is after that of the first phase;
         /// - the close of refunds.
+        ///
+        /// No other performance of the venue may have the new start, unless it is cancelled.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`, `INVALID_PERFORMANCE`); `ABORTED` (`ETAG_MISMATCH`);
         /// `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`).
@@ -4877,7 +8238,8 @@ pub mod admin_client {
         /// Creates a further date with the present terms of a performance. Its times move as in a postponement. The copy joins the original's
         /// shows, and the campaigns and access codes that name all dates of such a show. After an unknown outcome, a retry completes these steps.
         ///
-        /// Errors: those of `CreatePerformance`; `INVALID_ARGUMENT` (`INVALID_FIELD`) if the original has no start.
+        /// Errors: those of `CreatePerformance`; `INVALID_ARGUMENT` (`INVALID_FIELD`) if the original has no start,
+        /// and (`INVALID_PERFORMANCE`) if another performance of the venue has the new one.
         pub async fn copy_performance(
             &mut self,
             request: impl tonic::IntoRequest<super::CopyPerformanceRequest>,
@@ -5173,1017 +8535,6 @@ pub mod members_client {
         }
     }
 }
-/// A job.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct Job {
-    /// `jobs/{job}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// What kind of work it is, such as `birthday`.
-    #[prost(string, tag = "2")]
-    pub kind: ::prost::alloc::string::String,
-    /// What it is about, in the words of its kind.
-    #[prost(map = "string, string", tag = "3")]
-    pub arguments: ::std::collections::HashMap<
-        ::prost::alloc::string::String,
-        ::prost::alloc::string::String,
-    >,
-    /// Where it stands.
-    #[prost(enumeration = "job::State", tag = "4")]
-    pub state: i32,
-    /// What is done, in the units of its kind, such as coupons.
-    #[prost(uint64, tag = "5")]
-    pub done: u64,
-    /// What there is to do in the same units; not set while that is not known.
-    #[prost(uint64, optional, tag = "6")]
-    pub total: ::core::option::Option<u64>,
-    /// The node that is at it; empty if none is.
-    #[prost(string, tag = "7")]
-    pub node: ::prost::alloc::string::String,
-    /// How often it was taken up.
-    #[prost(uint64, tag = "8")]
-    pub attempt: u64,
-    /// Why it failed, or what went wrong with the step that is being tried again; empty if nothing did.
-    #[prost(string, tag = "9")]
-    pub error: ::prost::alloc::string::String,
-    /// Whether it is to stop after its step.
-    #[prost(bool, tag = "10")]
-    pub cancelling: bool,
-    /// When it was created.
-    #[prost(message, optional, tag = "11")]
-    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// When it last changed.
-    #[prost(message, optional, tag = "12")]
-    pub update_time: ::core::option::Option<::prost_types::Timestamp>,
-}
-/// Nested message and enum types in `Job`.
-pub mod job {
-    /// Where it stands.
-    #[derive(
-        Clone,
-        Copy,
-        Debug,
-        PartialEq,
-        Eq,
-        Hash,
-        PartialOrd,
-        Ord,
-        ::prost::Enumeration
-    )]
-    #[repr(i32)]
-    pub enum State {
-        /// Not given.
-        Unspecified = 0,
-        /// Nobody has begun it.
-        Pending = 1,
-        /// A node is at it, or was when it went away; then another takes it up.
-        Running = 2,
-        /// It is done.
-        Succeeded = 3,
-        /// It cannot be done; `error` says why.
-        Failed = 4,
-        /// It was stopped.
-        Cancelled = 5,
-    }
-    impl State {
-        /// String value of the enum field names used in the ProtoBuf definition.
-        ///
-        /// The values are not transformed in any way and thus are considered stable
-        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
-        pub fn as_str_name(&self) -> &'static str {
-            match self {
-                Self::Unspecified => "STATE_UNSPECIFIED",
-                Self::Pending => "PENDING",
-                Self::Running => "RUNNING",
-                Self::Succeeded => "SUCCEEDED",
-                Self::Failed => "FAILED",
-                Self::Cancelled => "CANCELLED",
-            }
-        }
-        /// Creates an enum from field names used in the ProtoBuf definition.
-        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
-            match value {
-                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
-                "PENDING" => Some(Self::Pending),
-                "RUNNING" => Some(Self::Running),
-                "SUCCEEDED" => Some(Self::Succeeded),
-                "FAILED" => Some(Self::Failed),
-                "CANCELLED" => Some(Self::Cancelled),
-                _ => None,
-            }
-        }
-    }
-}
-/// Request of `GetJob`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetJobRequest {
-    /// `jobs/{job}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-}
-/// Request of `ListJobs`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListJobsRequest {
-    /// At most so many; 50 when 0, never more than 1,000.
-    #[prost(int32, tag = "1")]
-    pub page_size: i32,
-    /// `next_page_token` of the page before; empty for the first.
-    #[prost(string, tag = "2")]
-    pub page_token: ::prost::alloc::string::String,
-}
-/// Response of `ListJobs`.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListJobsResponse {
-    /// The page.
-    #[prost(message, repeated, tag = "1")]
-    pub jobs: ::prost::alloc::vec::Vec<Job>,
-    /// Asks for the next page; empty when this is the last.
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-}
-/// Request of `StartJob`.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct StartJobRequest {
-    /// What kind of work: `birthday` with the arguments `campaign` and `date`, such as `2026-02-28`, issues coupons to those
-    /// whose birthday is on that date; `coupon-expiry` without arguments ends coupons whose date has passed;
-    /// `performance-cancellation` with the argument `performance`, such as `carmen`, cancels it and refunds its orders;
-    /// `buyer-erasure` with the argument `buyer`, such as `ann`, takes this name out of everything that is stored, but for free text such
-    /// as the note of a refund. It fails where the buyer still has a ticket, a hold, an admission by a waiting room, a refund or
-    /// money to get back, and names the performances.
-    #[prost(string, tag = "1")]
-    pub kind: ::prost::alloc::string::String,
-    /// What it is about, in the words of its kind.
-    #[prost(map = "string, string", tag = "2")]
-    pub arguments: ::std::collections::HashMap<
-        ::prost::alloc::string::String,
-        ::prost::alloc::string::String,
-    >,
-    /// Makes a retry harmless; a UUID.
-    #[prost(string, tag = "3")]
-    pub request_id: ::prost::alloc::string::String,
-}
-/// Request of `CancelJob`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CancelJobRequest {
-    /// `jobs/{job}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-}
-/// Generated client implementations.
-pub mod jobs_client {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-        clippy::double_must_use,
-    )]
-    use tonic::codegen::*;
-    use tonic::codegen::http::Uri;
-    /// Jobs: work that takes long, done in steps on one node at a time. A job whose node dies goes on elsewhere from where it
-    /// was. Needs the role `admin`. Jobs that ended are kept for 30 days.
-    #[derive(Debug, Clone)]
-    pub struct JobsClient<T> {
-        inner: tonic::client::Grpc<T>,
-    }
-    impl JobsClient<tonic::transport::Channel> {
-        /// Attempt to create a new client by connecting to a given endpoint.
-        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
-        where
-            D: TryInto<tonic::transport::Endpoint>,
-            D::Error: Into<StdError>,
-        {
-            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
-            Ok(Self::new(conn))
-        }
-    }
-    impl<T> JobsClient<T>
-    where
-        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
-        T::Error: Into<StdError>,
-        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
-        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
-    {
-        pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
-            Self { inner }
-        }
-        pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
-            Self { inner }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> JobsClient<InterceptedService<T, F>>
-        where
-            F: tonic::service::Interceptor,
-            T::ResponseBody: Default,
-            F: Send,
-            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
-            T: tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-                Response = http::Response<
-                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
-                >,
-            >,
-            <T as tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
-        {
-            JobsClient::new(InterceptedService::new(inner, interceptor))
-        }
-        /// Compress requests with the given encoding.
-        ///
-        /// This requires the server to support it otherwise it might respond with an
-        /// error.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.send_compressed(encoding);
-            self
-        }
-        /// Enable decompressing responses.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.accept_compressed(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_decoding_message_size(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_encoding_message_size(limit);
-            self
-        }
-        /// Returns a job. `NOT_FOUND` (`JOB_NOT_FOUND`).
-        pub async fn get_job(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GetJobRequest>,
-        ) -> std::result::Result<tonic::Response<super::Job>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Jobs/GetJob", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Lists jobs, newest first.
-        pub async fn list_jobs(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListJobsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListJobsResponse>,
-            tonic::Status,
-        > {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Jobs/ListJobs", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Starts a job by hand. `INVALID_ARGUMENT` (`INVALID_FIELD`) names the kinds that there are, or the argument.
-        pub async fn start_job(
-            &mut self,
-            request: impl tonic::IntoRequest<super::StartJobRequest>,
-        ) -> std::result::Result<tonic::Response<super::Job>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Jobs/StartJob", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Stops a job: one that nobody has begun at once, one that is running after its step. What it did stays done. A job that
-        /// has ended is returned as it is, so a repetition does no harm. `NOT_FOUND` (`JOB_NOT_FOUND`).
-        pub async fn cancel_job(
-            &mut self,
-            request: impl tonic::IntoRequest<super::CancelJobRequest>,
-        ) -> std::result::Result<tonic::Response<super::Job>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Jobs/CancelJob", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-    }
-}
-/// A campaign.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Campaign {
-    /// `campaigns/{campaign}`. Set by the server.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// Name for people; 1 to 200 characters.
-    #[prost(string, tag = "2")]
-    pub display_name: ::prost::alloc::string::String,
-    /// ISO 4217 code of all amounts. A coupon is good for performances in this currency alone; empty for any, which is possible
-    /// only for a share without a maximum and without a minimum spend.
-    #[prost(string, tag = "5")]
-    pub currency_code: ::prost::alloc::string::String,
-    /// The most that a share takes off, in minor units; 0 for no maximum.
-    #[prost(int64, tag = "6")]
-    pub discount_max_minor: i64,
-    /// The minimum total price of the seats that the coupon applies to, in minor units; 0 for no minimum. The node checks it at payment.
-    /// After a partial refund the other seats keep their discount, but `RefundPolicy.remaining_seats_must_qualify` refuses a buyer's refund that
-    /// leaves less than this minimum.
-    #[prost(int64, tag = "7")]
-    pub spend_min_minor: i64,
-    /// First moment at which its coupons may be used; not set for any time.
-    #[prost(message, optional, tag = "8")]
-    pub valid_from: ::core::option::Option<::prost_types::Timestamp>,
-    /// First moment at which they may not be used any more. One of this and `valid_days` is needed.
-    #[prost(message, optional, tag = "9")]
-    pub valid_until: ::core::option::Option<::prost_types::Timestamp>,
-    /// They may be used for so many days of 24 hours after their issue; 1 to 3,650.
-    #[prost(uint32, tag = "10")]
-    pub valid_days: u32,
-    /// The most coupons that are ever issued; not set for no limit.
-    #[prost(uint64, optional, tag = "11")]
-    pub stock: ::core::option::Option<u64>,
-    /// The most coupons that one member is ever issued; 0 for no limit. Must be 0 for a birthday campaign, and at least 1 if
-    /// `claimable`: else one buyer could take them all.
-    #[prost(uint32, tag = "12")]
-    pub per_member_max: u32,
-    /// Names of the seat categories that it is good for, at most 100; empty for all.
-    #[prost(string, repeated, tag = "13")]
-    pub categories: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// `performances/{performance}` that it is good for, at most 1,000; empty for all. `performances/blue--` stands for all performances of the
-    /// organiser `blue`. A campaign of an organiser, as `campaigns/blue--summer`, is good for that one's performances alone, whoever creates it:
-    /// no others can be named, and empty stands for them.
-    #[prost(string, repeated, tag = "14")]
-    pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Whether a full refund of the order gives a used coupon back, if its date has not passed. Where the performance was cancelled it
-    /// always comes back, and may be used for two more weeks at least.
-    #[prost(bool, tag = "15")]
-    pub returns_on_refund: bool,
-    /// Whether every member is issued one on their birthday, once a year.
-    #[prost(bool, tag = "16")]
-    pub birthday: bool,
-    /// Nothing is issued before; not set for at once.
-    #[prost(message, optional, tag = "17")]
-    pub open_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// Nothing is issued from here on; not set for no end.
-    #[prost(message, optional, tag = "18")]
-    pub end_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// Coupons issued so far. Set by the server.
-    #[prost(uint64, tag = "19")]
-    pub issued: u64,
-    /// When it was created. Set by the server.
-    #[prost(message, optional, tag = "20")]
-    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// When it last changed, issues aside. Set by the server.
-    #[prost(message, optional, tag = "21")]
-    pub update_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// Whether buyers may take its coupons for themselves, with `ClaimCoupon`. If not, they get those that an administrator
-    /// issues. Must be false for a birthday campaign.
-    #[prost(bool, tag = "22")]
-    pub claimable: bool,
-    /// The member grades that may claim, such as `vip`, at most 100; empty for every buyer. The grade is that of the member, as
-    /// imported. Must be empty unless `claimable`.
-    #[prost(string, repeated, tag = "23")]
-    pub claim_grades: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Changes with each `UpdateCampaign` and `EndCampaign`. Set by the server.
-    #[prost(string, tag = "24")]
-    pub etag: ::prost::alloc::string::String,
-    /// A text that a buyer types to claim a coupon, such as `SPRING10`: 3 to 64 characters, or empty. It is compared without letter case, spaces
-    /// and hyphens, and is unique among the campaigns of an organiser. With a code, a claim must name the code. Needs `claimable`.
-    #[prost(string, tag = "25")]
-    pub promo_code: ::prost::alloc::string::String,
-    /// The most seats of one order that a coupon discounts, the most expensive first; 0 for no limit.
-    #[prost(uint32, tag = "26")]
-    pub discounted_seats_max: u32,
-    /// Whether the seats that a coupon discounts are sold without the booking fee.
-    #[prost(bool, tag = "27")]
-    pub waives_booking_fee: bool,
-    /// The most orders that may use its coupons; 0 for no limit. Unlike `stock`, it does not count coupons that are only claimed. At the
-    /// limit, claims, quotes and payments fail with `CAMPAIGN_OUT_OF_STOCK`.
-    #[prost(uint32, tag = "28")]
-    pub orders_max: u32,
-    /// The number of its coupons that an order has used or is being paid with. Counted only with `orders_max`. Set by the server.
-    #[prost(uint32, tag = "29")]
-    pub orders: u32,
-    /// The discount of a coupon. One of both, or neither with `waives_booking_fee`.
-    #[prost(oneof = "campaign::Discount", tags = "3, 4")]
-    pub discount: ::core::option::Option<campaign::Discount>,
-}
-/// Nested message and enum types in `Campaign`.
-pub mod campaign {
-    /// The discount of a coupon. One of both, or neither with `waives_booking_fee`.
-    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Oneof)]
-    pub enum Discount {
-        /// A share, in hundredths of a percent: 1 to 10,000. Fractions of a minor unit are cut off.
-        #[prost(uint32, tag = "3")]
-        PercentBasisPoints(u32),
-        /// An amount, in minor units of `currency_code`: 1 or more. At most the price itself.
-        #[prost(int64, tag = "4")]
-        AmountMinor(i64),
-    }
-}
-/// A coupon.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Coupon {
-    /// `coupons/{coupon}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// `campaigns/{campaign}`.
-    #[prost(string, tag = "2")]
-    pub campaign: ::prost::alloc::string::String,
-    /// Whose.
-    #[prost(string, tag = "3")]
-    pub member_id: ::prost::alloc::string::String,
-    /// Where it stands. One whose date has passed is `EXPIRED`, also before a job has noted it.
-    #[prost(enumeration = "coupon::State", tag = "4")]
-    pub state: i32,
-    /// When it was issued.
-    #[prost(message, optional, tag = "5")]
-    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// First moment at which it may not be used any more.
-    #[prost(message, optional, tag = "6")]
-    pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// `performances/{performance}/orders/{order}` that uses or used it; empty if none does.
-    #[prost(string, tag = "7")]
-    pub order: ::prost::alloc::string::String,
-}
-/// Nested message and enum types in `Coupon`.
-pub mod coupon {
-    /// Where it stands.
-    #[derive(
-        Clone,
-        Copy,
-        Debug,
-        PartialEq,
-        Eq,
-        Hash,
-        PartialOrd,
-        Ord,
-        ::prost::Enumeration
-    )]
-    #[repr(i32)]
-    pub enum State {
-        /// Not given.
-        Unspecified = 0,
-        /// It may be used, within its dates.
-        Issued = 1,
-        /// A payment with it is under way.
-        Reserved = 2,
-        /// It was used.
-        Redeemed = 3,
-        /// Its date passed.
-        Expired = 4,
-    }
-    impl State {
-        /// String value of the enum field names used in the ProtoBuf definition.
-        ///
-        /// The values are not transformed in any way and thus are considered stable
-        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
-        pub fn as_str_name(&self) -> &'static str {
-            match self {
-                Self::Unspecified => "STATE_UNSPECIFIED",
-                Self::Issued => "ISSUED",
-                Self::Reserved => "RESERVED",
-                Self::Redeemed => "REDEEMED",
-                Self::Expired => "EXPIRED",
-            }
-        }
-        /// Creates an enum from field names used in the ProtoBuf definition.
-        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
-            match value {
-                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
-                "ISSUED" => Some(Self::Issued),
-                "RESERVED" => Some(Self::Reserved),
-                "REDEEMED" => Some(Self::Redeemed),
-                "EXPIRED" => Some(Self::Expired),
-                _ => None,
-            }
-        }
-    }
-}
-/// Request of `CreateCampaign`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CreateCampaignRequest {
-    /// The `{campaign}` part of the name to be: 1 to 63 of `a-z`, `0-9` and `-`, starting with a letter and not ending in `-`.
-    #[prost(string, tag = "1")]
-    pub campaign_id: ::prost::alloc::string::String,
-    /// The campaign; fields that the server sets are ignored.
-    #[prost(message, optional, tag = "2")]
-    pub campaign: ::core::option::Option<Campaign>,
-    /// Makes a retry harmless; a UUID.
-    #[prost(string, tag = "3")]
-    pub request_id: ::prost::alloc::string::String,
-}
-/// Request of `GetCampaign`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetCampaignRequest {
-    /// `campaigns/{campaign}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-}
-/// Request of `ListCampaigns`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListCampaignsRequest {
-    /// At most so many; 50 when 0, never more than 1,000.
-    #[prost(int32, tag = "1")]
-    pub page_size: i32,
-    /// `next_page_token` of the page before; empty for the first.
-    #[prost(string, tag = "2")]
-    pub page_token: ::prost::alloc::string::String,
-}
-/// Response of `ListCampaigns`.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListCampaignsResponse {
-    /// The page.
-    #[prost(message, repeated, tag = "1")]
-    pub campaigns: ::prost::alloc::vec::Vec<Campaign>,
-    /// Asks for the next page; empty when this is the last.
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-}
-/// Request of `UpdateCampaign`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct UpdateCampaignRequest {
-    /// The campaign of this `name`, with its new values. If `etag` is set, nothing is changed unless it is still that of the campaign.
-    #[prost(message, optional, tag = "1")]
-    pub campaign: ::core::option::Option<Campaign>,
-    /// Which fields to change: `display_name`, `valid_until`, `valid_days`, `stock`, `per_member_max`, `performances`, `open_time`,
-    /// `end_time`, `claimable`, `claim_grades`, `promo_code`, `orders_max`. Each is replaced as a whole. `stock` cannot be less than
-    /// `issued`, and `performances` must name those that it has named, or none for all.
-    #[prost(message, optional, tag = "2")]
-    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
-    /// Makes a retry harmless; a UUID.
-    #[prost(string, tag = "3")]
-    pub request_id: ::prost::alloc::string::String,
-}
-/// Request of `EndCampaign`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct EndCampaignRequest {
-    /// `campaigns/{campaign}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// When it ends, which may be past; not set for no end.
-    #[prost(message, optional, tag = "2")]
-    pub end_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// Optional; a UUID. With it, a late retry does not undo a later change of the end.
-    #[prost(string, tag = "3")]
-    pub request_id: ::prost::alloc::string::String,
-}
-/// Request of `IssueCoupon`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct IssueCouponRequest {
-    /// `campaigns/{campaign}`.
-    #[prost(string, tag = "1")]
-    pub campaign: ::prost::alloc::string::String,
-    /// For whom.
-    #[prost(string, tag = "2")]
-    pub member_id: ::prost::alloc::string::String,
-    /// Makes a retry harmless, for good; a UUID.
-    #[prost(string, tag = "3")]
-    pub request_id: ::prost::alloc::string::String,
-}
-/// Request of `IssueCoupons`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct IssueCouponsRequest {
-    /// `campaigns/{campaign}`.
-    #[prost(string, tag = "1")]
-    pub campaign: ::prost::alloc::string::String,
-    /// Makes a retry harmless; a UUID.
-    #[prost(string, tag = "5")]
-    pub request_id: ::prost::alloc::string::String,
-    /// For whom: one of these.
-    #[prost(oneof = "issue_coupons_request::Audience", tags = "2, 3, 4")]
-    pub audience: ::core::option::Option<issue_coupons_request::Audience>,
-}
-/// Nested message and enum types in `IssueCouponsRequest`.
-pub mod issue_coupons_request {
-    /// For whom: one of these.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
-    pub enum Audience {
-        /// These members.
-        #[prost(message, tag = "2")]
-        Members(super::MemberList),
-        /// All members of a grade.
-        #[prost(string, tag = "3")]
-        Grade(::prost::alloc::string::String),
-        /// All members; must be true.
-        #[prost(bool, tag = "4")]
-        Everyone(bool),
-    }
-}
-/// Some members.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct MemberList {
-    /// 1 to 10,000 of them, each once.
-    #[prost(string, repeated, tag = "1")]
-    pub member_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-}
-/// Request of `ClaimCoupon`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ClaimCouponRequest {
-    /// `campaigns/{campaign}`.
-    #[prost(string, tag = "1")]
-    pub campaign: ::prost::alloc::string::String,
-    /// Who claims.
-    #[prost(string, tag = "2")]
-    pub member_id: ::prost::alloc::string::String,
-    /// Makes a retry harmless, for good; a UUID.
-    #[prost(string, tag = "3")]
-    pub request_id: ::prost::alloc::string::String,
-    /// The `promo_code` of a campaign, in place of `campaign`. A member who already has an unused coupon of that campaign gets it again.
-    #[prost(string, tag = "4")]
-    pub promo_code: ::prost::alloc::string::String,
-    /// `performances/{performance}` that the buyer is buying for. Required with `promo_code`: only the campaigns for it are searched.
-    #[prost(string, tag = "5")]
-    pub performance: ::prost::alloc::string::String,
-}
-/// Request of `RevokeCoupon`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RevokeCouponRequest {
-    /// `coupons/{coupon}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// Makes a retry harmless; a UUID.
-    #[prost(string, tag = "2")]
-    pub request_id: ::prost::alloc::string::String,
-}
-/// Request of `GetCoupon`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetCouponRequest {
-    /// `coupons/{coupon}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-}
-/// Request of `ListCoupons`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListCouponsRequest {
-    /// Whose.
-    #[prost(string, tag = "1")]
-    pub member_id: ::prost::alloc::string::String,
-    /// At most so many; 50 when 0, never more than 1,000.
-    #[prost(int32, tag = "2")]
-    pub page_size: i32,
-    /// `next_page_token` of the page before; empty for the first.
-    #[prost(string, tag = "3")]
-    pub page_token: ::prost::alloc::string::String,
-}
-/// Response of `ListCoupons`.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListCouponsResponse {
-    /// The page.
-    #[prost(message, repeated, tag = "1")]
-    pub coupons: ::prost::alloc::vec::Vec<Coupon>,
-    /// Asks for the next page; empty when this is the last.
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-}
-/// Request of `QuotePrice`.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct QuotePriceRequest {
-    /// `performances/{performance}/holds/{hold}`.
-    #[prost(string, tag = "1")]
-    pub hold: ::prost::alloc::string::String,
-    /// Whose hold and coupon.
-    #[prost(string, tag = "2")]
-    pub buyer_id: ::prost::alloc::string::String,
-    /// `coupons/{coupon}`; empty for none.
-    #[prost(string, tag = "3")]
-    pub coupon: ::prost::alloc::string::String,
-    /// The ticket types that were chosen, as `PayHold` will name them.
-    #[prost(message, repeated, tag = "4")]
-    pub tickets: ::prost::alloc::vec::Vec<Ticket>,
-    /// The buyer's grade, as in `HoldSeatsRequest`. It matters only for a ticket type with `grades`.
-    #[prost(string, tag = "5")]
-    pub grade: ::prost::alloc::string::String,
-    /// An access code, as in `HoldSeatsRequest`. It matters only for a ticket type with `grades`.
-    #[prost(string, tag = "6")]
-    pub access_code: ::prost::alloc::string::String,
-}
-/// What a hold costs.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct PriceQuote {
-    /// What the seats cost together with their booking fees, in minor units.
-    #[prost(int64, tag = "1")]
-    pub amount_minor: i64,
-    /// The discount of the coupon, including the booking fees that it waives. In `charges`, a waived fee is 0 and is no discount.
-    #[prost(int64, tag = "2")]
-    pub discount_minor: i64,
-    /// What is left to pay: the `amount_minor` of `PayHold`.
-    #[prost(int64, tag = "3")]
-    pub payable_minor: i64,
-    /// ISO 4217 code of the amounts.
-    #[prost(string, tag = "4")]
-    pub currency_code: ::prost::alloc::string::String,
-    /// What each seat costs, as its order will have it.
-    #[prost(message, repeated, tag = "5")]
-    pub charges: ::prost::alloc::vec::Vec<SeatCharge>,
-    /// The ticket types that the buyer may choose; all for a hold of the box office. They have the prices that the hold keeps when those of
-    /// the performance change. The first is the ordinary ticket, which has no name. Seats in `Performance.seat_prices` cost something else:
-    /// see `charges`.
-    #[prost(message, repeated, tag = "6")]
-    pub ticket_types: ::prost::alloc::vec::Vec<TicketType>,
-    /// The tax in `payable_minor`, by rate; empty if the performance has no `tax_rates`.
-    #[prost(message, repeated, tag = "7")]
-    pub taxes: ::prost::alloc::vec::Vec<TaxAmount>,
-    /// The part of `payable_minor` whose rate is 0: the `taxFreeAmount` of Toss's payment window.
-    #[prost(int64, tag = "8")]
-    pub tax_free_minor: i64,
-    /// The provider that `PayHold` charges through: `toss` or `stripe`. Empty if payments are off.
-    #[prost(string, tag = "9")]
-    pub payment_provider: ::prost::alloc::string::String,
-    /// The organiser whose own account takes the payment; empty for the house. The buyer's browser needs the public key of that account.
-    #[prost(string, tag = "10")]
-    pub payment_organiser: ::prost::alloc::string::String,
-}
-/// Request of `ValidateCampaign`.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ValidateCampaignRequest {
-    /// The campaign, with its `name`.
-    #[prost(message, optional, tag = "1")]
-    pub campaign: ::core::option::Option<Campaign>,
-    /// The fields to change, as in `UpdateCampaign`. Not set for a new campaign.
-    #[prost(message, optional, tag = "2")]
-    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
-    /// Campaigns that will be stored before this one. Only `name` and `promo_code` are read.
-    #[prost(message, repeated, tag = "3")]
-    pub planned_campaigns: ::prost::alloc::vec::Vec<Campaign>,
-}
-/// Response of `ValidateCampaign`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ValidateCampaignResponse {}
-/// Request of `FindPromoCode`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct FindPromoCodeRequest {
-    /// `performances/{performance}`.
-    #[prost(string, tag = "1")]
-    pub performance: ::prost::alloc::string::String,
-    /// The buyer who has typed the code.
-    #[prost(string, tag = "2")]
-    pub member_id: ::prost::alloc::string::String,
-    /// The code as it was typed.
-    #[prost(string, tag = "3")]
-    pub promo_code: ::prost::alloc::string::String,
-}
-/// Generated client implementations.
-pub mod coupons_client {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-        clippy::double_must_use,
-    )]
-    use tonic::codegen::*;
-    use tonic::codegen::http::Uri;
-    /// Coupons, and the campaigns that they come from. One coupon may be used with an order: it is named in `PayHold`, taken for
-    /// the payment, used up when the order is paid, and free again when the payment is declined.
-    ///
-    /// Errors of every call about a campaign: `NOT_FOUND` (`CAMPAIGN_NOT_FOUND`); about a coupon: `NOT_FOUND`
-    /// (`COUPON_NOT_FOUND`).
-    #[derive(Debug, Clone)]
-    pub struct CouponsClient<T> {
-        inner: tonic::client::Grpc<T>,
-    }
-    impl CouponsClient<tonic::transport::Channel> {
-        /// Attempt to create a new client by connecting to a given endpoint.
-        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
-        where
-            D: TryInto<tonic::transport::Endpoint>,
-            D::Error: Into<StdError>,
-        {
-            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
-            Ok(Self::new(conn))
-        }
-    }
-    impl<T> CouponsClient<T>
-    where
-        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
-        T::Error: Into<StdError>,
-        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
-        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
-    {
-        pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
-            Self { inner }
-        }
-        pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
-            Self { inner }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> CouponsClient<InterceptedService<T, F>>
-        where
-            F: tonic::service::Interceptor,
-            T::ResponseBody: Default,
-            F: Send,
-            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
-            T: tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-                Response = http::Response<
-                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
-                >,
-            >,
-            <T as tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
-        {
-            CouponsClient::new(InterceptedService::new(inner, interceptor))
-        }
-        /// Compress requests with the given encoding.
-        ///
-        /// This requires the server to support it otherwise it might respond with an
-        /// error.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.send_compressed(encoding);
-            self
-        }
-        /// Enable decompressing responses.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.accept_compressed(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_decoding_message_size(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_encoding_message_size(limit);
-            self
-        }
-        /// Creates a campaign. Needs the role `admin`.
-        ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the field; `ALREADY_EXISTS` (`CAMPAIGN_EXISTS`,
-        /// `CODE_EXISTS`).
-        pub async fn create_campaign(
-            &mut self,
-            request: impl tonic::IntoRequest<super::CreateCampaignRequest>,
-        ) -> std::result::Result<tonic::Response<super::Campaign>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/CreateCampaign", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Returns a campaign. Needs the role `bff` or `admin`.
-        pub async fn get_campaign(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GetCampaignRequest>,
-        ) -> std::result::Result<tonic::Response<super::Campaign>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/GetCampaign", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Lists campaigns by name. Needs the role `bff` or `admin`.
-        pub async fn list_campaigns(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListCampaignsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListCampaignsResponse>,
-            tonic::Status,
-        > {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/ListCampaigns", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Changes a campaign while it runs: its name, its stock and limits, its times, who may claim, and for how long and for which performances
-        /// its coupons are good. What a coupon takes off never changes, and a coupon that was issued keeps its own date. Needs the role `admin`.
-        ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the fields; `ABORTED` (`ETAG_MISMATCH`); for a new `promo_code`, those of
-        /// `CreateCampaign`.
-        pub async fn update_campaign(
-            &mut self,
-            request: impl tonic::IntoRequest<super::UpdateCampaignRequest>,
-        ) -> std::result::Result<tonic::Response<super::Campaign>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/UpdateCampaign", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Sets when a campaign ends, in whatever state it is. Coupons that were issued keep their own dates. A repetition does no harm. Needs
-        /// the role `admin`.
-        pub async fn end_campaign(
-            &mut self,
-            request: impl tonic::IntoRequest<super::EndCampaignRequest>,
-        ) -> std::result::Result<tonic::Response<super::Campaign>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/EndCampaign", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Issues a coupon to a member, also of a campaign whose coupons cannot be claimed. Needs the role `admin`. Errors: as
-        /// `ClaimCoupon`.
-        pub async fn issue_coupon(
-            &mut self,
-            request: impl tonic::IntoRequest<super::IssueCouponRequest>,
-        ) -> std::result::Result<tonic::Response<super::Coupon>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/IssueCoupon", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Issues a coupon to each of many members: a job, whose progress `GetJob` shows. One coupon for each member, however
-        /// often the job runs or crashes; members who had as many as the campaign grants are passed over. Needs the role `admin`.
-        /// An organiser's token hears `RESOURCE_EXHAUSTED` (`OVERLOADED`) while four such jobs of that organiser have not ended.
-        pub async fn issue_coupons(
-            &mut self,
-            request: impl tonic::IntoRequest<super::IssueCouponsRequest>,
-        ) -> std::result::Result<tonic::Response<super::Job>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/IssueCoupons", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Takes a coupon of a campaign for oneself, first come, first served, as long as there are some. The campaign must be
-        /// `claimable`. Many claims are decided together; the stock is never exceeded.
-        /// The role `cashier` may claim for any buyer, but only with a `promo_code`.
-        ///
-        /// Errors: `RESOURCE_EXHAUSTED` (`CAMPAIGN_OUT_OF_STOCK`; `LIMIT_REACHED` with `QuotaFailure` when the member has had as
-        /// many as the campaign grants; `OVERLOADED` with `RetryInfo` when too many wait: nothing was done);
-        /// `FAILED_PRECONDITION` (`CAMPAIGN_NOT_CLAIMABLE`; `CAMPAIGN_NOT_OPEN`, metadata `open_time`; `CAMPAIGN_ENDED`; `PROMO_CODE_INVALID`).
-        pub async fn claim_coupon(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ClaimCouponRequest>,
-        ) -> std::result::Result<tonic::Response<super::Coupon>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/ClaimCoupon", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Takes a coupon back that was not used: it is `EXPIRED` at once. Its place in the stock stays taken. One that has expired is returned as
-        /// it is. Needs the role `admin`.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`COUPON_RESERVED`: a payment with it is under way, which may be declined; `COUPON_USED`: refund its order).
-        pub async fn revoke_coupon(
-            &mut self,
-            request: impl tonic::IntoRequest<super::RevokeCouponRequest>,
-        ) -> std::result::Result<tonic::Response<super::Coupon>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/RevokeCoupon", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Returns a coupon.
-        pub async fn get_coupon(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GetCouponRequest>,
-        ) -> std::result::Result<tonic::Response<super::Coupon>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/GetCoupon", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Lists the coupons of a member, newest first.
-        pub async fn list_coupons(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListCouponsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListCouponsResponse>,
-            tonic::Status,
-        > {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/ListCoupons", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Tells what a hold costs with these tickets and a coupon, and changes nothing. Pay with `payable_minor` as the amount.
-        ///
-        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`, `COUPON_NOT_OWNER`); `FAILED_PRECONDITION`
-        /// (`COUPON_USED`, `COUPON_RESERVED` when another payment has it, `COUPON_EXPIRED`, `COUPON_NOT_YET_VALID`, metadata
-        /// `valid_from`; `COUPON_NOT_APPLICABLE`; `MINIMUM_SPEND`, metadata `minimum_minor` and `currency_code`; `TICKET_TYPE_RESTRICTED`);
-        /// `INVALID_ARGUMENT` (`TICKET_TYPE_UNKNOWN`, `INVALID_SEATS`); `RESOURCE_EXHAUSTED` (`CAMPAIGN_OUT_OF_STOCK`).
-        pub async fn quote_price(
-            &mut self,
-            request: impl tonic::IntoRequest<super::QuotePriceRequest>,
-        ) -> std::result::Result<tonic::Response<super::PriceQuote>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/QuotePrice", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Checks a new or changed campaign, and changes nothing.
-        ///
-        /// Errors: those of `CreateCampaign` for a new campaign, and of `UpdateCampaign` for an existing one.
-        pub async fn validate_campaign(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ValidateCampaignRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ValidateCampaignResponse>,
-            tonic::Status,
-        > {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/ValidateCampaign", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Returns the campaign of a promo code, and takes no coupon. Wrong codes are limited as in `ClaimCoupon`, and have its errors.
-        pub async fn find_promo_code(
-            &mut self,
-            request: impl tonic::IntoRequest<super::FindPromoCodeRequest>,
-        ) -> std::result::Result<tonic::Response<super::Campaign>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Coupons/FindPromoCode", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-    }
-}
 /// Request of `GetReport`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetReportRequest {
@@ -6204,6 +8555,55 @@ pub struct GetReportRequest {
     /// seconds each.
     #[prost(bool, tag = "5")]
     pub compare_journals: bool,
+    /// Instead of `performance`: `shows/{show}`, for all its dates. `NOT_FOUND` (`SHOW_NOT_FOUND`).
+    #[prost(string, tag = "6")]
+    pub show: ::prost::alloc::string::String,
+    /// The keys of `groups`; empty for no groups. At most one of them is `BY_DAY`, `BY_WEEK` or `BY_MONTH`.
+    #[prost(enumeration = "ReportGrouping", repeated, tag = "7")]
+    pub group_by: ::prost::alloc::vec::Vec<i32>,
+    /// The IANA time zone of days, weeks and months, such as `Asia/Seoul`. If it is empty, that of the `Seller` applies.
+    #[prost(string, tag = "8")]
+    pub time_zone: ::prost::alloc::string::String,
+    /// Instead of `from_time`: the period's first day in `time_zone`, such as `2027-05-01`.
+    #[prost(string, tag = "9")]
+    pub first_day: ::prost::alloc::string::String,
+    /// Instead of `to_time`: its last day.
+    #[prost(string, tag = "10")]
+    pub last_day: ::prost::alloc::string::String,
+}
+/// The sales and refunds that have the same keys. A key that the report is not grouped by is empty.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReportGroup {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// The day, or the first day of the week or month, such as `2027-05-01`.
+    #[prost(string, tag = "2")]
+    pub first_day: ::prost::alloc::string::String,
+    /// As in `ReportLine`.
+    #[prost(string, tag = "3")]
+    pub category: ::prost::alloc::string::String,
+    /// Only in `channel_totals`.
+    #[prost(enumeration = "SalesChannel", tag = "4")]
+    pub channel: i32,
+    /// Only in `channel_totals`; empty for the public sale.
+    #[prost(string, tag = "5")]
+    pub allotment: ::prost::alloc::string::String,
+    /// ISO 4217 code. Each currency has its own group.
+    #[prost(string, tag = "6")]
+    pub currency_code: ::prost::alloc::string::String,
+    /// The sums.
+    #[prost(message, optional, tag = "7")]
+    pub sums: ::core::option::Option<SalesSums>,
+    /// The tickets that were sold less those that came back, without complimentary ones. It can be negative.
+    #[prost(int64, tag = "8")]
+    pub paid_tickets: i64,
+    /// The same for complimentary tickets.
+    #[prost(int64, tag = "9")]
+    pub complimentary_tickets: i64,
+    /// The sum of `Report.owed`. Owed money has no day and no category, so groups with such a key do not have it.
+    #[prost(int64, optional, tag = "10")]
+    pub owed_minor: ::core::option::Option<i64>,
 }
 /// What was sold and given back within a period, in minor units. Money counts when it moves: a seat that was sold in one month and given
 /// back in the next is in both.
@@ -6227,6 +8627,22 @@ pub struct Report {
     /// The money that buyers are owed now, of the orders that have changed since `from_time`. The lines count it as kept until it is paid.
     #[prost(message, repeated, tag = "6")]
     pub owed: ::prost::alloc::vec::Vec<OwedSum>,
+    /// The sums for each combination of the keys in `group_by` that has any, sorted by day, performance and category.
+    #[prost(message, repeated, tag = "7")]
+    pub groups: ::prost::alloc::vec::Vec<ReportGroup>,
+    /// The sums for each currency, channel and allotment.
+    #[prost(message, repeated, tag = "8")]
+    pub channel_totals: ::prost::alloc::vec::Vec<ReportGroup>,
+    /// The sums for each currency.
+    #[prost(message, repeated, tag = "9")]
+    pub totals: ::prost::alloc::vec::Vec<ReportGroup>,
+    /// The sums of `taxes` for each currency, without `performance` and rate. The two amounts of tax are those that orders
+    /// have recorded, and are not set if none has.
+    #[prost(message, repeated, tag = "10")]
+    pub tax_totals: ::prost::alloc::vec::Vec<ReportTax>,
+    /// The time zone of the days; empty if the request needs none.
+    #[prost(string, tag = "11")]
+    pub time_zone: ::prost::alloc::string::String,
 }
 /// The sum of `Order.owed_minor` for one performance and sales channel.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6394,6 +8810,27 @@ pub struct Settlement {
     /// The complimentary tickets that have not come back.
     #[prost(uint64, tag = "10")]
     pub complimentary_tickets: u64,
+    /// The seats that are blocked, so that nobody can buy them.
+    #[prost(uint32, tag = "11")]
+    pub blocked_seats: u32,
+    /// `capacity` less `blocked_seats`.
+    #[prost(uint32, tag = "12")]
+    pub sellable_capacity: u32,
+    /// The sum of `taxes`, as in `Report.tax_totals`; not set without any.
+    #[prost(message, optional, tag = "13")]
+    pub tax_total: ::core::option::Option<ReportTax>,
+    /// The name of the performance for people. Totals have neither this field nor the next three.
+    #[prost(string, tag = "14")]
+    pub display_name: ::prost::alloc::string::String,
+    /// When the performance starts; not set if it has no start.
+    #[prost(message, optional, tag = "15")]
+    pub start_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The IANA time zone of its venue.
+    #[prost(string, tag = "16")]
+    pub time_zone: ::prost::alloc::string::String,
+    /// Whether it is cancelled.
+    #[prost(bool, tag = "17")]
+    pub cancelled: bool,
 }
 /// The tickets of one category and type that were sold at one price.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6707,19 +9144,67 @@ pub struct ReconcileSummary {
 /// Request of `GetSettlementSheet`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetSettlementSheetRequest {
-    /// `shows/{show}` or `performances/{performance}`.
+    /// `shows/{show}` or `performances/{performance}`. With `month` it may be empty, for all performances.
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
+    /// Only performances that start in this month at their venue, such as `2027-05`; empty for no such limit.
+    #[prost(string, tag = "2")]
+    pub month: ::prost::alloc::string::String,
 }
-/// Response of `GetSettlementSheet`. It is read from the store, so `attendance` is not set.
+/// Response of `GetSettlementSheet`. It is read from the store, so attendance and blocked seats are some seconds old.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SettlementSheet {
-    /// One for each performance.
+    /// One for each performance, sorted by start.
     #[prost(message, repeated, tag = "1")]
     pub dates: ::prost::alloc::vec::Vec<Settlement>,
     /// The sums of `dates` for each currency, without `performance`.
     #[prost(message, repeated, tag = "2")]
     pub totals: ::prost::alloc::vec::Vec<Settlement>,
+}
+/// A key by which a report groups its sales and refunds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ReportGrouping {
+    /// Not allowed.
+    Unspecified = 0,
+    /// The date of a show that the tickets are for.
+    ByPerformance = 1,
+    /// The calendar day on which the money moved.
+    ByDay = 2,
+    /// The week in which the money moved. A week starts on Monday.
+    ByWeek = 3,
+    /// The month in which the money moved.
+    ByMonth = 4,
+    /// The category of the seats.
+    ByCategory = 5,
+}
+impl ReportGrouping {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "REPORT_GROUPING_UNSPECIFIED",
+            Self::ByPerformance => "BY_PERFORMANCE",
+            Self::ByDay => "BY_DAY",
+            Self::ByWeek => "BY_WEEK",
+            Self::ByMonth => "BY_MONTH",
+            Self::ByCategory => "BY_CATEGORY",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "REPORT_GROUPING_UNSPECIFIED" => Some(Self::Unspecified),
+            "BY_PERFORMANCE" => Some(Self::ByPerformance),
+            "BY_DAY" => Some(Self::ByDay),
+            "BY_WEEK" => Some(Self::ByWeek),
+            "BY_MONTH" => Some(Self::ByMonth),
+            "BY_CATEGORY" => Some(Self::ByCategory),
+            _ => None,
+        }
+    }
 }
 /// Generated client implementations.
 pub mod payments_client {
@@ -6899,7 +9384,7 @@ pub mod payments_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Payments/CloseDifference", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Returns the settlement of a show or of one performance, with its totals. `NOT_FOUND` (`SHOW_NOT_FOUND`).
+        /// Returns the settlement of a show, a month or one performance, with its totals. `NOT_FOUND` (`SHOW_NOT_FOUND`).
         pub async fn get_settlement_sheet(
             &mut self,
             request: impl tonic::IntoRequest<super::GetSettlementSheetRequest>,
@@ -8823,7 +11308,7 @@ pub struct ScannerTable {
     /// When the performance starts; not set if it has no start time.
     #[prost(message, optional, tag = "14")]
     pub start_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// The time zone of the venue, as in `Venue`. It is sent only with `rows`.
+    /// The time zone of the venue, or else of the seller. It is sent only with `rows`.
     #[prost(string, tag = "15")]
     pub time_zone: ::prost::alloc::string::String,
 }
@@ -10161,335 +12646,6 @@ pub mod allotments_client {
         }
     }
 }
-/// An access code.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct AccessCode {
-    /// The code, as it was generated or imported.
-    #[prost(string, tag = "1")]
-    pub code: ::prost::alloc::string::String,
-    /// The grade that it stands for.
-    #[prost(string, tag = "2")]
-    pub grade: ::prost::alloc::string::String,
-    /// `performances/{performance}` that it is valid for; empty for all of the set's organiser.
-    #[prost(string, repeated, tag = "3")]
-    pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The most buyers who may redeem it.
-    #[prost(uint32, tag = "4")]
-    pub buyers_max: u32,
-    /// The number of buyers whom it is bound to.
-    #[prost(uint32, tag = "5")]
-    pub buyers: u32,
-    /// When it was created.
-    #[prost(message, optional, tag = "6")]
-    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// When it was revoked; not set while it is valid.
-    #[prost(message, optional, tag = "7")]
-    pub revoke_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// The most tickets that its buyers may have together, over all performances; 0 for no limit.
-    #[prost(uint32, tag = "8")]
-    pub tickets_max: u32,
-    /// Whether only a hold or an order keeps it bound to a buyer.
-    #[prost(bool, tag = "9")]
-    pub frees_when_unused: bool,
-    /// The number of seats in the holds and orders that it has opened. Counted only with `tickets_max` or `frees_when_unused`.
-    #[prost(uint32, tag = "10")]
-    pub tickets: u32,
-}
-/// Request of `CreateAccessCodes`. It has either `count` or `codes`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CreateAccessCodesRequest {
-    /// `accessCodeSets/{set}`.
-    #[prost(string, tag = "1")]
-    pub parent: ::prost::alloc::string::String,
-    /// The grade that the codes stand for.
-    #[prost(string, tag = "2")]
-    pub grade: ::prost::alloc::string::String,
-    /// `performances/{performance}` that they are valid for, at most 1,000; empty for all of the set's organiser.
-    #[prost(string, repeated, tag = "3")]
-    pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The most buyers who may redeem each code: 1 for personal codes, which is the default, or more for shared ones.
-    #[prost(uint32, tag = "4")]
-    pub buyers_max: u32,
-    /// The number of codes to generate, at most 10,000. Each has 60 random bits.
-    #[prost(uint32, tag = "5")]
-    pub count: u32,
-    /// Codes to import, at most 10,000, each of 3 to 64 characters.
-    #[prost(string, repeated, tag = "6")]
-    pub codes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Makes a retry harmless; a UUID. A retry returns the same codes.
-    #[prost(string, tag = "7")]
-    pub request_id: ::prost::alloc::string::String,
-    /// The most seats in the holds and orders that each code has opened, over all its buyers and performances; 0 for no limit. Beyond it a
-    /// request fails with `LIMIT_REACHED`. Seats that are released, expire or are refunded no longer count.
-    #[prost(uint32, tag = "8")]
-    pub tickets_max: u32,
-    /// Whether only a hold or an order keeps a code bound to a buyer. If false, its first use binds it until `FreeAccessCode`.
-    #[prost(bool, tag = "9")]
-    pub frees_when_unused: bool,
-}
-/// Response of `CreateAccessCodes`.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct CreateAccessCodesResponse {
-    /// The codes that were generated or named.
-    #[prost(message, repeated, tag = "1")]
-    pub access_codes: ::prost::alloc::vec::Vec<AccessCode>,
-}
-/// Request of `ListAccessCodes`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListAccessCodesRequest {
-    /// `accessCodeSets/{set}`.
-    #[prost(string, tag = "1")]
-    pub parent: ::prost::alloc::string::String,
-    /// The most codes in the page; 1,000 when 0, never more than 10,000.
-    #[prost(int32, tag = "2")]
-    pub page_size: i32,
-    /// `next_page_token` of the page before; empty for the first.
-    #[prost(string, tag = "3")]
-    pub page_token: ::prost::alloc::string::String,
-}
-/// Response of `ListAccessCodes`.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListAccessCodesResponse {
-    /// The page.
-    #[prost(message, repeated, tag = "1")]
-    pub access_codes: ::prost::alloc::vec::Vec<AccessCode>,
-    /// Asks for the next page; empty when this is the last.
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-}
-/// Request of `RedeemAccessCode`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RedeemAccessCodeRequest {
-    /// `performances/{performance}`.
-    #[prost(string, tag = "1")]
-    pub performance: ::prost::alloc::string::String,
-    /// The buyer.
-    #[prost(string, tag = "2")]
-    pub buyer_id: ::prost::alloc::string::String,
-    /// The code, as the buyer typed it.
-    #[prost(string, tag = "3")]
-    pub code: ::prost::alloc::string::String,
-}
-/// Response of `RedeemAccessCode`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RedeemAccessCodeResponse {
-    /// The grade that the code stands for.
-    #[prost(string, tag = "1")]
-    pub grade: ::prost::alloc::string::String,
-}
-/// Request of `RevokeAccessCode`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RevokeAccessCodeRequest {
-    /// `accessCodeSets/{set}`.
-    #[prost(string, tag = "1")]
-    pub parent: ::prost::alloc::string::String,
-    /// The code.
-    #[prost(string, tag = "2")]
-    pub code: ::prost::alloc::string::String,
-}
-/// Request of `FreeAccessCode`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct FreeAccessCodeRequest {
-    /// `accessCodeSets/{set}`.
-    #[prost(string, tag = "1")]
-    pub parent: ::prost::alloc::string::String,
-    /// The code.
-    #[prost(string, tag = "2")]
-    pub code: ::prost::alloc::string::String,
-    /// Makes a retry harmless; a UUID.
-    #[prost(string, tag = "3")]
-    pub request_id: ::prost::alloc::string::String,
-}
-/// Request of `ValidateAccessCodes`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ValidateAccessCodesRequest {
-    /// Its `request_id` is ignored.
-    #[prost(message, optional, tag = "1")]
-    pub creation: ::core::option::Option<CreateAccessCodesRequest>,
-    /// Codes that other sets of the organiser will get before these.
-    #[prost(string, repeated, tag = "2")]
-    pub planned_codes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-}
-/// Response of `ValidateAccessCodes`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ValidateAccessCodesResponse {}
-/// Generated client implementations.
-pub mod access_codes_client {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-        clippy::double_must_use,
-    )]
-    use tonic::codegen::*;
-    use tonic::codegen::http::Uri;
-    /// Access codes. A code stands for a member grade, so it opens the presales, allotments and ticket types of that grade. Codes are compared
-    /// without letter case, spaces and hyphens, and are unique within an organiser. They are grouped in sets, `accessCodeSets/{set}`, whose ids
-    /// are chosen like those of campaigns.
-    #[derive(Debug, Clone)]
-    pub struct AccessCodesClient<T> {
-        inner: tonic::client::Grpc<T>,
-    }
-    impl AccessCodesClient<tonic::transport::Channel> {
-        /// Attempt to create a new client by connecting to a given endpoint.
-        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
-        where
-            D: TryInto<tonic::transport::Endpoint>,
-            D::Error: Into<StdError>,
-        {
-            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
-            Ok(Self::new(conn))
-        }
-    }
-    impl<T> AccessCodesClient<T>
-    where
-        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
-        T::Error: Into<StdError>,
-        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
-        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
-    {
-        pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
-            Self { inner }
-        }
-        pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
-            Self { inner }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> AccessCodesClient<InterceptedService<T, F>>
-        where
-            F: tonic::service::Interceptor,
-            T::ResponseBody: Default,
-            F: Send,
-            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
-            T: tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-                Response = http::Response<
-                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
-                >,
-            >,
-            <T as tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
-        {
-            AccessCodesClient::new(InterceptedService::new(inner, interceptor))
-        }
-        /// Compress requests with the given encoding.
-        ///
-        /// This requires the server to support it otherwise it might respond with an
-        /// error.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.send_compressed(encoding);
-            self
-        }
-        /// Enable decompressing responses.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.accept_compressed(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_decoding_message_size(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_encoding_message_size(limit);
-            self
-        }
-        /// Adds codes to a set, all or none. The set exists from its first codes on.
-        ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`CODE_EXISTS`): another set of the organiser has
-        /// one of the codes. A code that this set already has stays as it is.
-        pub async fn create_access_codes(
-            &mut self,
-            request: impl tonic::IntoRequest<super::CreateAccessCodesRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::CreateAccessCodesResponse>,
-            tonic::Status,
-        > {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/CreateAccessCodes", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Lists the codes of a set.
-        pub async fn list_access_codes(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListAccessCodesRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListAccessCodesResponse>,
-            tonic::Status,
-        > {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/ListAccessCodes", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Binds a code to a buyer, and returns its grade. Repeating it changes nothing until the code is freed. A request with an
-        /// `access_code` does the same, so a shop needs this method only to check a code before the buyer chooses seats. A code with
-        /// `frees_when_unused` is only checked.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`ACCESS_CODE_INVALID`, `ACCESS_CODE_USED`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`) after many wrong codes.
-        pub async fn redeem_access_code(
-            &mut self,
-            request: impl tonic::IntoRequest<super::RedeemAccessCodeRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::RedeemAccessCodeResponse>,
-            tonic::Status,
-        > {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/RedeemAccessCode", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Revokes a code, also for the buyers who have redeemed it. Their holds and orders stay. Every node refuses it within five seconds.
-        ///
-        /// Errors: `NOT_FOUND` (`ACCESS_CODE_NOT_FOUND`).
-        pub async fn revoke_access_code(
-            &mut self,
-            request: impl tonic::IntoRequest<super::RevokeAccessCodeRequest>,
-        ) -> std::result::Result<tonic::Response<super::AccessCode>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/RevokeAccessCode", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Frees a code from all its buyers, so that it has room for `buyers_max` new ones. Their holds and orders stay, and still count towards
-        /// `tickets_max`. Every node follows within five seconds.
-        ///
-        /// Errors: `NOT_FOUND` (`ACCESS_CODE_NOT_FOUND`); `FAILED_PRECONDITION` (`ACCESS_CODE_INVALID`): the code is revoked.
-        pub async fn free_access_code(
-            &mut self,
-            request: impl tonic::IntoRequest<super::FreeAccessCodeRequest>,
-        ) -> std::result::Result<tonic::Response<super::AccessCode>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/FreeAccessCode", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Checks codes as `CreateAccessCodes` does, with its errors, and stores nothing. Their performances do not have to exist yet.
-        pub async fn validate_access_codes(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ValidateAccessCodesRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ValidateAccessCodesResponse>,
-            tonic::Status,
-        > {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.AccessCodes/ValidateAccessCodes", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-    }
-}
 /// Request of `SellHold`.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SellHoldRequest {
@@ -10665,6 +12821,9 @@ pub struct CashUp {
     /// The time zone of the days.
     #[prost(string, tag = "6")]
     pub time_zone: ::prost::alloc::string::String,
+    /// The sums of `taxes`, as in `Report`.
+    #[prost(message, repeated, tag = "7")]
+    pub tax_totals: ::prost::alloc::vec::Vec<ReportTax>,
 }
 /// The money that one cashier has moved on one day in one channel.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -10842,1377 +13001,6 @@ pub mod box_office_client {
         ) -> std::result::Result<tonic::Response<super::CashUp>, tonic::Status> {
             let request = crate::unary_client::encode_request(request.into_request());
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.BoxOffice/GetCashUp", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-    }
-}
-/// The settings of a waiting room.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct WaitingRoom {
-    /// `waitingRooms/{room}`. Output only. The id follows the rules for the id of a performance.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// The name for people, which the buyer's page shows; at most 200 characters.
-    #[prost(string, tag = "2")]
-    pub display_name: ::prost::alloc::string::String,
-    /// `performances/{performance}` that have named the room in a phase, at most 100. Output only.
-    #[prost(string, repeated, tag = "3")]
-    pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The member grades that may enter, for a presale; empty for everyone.
-    #[prost(string, repeated, tag = "4")]
-    pub grades: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// From when buyers may enter. By default, at once.
-    #[prost(message, optional, tag = "5")]
-    pub open_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// Buyers who enter before this time get their numbers in a random order; later ones queue behind them. Usually the opening of the sale.
-    /// If it is not set, there is no draw, and numbers follow the order of arrival.
-    #[prost(message, optional, tag = "6")]
-    pub draw_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// The most admissions per minute, over all performances; 0 for no cap.
-    #[prost(uint32, tag = "7")]
-    pub admissions_per_minute_max: u32,
-    /// Whether admissions are paused. Buyers can still enter.
-    #[prost(bool, tag = "8")]
-    pub paused: bool,
-    /// How long an admitted buyer may hold seats and join waitlists: by default 10 minutes, from 1 second to 24 hours. Paying needs no admission.
-    #[prost(message, optional, tag = "9")]
-    pub admission_ttl: ::core::option::Option<::prost_types::Duration>,
-    /// How often the room decides: by default 1 second, from 10 ms to 10 seconds. The pace and the room's other periods are counted in ticks,
-    /// so a rehearsal shortens it to compress time.
-    #[prost(message, optional, tag = "10")]
-    pub tick: ::core::option::Option<::prost_types::Duration>,
-    /// Changes with every update. If an update has it, it must be the current one.
-    #[prost(string, tag = "11")]
-    pub etag: ::prost::alloc::string::String,
-}
-/// The public status of a waiting room. It is the same for all buyers, so a CDN can cache it.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct WaitingRoomStatus {
-    /// `waitingRooms/{room}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// The room's name for people.
-    #[prost(string, tag = "2")]
-    pub display_name: ::prost::alloc::string::String,
-    /// The stage.
-    #[prost(enumeration = "waiting_room_status::State", tag = "3")]
-    pub state: i32,
-    /// When the status was written, by the node's clock.
-    #[prost(message, optional, tag = "4")]
-    pub update_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// As in `WaitingRoom`.
-    #[prost(message, optional, tag = "5")]
-    pub open_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// As in `WaitingRoom`.
-    #[prost(message, optional, tag = "6")]
-    pub draw_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// The draw, from its announcement on.
-    #[prost(message, optional, tag = "7")]
-    pub draw: ::core::option::Option<QueueDraw>,
-    /// The highest arrival that was given.
-    #[prost(uint32, tag = "8")]
-    pub entered: u32,
-    /// The highest number that was called. `entered - called` numbers are still waiting.
-    #[prost(uint32, tag = "9")]
-    pub called: u32,
-    /// Numbers called per minute, recently; 0 if none are. `(number - called) / calls_per_minute` estimates a buyer's wait.
-    #[prost(double, tag = "10")]
-    pub calls_per_minute: f64,
-    /// Buyers admitted per minute, recently.
-    #[prost(double, tag = "11")]
-    pub admissions_per_minute: f64,
-    /// The number of turns that were given.
-    #[prost(uint32, tag = "12")]
-    pub admitted: u32,
-    /// Numbers from this one on are unlikely to get a seat; 0 while there is no forecast.
-    #[prost(uint32, tag = "13")]
-    pub unlikely_from: u32,
-    /// The performances that name the room, by start time.
-    #[prost(message, repeated, tag = "14")]
-    pub dates: ::prost::alloc::vec::Vec<WaitingRoomDate>,
-    /// As in `WaitingRoom`.
-    #[prost(message, optional, tag = "15")]
-    pub tick: ::core::option::Option<::prost_types::Duration>,
-}
-/// Nested message and enum types in `WaitingRoomStatus`.
-pub mod waiting_room_status {
-    /// The stage of a room.
-    #[derive(
-        Clone,
-        Copy,
-        Debug,
-        PartialEq,
-        Eq,
-        Hash,
-        PartialOrd,
-        Ord,
-        ::prost::Enumeration
-    )]
-    #[repr(i32)]
-    pub enum State {
-        /// Not used.
-        Unspecified = 0,
-        /// Buyers cannot enter yet.
-        NotOpen = 1,
-        /// Buyers can enter, and will get their numbers in the draw.
-        BeforeDraw = 2,
-        /// The draw is due, and waits for the beacon.
-        Drawing = 3,
-        /// Numbers are known, but no performance is on sale yet.
-        BeforeSale = 4,
-        /// Buyers are admitted as seats allow.
-        Admitting = 5,
-        /// Nobody is admitted for now: the room or all its sales are paused, or the seat counts are unknown.
-        Paused = 6,
-        /// All seats are sold. Buyers keep their numbers, and admissions go on if seats come back. Open waitlists keep admitting buyers.
-        SoldOut = 7,
-        /// Every phase that names the room has closed.
-        Closed = 8,
-    }
-    impl State {
-        /// String value of the enum field names used in the ProtoBuf definition.
-        ///
-        /// The values are not transformed in any way and thus are considered stable
-        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
-        pub fn as_str_name(&self) -> &'static str {
-            match self {
-                Self::Unspecified => "STATE_UNSPECIFIED",
-                Self::NotOpen => "NOT_OPEN",
-                Self::BeforeDraw => "BEFORE_DRAW",
-                Self::Drawing => "DRAWING",
-                Self::BeforeSale => "BEFORE_SALE",
-                Self::Admitting => "ADMITTING",
-                Self::Paused => "PAUSED",
-                Self::SoldOut => "SOLD_OUT",
-                Self::Closed => "CLOSED",
-            }
-        }
-        /// Creates an enum from field names used in the ProtoBuf definition.
-        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
-            match value {
-                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
-                "NOT_OPEN" => Some(Self::NotOpen),
-                "BEFORE_DRAW" => Some(Self::BeforeDraw),
-                "DRAWING" => Some(Self::Drawing),
-                "BEFORE_SALE" => Some(Self::BeforeSale),
-                "ADMITTING" => Some(Self::Admitting),
-                "PAUSED" => Some(Self::Paused),
-                "SOLD_OUT" => Some(Self::SoldOut),
-                "CLOSED" => Some(Self::Closed),
-                _ => None,
-            }
-        }
-    }
-}
-/// One performance in the status of a waiting room.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct WaitingRoomDate {
-    /// `performances/{performance}`.
-    #[prost(string, tag = "1")]
-    pub performance: ::prost::alloc::string::String,
-    /// Its name for people.
-    #[prost(string, tag = "2")]
-    pub display_name: ::prost::alloc::string::String,
-    /// When it starts.
-    #[prost(message, optional, tag = "3")]
-    pub start_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// One of `BEFORE_SALE`, `ADMITTING`, `PAUSED`, `SOLD_OUT` and `CLOSED`, for this performance.
-    #[prost(enumeration = "waiting_room_status::State", tag = "4")]
-    pub state: i32,
-    /// When the current or next phase with this room opens; not set if there is none.
-    #[prost(message, optional, tag = "5")]
-    pub sale_open_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// The currency of its prices.
-    #[prost(string, tag = "6")]
-    pub currency: ::prost::alloc::string::String,
-    /// The seats that the room's buyers may hold, by category.
-    #[prost(message, repeated, tag = "7")]
-    pub categories: ::prost::alloc::vec::Vec<SeatsLeft>,
-    /// The number of buyers in its ready line.
-    #[prost(uint32, tag = "8")]
-    pub ready: u32,
-    /// The number of buyers who were admitted in the last 60 ticks, have held nothing yet, and are on no waitlist.
-    #[prost(uint32, tag = "9")]
-    pub choosing: u32,
-    /// The time zone of its venue, for showing `start_time`; empty if it has none.
-    #[prost(string, tag = "10")]
-    pub time_zone: ::prost::alloc::string::String,
-    /// Whether buyers are admitted for its waitlists while no seat is free.
-    #[prost(bool, tag = "11")]
-    pub waitlist_open: bool,
-}
-/// The seats of one category that are not sold.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SeatsLeft {
-    /// The name of the category.
-    #[prost(string, tag = "1")]
-    pub category: ::prost::alloc::string::String,
-    /// The price of an ordinary ticket with its booking fee, in minor units of the currency.
-    #[prost(int64, tag = "2")]
-    pub amount_minor: i64,
-    /// Seats that can be held now.
-    #[prost(uint32, tag = "3")]
-    pub free: u32,
-    /// Seats that are held or being paid, and may come back.
-    #[prost(uint32, tag = "4")]
-    pub held: u32,
-}
-/// The draw that orders the buyers who entered before `draw_time`. With `‖` for concatenation and big-endian integers:
-///
-/// `seed` is SHA-256(`earlybird draw 1` ‖ 0x00 ‖ the room's `name` ‖ 0x00 ‖ `count` in 4 bytes ‖ `randomness`). Start with `i = arrival - 1`.
-/// For each byte `r` from 0 to 89: `pivot` is the first 8 bytes of SHA-256(`seed` ‖ `r`) modulo `count`, and `partner` is
-/// `(pivot + count - i) % count`. If the first byte of SHA-256(`seed` ‖ `r` ‖ `max(i, partner)` in 4 bytes) is odd, `i` becomes `partner`.
-/// The number is `i + 1`. An arrival above `count` is its own number.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct QueueDraw {
-    /// The number of arrivals that take part.
-    #[prost(uint32, tag = "1")]
-    pub count: u32,
-    /// When `count` and the beacon's round were fixed.
-    #[prost(message, optional, tag = "2")]
-    pub announce_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// The round of the drand beacon that decides. Not set for a local draw, which cannot be verified.
-    #[prost(message, optional, tag = "3")]
-    pub beacon: ::core::option::Option<BeaconRound>,
-    /// 32 bytes: SHA-256 of the beacon's signature, or drawn by the node. Empty until the draw is complete.
-    #[prost(bytes = "vec", tag = "4")]
-    pub randomness: ::prost::alloc::vec::Vec<u8>,
-}
-/// A round of a drand beacon with the scheme `bls-unchained-g1-rfc9380`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct BeaconRound {
-    /// The beacon's public key, 96 bytes.
-    #[prost(bytes = "vec", tag = "1")]
-    pub public_key: ::prost::alloc::vec::Vec<u8>,
-    /// The number of the round.
-    #[prost(uint64, tag = "2")]
-    pub round: u64,
-    /// When the beacon publishes the round: at least 10 seconds after the announcement.
-    #[prost(message, optional, tag = "3")]
-    pub round_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// The beacon's signature of the round, 48 bytes. Empty until it is published.
-    #[prost(bytes = "vec", tag = "4")]
-    pub signature: ::prost::alloc::vec::Vec<u8>,
-}
-/// A buyer in a waiting room.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Entrant {
-    /// The buyer.
-    #[prost(string, tag = "1")]
-    pub buyer_id: ::prost::alloc::string::String,
-    /// The place in the order of arrival, from 1.
-    #[prost(uint32, tag = "2")]
-    pub arrival: u32,
-    /// The queue number, from 1; 0 before the draw.
-    #[prost(uint32, tag = "3")]
-    pub number: u32,
-    /// The stage.
-    #[prost(enumeration = "entrant::State", tag = "4")]
-    pub state: i32,
-    /// `performances/{performance}` that the buyer is ready for, or had the turn for. A turn is for one performance.
-    #[prost(string, tag = "5")]
-    pub performance: ::prost::alloc::string::String,
-    /// How long the admission is still valid. It does not shrink while the sale is paused or postponed.
-    #[prost(message, optional, tag = "6")]
-    pub remaining: ::core::option::Option<::prost_types::Duration>,
-}
-/// Nested message and enum types in `Entrant`.
-pub mod entrant {
-    /// The stage of a buyer.
-    #[derive(
-        Clone,
-        Copy,
-        Debug,
-        PartialEq,
-        Eq,
-        Hash,
-        PartialOrd,
-        Ord,
-        ::prost::Enumeration
-    )]
-    #[repr(i32)]
-    pub enum State {
-        /// Not used.
-        Unspecified = 0,
-        /// The buyer has an arrival, and gets a number in the draw.
-        BeforeDraw = 1,
-        /// The buyer has a number, and is not in a ready line.
-        Waiting = 2,
-        /// The buyer is in the ready line of `performance`, or is being admitted. Keep calling `TakeTurn`.
-        Ready = 3,
-        /// The buyer may hold seats of `performance` for `remaining`.
-        Admitted = 4,
-        /// The admission has ended, or the buyer has left. `EnterWaitingRoom` with `rejoin` gives a new number.
-        Over = 5,
-        /// The buyer has none of the room's grades, and has not entered.
-        NotEligible = 6,
-    }
-    impl State {
-        /// String value of the enum field names used in the ProtoBuf definition.
-        ///
-        /// The values are not transformed in any way and thus are considered stable
-        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
-        pub fn as_str_name(&self) -> &'static str {
-            match self {
-                Self::Unspecified => "STATE_UNSPECIFIED",
-                Self::BeforeDraw => "BEFORE_DRAW",
-                Self::Waiting => "WAITING",
-                Self::Ready => "READY",
-                Self::Admitted => "ADMITTED",
-                Self::Over => "OVER",
-                Self::NotEligible => "NOT_ELIGIBLE",
-            }
-        }
-        /// Creates an enum from field names used in the ProtoBuf definition.
-        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
-            match value {
-                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
-                "BEFORE_DRAW" => Some(Self::BeforeDraw),
-                "WAITING" => Some(Self::Waiting),
-                "READY" => Some(Self::Ready),
-                "ADMITTED" => Some(Self::Admitted),
-                "OVER" => Some(Self::Over),
-                "NOT_ELIGIBLE" => Some(Self::NotEligible),
-                _ => None,
-            }
-        }
-    }
-}
-/// Request of `CreateWaitingRoom`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CreateWaitingRoomRequest {
-    /// `waitingRooms/{room}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// The settings.
-    #[prost(message, optional, tag = "2")]
-    pub waiting_room: ::core::option::Option<WaitingRoom>,
-}
-/// Request of `GetWaitingRoom`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetWaitingRoomRequest {
-    /// `waitingRooms/{room}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-}
-/// Request of `ListWaitingRooms`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListWaitingRoomsRequest {
-    /// The most rooms in the page; 100 when 0, never more than 1,000.
-    #[prost(int32, tag = "1")]
-    pub page_size: i32,
-    /// `next_page_token` of the page before; empty for the first.
-    #[prost(string, tag = "2")]
-    pub page_token: ::prost::alloc::string::String,
-}
-/// Response of `ListWaitingRooms`.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListWaitingRoomsResponse {
-    /// The page.
-    #[prost(message, repeated, tag = "1")]
-    pub waiting_rooms: ::prost::alloc::vec::Vec<WaitingRoom>,
-    /// Asks for the next page; empty when this is the last.
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-}
-/// Request of `UpdateWaitingRoom`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct UpdateWaitingRoomRequest {
-    /// `waitingRooms/{room}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// The new values, and optionally the `etag`.
-    #[prost(message, optional, tag = "2")]
-    pub waiting_room: ::core::option::Option<WaitingRoom>,
-    /// The fields to change. Required.
-    #[prost(message, optional, tag = "3")]
-    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
-}
-/// Request of `DeleteWaitingRoom`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct DeleteWaitingRoomRequest {
-    /// `waitingRooms/{room}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-}
-/// Response of `DeleteWaitingRoom`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct DeleteWaitingRoomResponse {}
-/// Request of `GetWaitingRoomStatus`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetWaitingRoomStatusRequest {
-    /// `waitingRooms/{room}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-}
-/// Request of `EnterWaitingRoom`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct EnterWaitingRoomRequest {
-    /// `waitingRooms/{room}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// The buyers, from 1 to 1,000.
-    #[prost(string, repeated, tag = "2")]
-    pub buyer_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Whether a buyer whose state is `OVER` gets a new number at the end of the queue.
-    #[prost(bool, tag = "3")]
-    pub rejoin: bool,
-    /// An access code that stands for one of the room's grades. It needs exactly one buyer, and `performance`.
-    #[prost(string, tag = "4")]
-    pub access_code: ::prost::alloc::string::String,
-    /// `performances/{performance}` that `access_code` is redeemed for: one of the room's.
-    #[prost(string, tag = "5")]
-    pub performance: ::prost::alloc::string::String,
-}
-/// Response of `EnterWaitingRoom`.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct EnterWaitingRoomResponse {
-    /// One for each of `buyer_ids`, in their order.
-    #[prost(message, repeated, tag = "1")]
-    pub entrants: ::prost::alloc::vec::Vec<Entrant>,
-}
-/// Request of `TakeTurn`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct TakeTurnRequest {
-    /// `waitingRooms/{room}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// The buyer.
-    #[prost(string, tag = "2")]
-    pub buyer_id: ::prost::alloc::string::String,
-    /// `performances/{performance}` that the buyer wants. Until the buyer is admitted, a later call may name another one.
-    #[prost(string, tag = "3")]
-    pub performance: ::prost::alloc::string::String,
-}
-/// Request of `LeaveWaitingRoom`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct LeaveWaitingRoomRequest {
-    /// `waitingRooms/{room}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// The buyer.
-    #[prost(string, tag = "2")]
-    pub buyer_id: ::prost::alloc::string::String,
-}
-/// Request of `AdmitBuyer`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct AdmitBuyerRequest {
-    /// `waitingRooms/{room}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// The buyer.
-    #[prost(string, tag = "2")]
-    pub buyer_id: ::prost::alloc::string::String,
-    /// `performances/{performance}`.
-    #[prost(string, tag = "3")]
-    pub performance: ::prost::alloc::string::String,
-}
-/// Request of `DrawLocally`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct DrawLocallyRequest {
-    /// `waitingRooms/{room}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-}
-/// Generated client implementations.
-pub mod waiting_rooms_client {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-        clippy::double_must_use,
-    )]
-    use tonic::codegen::*;
-    use tonic::codegen::http::Uri;
-    /// Waiting rooms. A room gives each buyer a queue number, and admits buyers to a performance as fast as its free seats allow. A performance
-    /// joins a room by naming it in `SalePhase.waiting_room`. In that phase, only admitted buyers can hold seats or join waitlists.
-    ///
-    /// A browser session may call the buyers' methods of a room that its performance has joined, and takes turns for that performance only.
-    /// Every method that names a room fails with `NOT_FOUND` (`WAITING_ROOM_NOT_FOUND`) if there is none.
-    #[derive(Debug, Clone)]
-    pub struct WaitingRoomsClient<T> {
-        inner: tonic::client::Grpc<T>,
-    }
-    impl WaitingRoomsClient<tonic::transport::Channel> {
-        /// Attempt to create a new client by connecting to a given endpoint.
-        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
-        where
-            D: TryInto<tonic::transport::Endpoint>,
-            D::Error: Into<StdError>,
-        {
-            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
-            Ok(Self::new(conn))
-        }
-    }
-    impl<T> WaitingRoomsClient<T>
-    where
-        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
-        T::Error: Into<StdError>,
-        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
-        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
-    {
-        pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
-            Self { inner }
-        }
-        pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
-            Self { inner }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> WaitingRoomsClient<InterceptedService<T, F>>
-        where
-            F: tonic::service::Interceptor,
-            T::ResponseBody: Default,
-            F: Send,
-            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
-            T: tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-                Response = http::Response<
-                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
-                >,
-            >,
-            <T as tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
-        {
-            WaitingRoomsClient::new(InterceptedService::new(inner, interceptor))
-        }
-        /// Compress requests with the given encoding.
-        ///
-        /// This requires the server to support it otherwise it might respond with an
-        /// error.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.send_compressed(encoding);
-            self
-        }
-        /// Enable decompressing responses.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.accept_compressed(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_decoding_message_size(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_encoding_message_size(limit);
-            self
-        }
-        /// Creates a room. Repeating the call with the same values returns the room.
-        ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a `draw_time` if the node's beacon relay does not serve the
-        /// configured chain; `ALREADY_EXISTS` (`WAITING_ROOM_EXISTS`).
-        pub async fn create_waiting_room(
-            &mut self,
-            request: impl tonic::IntoRequest<super::CreateWaitingRoomRequest>,
-        ) -> std::result::Result<tonic::Response<super::WaitingRoom>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/CreateWaitingRoom", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Returns the settings of a room.
-        pub async fn get_waiting_room(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GetWaitingRoomRequest>,
-        ) -> std::result::Result<tonic::Response<super::WaitingRoom>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/GetWaitingRoom", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Lists the rooms by name.
-        pub async fn list_waiting_rooms(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListWaitingRoomsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListWaitingRoomsResponse>,
-            tonic::Status,
-        > {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/ListWaitingRooms", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Changes the settings of a room. This also pauses and resumes admissions.
-        ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a new `open_time` or `draw_time` once the draw is announced; `ABORTED`
-        /// (`ETAG_MISMATCH`).
-        pub async fn update_waiting_room(
-            &mut self,
-            request: impl tonic::IntoRequest<super::UpdateWaitingRoomRequest>,
-        ) -> std::result::Result<tonic::Response<super::WaitingRoom>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/UpdateWaitingRoom", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Deletes a room with its queue. A room is deleted by itself a week after the last phase that names it has closed.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_IN_USE`): a phase that has not closed names the room.
-        pub async fn delete_waiting_room(
-            &mut self,
-            request: impl tonic::IntoRequest<super::DeleteWaitingRoomRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::DeleteWaitingRoomResponse>,
-            tonic::Status,
-        > {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/DeleteWaitingRoom", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Returns the public status of a room. The port for browsers serves the same message as JSON, without a token, at
-        /// `GET /v1/waitingRooms/{room}`.
-        pub async fn get_waiting_room_status(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GetWaitingRoomStatusRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::WaitingRoomStatus>,
-            tonic::Status,
-        > {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/GetWaitingRoomStatus", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Puts buyers into the queue. A buyer who is in it already keeps the same place, so a retry or a second device is harmless.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_NOT_OPEN`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`): the room is full, or the only buyer
-        /// has left and rejoined 10 times within 600 ticks. In a call with several buyers, such a buyer stays `OVER`.
-        pub async fn enter_waiting_room(
-            &mut self,
-            request: impl tonic::IntoRequest<super::EnterWaitingRoomRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::EnterWaitingRoomResponse>,
-            tonic::Status,
-        > {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/EnterWaitingRoom", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Says that a buyer is present and wants seats of a performance. Once the buyer's number is called, this puts the buyer into that
-        /// performance's ready line, from which the lowest number is admitted. Repeat the call every `tick` until the state is `ADMITTED`: five
-        /// ticks without a call remove the buyer from the line, but not from the queue. Before the number is called, the call changes nothing. The
-        /// state `ADMITTED` is durable.
-        ///
-        /// A performance without free seats admits buyers for its waitlists, if they are open. That turn does not cost the number: the buyer
-        /// can still take a turn for another performance, or for this one if seats are free after the admission has ended.
-        ///
-        /// Errors: `NOT_FOUND` (`ENTRANT_NOT_FOUND`); `INVALID_ARGUMENT` (`INVALID_FIELD`): the performance has not joined the room.
-        pub async fn take_turn(
-            &mut self,
-            request: impl tonic::IntoRequest<super::TakeTurnRequest>,
-        ) -> std::result::Result<tonic::Response<super::Entrant>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/TakeTurn", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Gives up a buyer's number. An admission that the buyer has stays valid.
-        ///
-        /// Errors: `NOT_FOUND` (`ENTRANT_NOT_FOUND`).
-        pub async fn leave_waiting_room(
-            &mut self,
-            request: impl tonic::IntoRequest<super::LeaveWaitingRoomRequest>,
-        ) -> std::result::Result<tonic::Response<super::Entrant>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/LeaveWaitingRoom", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Admits a buyer at once for `admission_ttl`, with or without a number, for example after a call to support. A buyer without a number
-        /// gets one at the end of the queue.
-        ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`): the performance has not joined the room; `FAILED_PRECONDITION` if no phase with this room
-        /// is on sale.
-        pub async fn admit_buyer(
-            &mut self,
-            request: impl tonic::IntoRequest<super::AdmitBuyerRequest>,
-        ) -> std::result::Result<tonic::Response<super::Entrant>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/AdmitBuyer", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Ends the wait for a beacon that is down, with a draw that cannot be verified. If the draw is complete, it changes nothing.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`DRAW_NOT_DUE`) before `draw_time`.
-        pub async fn draw_locally(
-            &mut self,
-            request: impl tonic::IntoRequest<super::DrawLocallyRequest>,
-        ) -> std::result::Result<tonic::Response<super::QueueDraw>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.WaitingRooms/DrawLocally", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-    }
-}
-/// A ballot.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct Ballot {
-    /// `ballots/{ballot}`. Set by the server.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// The name for people; at most 200 characters.
-    #[prost(string, tag = "2")]
-    pub display_name: ::prost::alloc::string::String,
-    /// 1 to 100 `performances/{performance}` of the ballot's organiser. The server sorts them.
-    #[prost(string, repeated, tag = "3")]
-    pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The id of an allotment that each performance has, without a release time. The ballot releases it after the last round.
-    #[prost(string, tag = "4")]
-    pub allotment: ::prost::alloc::string::String,
-    /// When applications begin; not set for at once.
-    #[prost(message, optional, tag = "5")]
-    pub open_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// When applications end. Required, and in the future.
-    #[prost(message, optional, tag = "6")]
-    pub close_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// The earliest time of the draw; not set for right after the close.
-    #[prost(message, optional, tag = "7")]
-    pub draw_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// The grades that may apply, at most 100; empty for everyone.
-    #[prost(string, repeated, tag = "8")]
-    pub grades: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The most seats of one application, at most 100 and each performance's `seats_per_buyer_max`; 0 for 2.
-    #[prost(uint32, tag = "9")]
-    pub seats_max: u32,
-    /// The most choices of one application, at most 5; 0 for 5.
-    #[prost(uint32, tag = "10")]
-    pub choices_max: u32,
-    /// How long a winner's hold lasts, from 1 second to 14 days; not set for 2 days.
-    #[prost(message, optional, tag = "11")]
-    pub pay_within: ::core::option::Option<::prost_types::Duration>,
-    /// The most rounds, at most 10; 0 for 1.
-    #[prost(uint32, tag = "12")]
-    pub rounds: u32,
-    /// Set by the server.
-    #[prost(message, optional, tag = "13")]
-    pub status: ::core::option::Option<BallotStatus>,
-}
-/// The progress and the figures of a ballot.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct BallotStatus {
-    /// Its stage.
-    #[prost(enumeration = "ballot_status::State", tag = "1")]
-    pub state: i32,
-    /// When its next step is due: the close, the draw, the next round or the release. Not set after the last.
-    #[prost(message, optional, tag = "2")]
-    pub next_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// The applications that are not withdrawn.
-    #[prost(uint64, tag = "3")]
-    pub applications: u64,
-    /// The categories that have seats or applications, by performance.
-    #[prost(message, repeated, tag = "4")]
-    pub options: ::prost::alloc::vec::Vec<BallotOption>,
-    /// The decided rounds.
-    #[prost(message, repeated, tag = "5")]
-    pub rounds: ::prost::alloc::vec::Vec<BallotRound>,
-    /// The digest of the published list, in hexadecimal; empty before it is published.
-    #[prost(string, tag = "6")]
-    pub list_digest: ::prost::alloc::string::String,
-    /// The announced round of the beacon; not set before the list is published, and for a local draw.
-    #[prost(message, optional, tag = "7")]
-    pub beacon: ::core::option::Option<BeaconRound>,
-    /// The seated winners with more than one seat.
-    #[prost(uint32, tag = "8")]
-    pub groups: u32,
-    /// Those of them whose seats are side by side.
-    #[prost(uint32, tag = "9")]
-    pub groups_together: u32,
-    /// Why the draw is late, such as a beacon that is down; empty if it is not. Only administrators get it.
-    #[prost(string, tag = "10")]
-    pub obstacle: ::prost::alloc::string::String,
-}
-/// Nested message and enum types in `BallotStatus`.
-pub mod ballot_status {
-    /// A stage of a ballot.
-    #[derive(
-        Clone,
-        Copy,
-        Debug,
-        PartialEq,
-        Eq,
-        Hash,
-        PartialOrd,
-        Ord,
-        ::prost::Enumeration
-    )]
-    #[repr(i32)]
-    pub enum State {
-        /// Not given.
-        Unspecified = 0,
-        /// It opens at `open_time`.
-        Scheduled = 1,
-        /// Buyers can apply.
-        Open = 2,
-        /// Applications have ended, and the first round is not decided yet.
-        Closed = 3,
-        /// A round is decided, and its winners can pay.
-        Drawn = 4,
-        /// The last round has ended, and the allotment is released.
-        Finished = 5,
-        /// It was called off.
-        Cancelled = 6,
-    }
-    impl State {
-        /// String value of the enum field names used in the ProtoBuf definition.
-        ///
-        /// The values are not transformed in any way and thus are considered stable
-        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
-        pub fn as_str_name(&self) -> &'static str {
-            match self {
-                Self::Unspecified => "STATE_UNSPECIFIED",
-                Self::Scheduled => "SCHEDULED",
-                Self::Open => "OPEN",
-                Self::Closed => "CLOSED",
-                Self::Drawn => "DRAWN",
-                Self::Finished => "FINISHED",
-                Self::Cancelled => "CANCELLED",
-            }
-        }
-        /// Creates an enum from field names used in the ProtoBuf definition.
-        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
-            match value {
-                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
-                "SCHEDULED" => Some(Self::Scheduled),
-                "OPEN" => Some(Self::Open),
-                "CLOSED" => Some(Self::Closed),
-                "DRAWN" => Some(Self::Drawn),
-                "FINISHED" => Some(Self::Finished),
-                "CANCELLED" => Some(Self::Cancelled),
-                _ => None,
-            }
-        }
-    }
-}
-/// One category on one date, which applications can choose.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct BallotOption {
-    /// `performances/{performance}`.
-    #[prost(string, tag = "1")]
-    pub performance: ::prost::alloc::string::String,
-    /// The name of the category.
-    #[prost(string, tag = "2")]
-    pub category: ::prost::alloc::string::String,
-    /// The supply of the first round. Before the close it is the size of the allotment, without wheelchair places and companion seats.
-    #[prost(uint32, tag = "3")]
-    pub seats: u32,
-    /// The seats that applications want as their first choice.
-    #[prost(uint64, tag = "4")]
-    pub first_choice_seats: u64,
-    /// The seats that applications want as any choice.
-    #[prost(uint64, tag = "5")]
-    pub requested_seats: u64,
-    /// The seats that were won, summed over all rounds.
-    #[prost(uint32, tag = "6")]
-    pub won_seats: u32,
-    /// The seats that were sold from the allotment and not returned. Only with `with_payments`.
-    #[prost(uint32, tag = "7")]
-    pub paid_seats: u32,
-    /// The seats that the latest round has left, or after the last round those that were released.
-    #[prost(uint32, tag = "8")]
-    pub leftover_seats: u32,
-    /// Whether the performance is cancelled.
-    #[prost(bool, tag = "9")]
-    pub cancelled: bool,
-}
-/// A decided round.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct BallotRound {
-    /// The seats that it could give.
-    #[prost(uint64, tag = "1")]
-    pub supply: u64,
-    /// The applications that won.
-    #[prost(uint32, tag = "2")]
-    pub winners: u32,
-    /// The seats that they won.
-    #[prost(uint64, tag = "3")]
-    pub won_seats: u64,
-}
-/// One choice of an application.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct BallotChoice {
-    /// `performances/{performance}`.
-    #[prost(string, tag = "1")]
-    pub performance: ::prost::alloc::string::String,
-    /// The name of a category. Letter case is ignored.
-    #[prost(string, tag = "2")]
-    pub category: ::prost::alloc::string::String,
-}
-/// A buyer's application.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct Application {
-    /// `ballots/{ballot}`.
-    #[prost(string, tag = "1")]
-    pub ballot: ::prost::alloc::string::String,
-    /// The applicant; empty after an erasure.
-    #[prost(string, tag = "2")]
-    pub buyer_id: ::prost::alloc::string::String,
-    /// A random number of 15 digits, under which the published record has the application.
-    #[prost(uint64, tag = "3")]
-    pub receipt: u64,
-    /// The number of seats; 0 if it is withdrawn.
-    #[prost(uint32, tag = "4")]
-    pub seats: u32,
-    /// The choices, the best first.
-    #[prost(message, repeated, tag = "5")]
-    pub choices: ::prost::alloc::vec::Vec<BallotChoice>,
-    /// Its result.
-    #[prost(enumeration = "application::State", tag = "6")]
-    pub state: i32,
-    /// Its wins by round. All but the last are on dates that were cancelled.
-    #[prost(message, repeated, tag = "7")]
-    pub wins: ::prost::alloc::vec::Vec<BallotWin>,
-}
-/// Nested message and enum types in `Application`.
-pub mod application {
-    /// The result of an application.
-    #[derive(
-        Clone,
-        Copy,
-        Debug,
-        PartialEq,
-        Eq,
-        Hash,
-        PartialOrd,
-        Ord,
-        ::prost::Enumeration
-    )]
-    #[repr(i32)]
-    pub enum State {
-        /// Not given.
-        Unspecified = 0,
-        /// The draw has not taken place, or the winner is just being seated.
-        Pending = 1,
-        /// It has won the last of `wins`. `Contacts.ListBuyerClaims` has the hold until it is paid or lapses.
-        Won = 2,
-        /// It has no seats yet, and takes part in the next round.
-        Waiting = 3,
-        /// It has not won, and no round follows.
-        Lost = 4,
-        /// The buyer has withdrawn it.
-        Withdrawn = 5,
-        /// The ballot was called off.
-        Cancelled = 6,
-    }
-    impl State {
-        /// String value of the enum field names used in the ProtoBuf definition.
-        ///
-        /// The values are not transformed in any way and thus are considered stable
-        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
-        pub fn as_str_name(&self) -> &'static str {
-            match self {
-                Self::Unspecified => "STATE_UNSPECIFIED",
-                Self::Pending => "PENDING",
-                Self::Won => "WON",
-                Self::Waiting => "WAITING",
-                Self::Lost => "LOST",
-                Self::Withdrawn => "WITHDRAWN",
-                Self::Cancelled => "CANCELLED",
-            }
-        }
-        /// Creates an enum from field names used in the ProtoBuf definition.
-        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
-            match value {
-                "STATE_UNSPECIFIED" => Some(Self::Unspecified),
-                "PENDING" => Some(Self::Pending),
-                "WON" => Some(Self::Won),
-                "WAITING" => Some(Self::Waiting),
-                "LOST" => Some(Self::Lost),
-                "WITHDRAWN" => Some(Self::Withdrawn),
-                "CANCELLED" => Some(Self::Cancelled),
-                _ => None,
-            }
-        }
-    }
-}
-/// A win of an application.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct BallotWin {
-    /// The round, from 1.
-    #[prost(uint32, tag = "1")]
-    pub round: u32,
-    /// The choice that it got.
-    #[prost(message, optional, tag = "2")]
-    pub choice: ::core::option::Option<BallotChoice>,
-    /// Whether that performance is cancelled.
-    #[prost(bool, tag = "3")]
-    pub cancelled: bool,
-}
-/// Request of `CreateBallot`.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct CreateBallotRequest {
-    /// `ballots/{ballot}`, with an id of 1 to 63 of `a-z`, `0-9` and `-`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// The settings.
-    #[prost(message, optional, tag = "2")]
-    pub ballot: ::core::option::Option<Ballot>,
-    /// Stores nothing, and checks only what does not depend on the performances, which need not exist yet.
-    #[prost(bool, tag = "3")]
-    pub validate_only: bool,
-}
-/// Request of `UpdateBallot`.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct UpdateBallotRequest {
-    /// `ballots/{ballot}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// The new values.
-    #[prost(message, optional, tag = "2")]
-    pub ballot: ::core::option::Option<Ballot>,
-    /// The fields to change. Required.
-    #[prost(message, optional, tag = "3")]
-    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
-    /// Checks the change, and stores nothing.
-    #[prost(bool, tag = "4")]
-    pub validate_only: bool,
-}
-/// Request of `CancelBallot`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CancelBallotRequest {
-    /// `ballots/{ballot}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-}
-/// Request of `GetBallot`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetBallotRequest {
-    /// `ballots/{ballot}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// Also counts `paid_seats`, which reads all orders of the performances. Needs an administrator.
-    #[prost(bool, tag = "2")]
-    pub with_payments: bool,
-}
-/// Request of `ListBallots`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListBallotsRequest {
-    /// Leaves out the ballots whose last step is done.
-    #[prost(bool, tag = "1")]
-    pub unfinished_only: bool,
-    /// At most so many; 100 when 0, never more than 100.
-    #[prost(int32, tag = "2")]
-    pub page_size: i32,
-    /// `next_page_token` of the page before; empty for the first.
-    #[prost(string, tag = "3")]
-    pub page_token: ::prost::alloc::string::String,
-}
-/// Response of `ListBallots`.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListBallotsResponse {
-    /// The ballots.
-    #[prost(message, repeated, tag = "1")]
-    pub ballots: ::prost::alloc::vec::Vec<Ballot>,
-    /// For the next page; empty on the last.
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-}
-/// Request of `Apply`.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ApplyRequest {
-    /// `ballots/{ballot}`.
-    #[prost(string, tag = "1")]
-    pub ballot: ::prost::alloc::string::String,
-    /// The applicant.
-    #[prost(string, tag = "2")]
-    pub buyer_id: ::prost::alloc::string::String,
-    /// The number of seats, which are won together or not at all.
-    #[prost(uint32, tag = "3")]
-    pub seats: u32,
-    /// 1 to `choices_max` different choices, the best first.
-    #[prost(message, repeated, tag = "4")]
-    pub choices: ::prost::alloc::vec::Vec<BallotChoice>,
-    /// The buyer's grade, as in `HoldSeats`; empty for that of the member.
-    #[prost(string, tag = "5")]
-    pub grade: ::prost::alloc::string::String,
-}
-/// Request of `WithdrawApplication`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct WithdrawApplicationRequest {
-    /// `ballots/{ballot}`.
-    #[prost(string, tag = "1")]
-    pub ballot: ::prost::alloc::string::String,
-    /// The applicant.
-    #[prost(string, tag = "2")]
-    pub buyer_id: ::prost::alloc::string::String,
-}
-/// Request of `GetApplication`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetApplicationRequest {
-    /// `ballots/{ballot}`.
-    #[prost(string, tag = "1")]
-    pub ballot: ::prost::alloc::string::String,
-    /// The applicant.
-    #[prost(string, tag = "2")]
-    pub buyer_id: ::prost::alloc::string::String,
-}
-/// Request of `ListApplications`, with exactly one of `ballot` and `buyer_id`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListApplicationsRequest {
-    /// `ballots/{ballot}`.
-    #[prost(string, tag = "1")]
-    pub ballot: ::prost::alloc::string::String,
-    /// The applicant.
-    #[prost(string, tag = "2")]
-    pub buyer_id: ::prost::alloc::string::String,
-    /// At most so many; 100 when 0, never more than 1,000.
-    #[prost(int32, tag = "3")]
-    pub page_size: i32,
-    /// `next_page_token` of the page before; empty for the first.
-    #[prost(string, tag = "4")]
-    pub page_token: ::prost::alloc::string::String,
-}
-/// Response of `ListApplications`.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListApplicationsResponse {
-    /// The applications, also withdrawn ones.
-    #[prost(message, repeated, tag = "1")]
-    pub applications: ::prost::alloc::vec::Vec<Application>,
-    /// For the next page; empty on the last.
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-}
-/// Request of `GetBallotRecord`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetBallotRecordRequest {
-    /// `ballots/{ballot}`.
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    /// `next_page_token` of the page before; empty for the first.
-    #[prost(string, tag = "2")]
-    pub page_token: ::prost::alloc::string::String,
-}
-/// Response of `GetBallotRecord`.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetBallotRecordResponse {
-    /// Whole lines of the record, with at most 10,000 applications or wins.
-    #[prost(string, tag = "1")]
-    pub text: ::prost::alloc::string::String,
-    /// For the next page; empty on the last.
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-}
-/// Generated client implementations.
-pub mod ballots_client {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-        clippy::double_must_use,
-    )]
-    use tonic::codegen::*;
-    use tonic::codegen::http::Uri;
-    /// Sales by a draw. Buyers apply until a close, and winners get holds, which they pay as usual. `docs/api/ballots.md` is the guide.
-    #[derive(Debug, Clone)]
-    pub struct BallotsClient<T> {
-        inner: tonic::client::Grpc<T>,
-    }
-    impl BallotsClient<tonic::transport::Channel> {
-        /// Attempt to create a new client by connecting to a given endpoint.
-        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
-        where
-            D: TryInto<tonic::transport::Endpoint>,
-            D::Error: Into<StdError>,
-        {
-            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
-            Ok(Self::new(conn))
-        }
-    }
-    impl<T> BallotsClient<T>
-    where
-        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
-        T::Error: Into<StdError>,
-        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
-        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
-    {
-        pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
-            Self { inner }
-        }
-        pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
-            Self { inner }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> BallotsClient<InterceptedService<T, F>>
-        where
-            F: tonic::service::Interceptor,
-            T::ResponseBody: Default,
-            F: Send,
-            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
-            T: tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-                Response = http::Response<
-                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
-                >,
-            >,
-            <T as tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
-        {
-            BallotsClient::new(InterceptedService::new(inner, interceptor))
-        }
-        /// Compress requests with the given encoding.
-        ///
-        /// This requires the server to support it otherwise it might respond with an
-        /// error.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.send_compressed(encoding);
-            self
-        }
-        /// Enable decompressing responses.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.accept_compressed(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_decoding_message_size(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_encoding_message_size(limit);
-            self
-        }
-        /// Creates a ballot. A repetition with the same settings returns it.
-        ///
-        /// Errors: `ALREADY_EXISTS` (`BALLOT_EXISTS`).
-        pub async fn create_ballot(
-            &mut self,
-            request: impl tonic::IntoRequest<super::CreateBallotRequest>,
-        ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/CreateBallot", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Changes settings until the close. `performances` and `allotment` never change. `open_time`, `grades`, `seats_max` and `choices_max`
-        /// change only until the ballot opens.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
-        pub async fn update_ballot(
-            &mut self,
-            request: impl tonic::IntoRequest<super::UpdateBallotRequest>,
-        ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/UpdateBallot", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Calls a ballot off before its close, and mails its applicants. The allotment stays as it is. A repetition changes nothing.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
-        pub async fn cancel_ballot(
-            &mut self,
-            request: impl tonic::IntoRequest<super::CancelBallotRequest>,
-        ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/CancelBallot", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Returns a ballot with the figures of its options.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`).
-        pub async fn get_ballot(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GetBallotRequest>,
-        ) -> std::result::Result<tonic::Response<super::Ballot>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/GetBallot", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Lists ballots by name, without `status.options` and, before the close, without `status.applications`.
-        pub async fn list_ballots(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListBallotsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListBallotsResponse>,
-            tonic::Status,
-        > {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/ListBallots", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Creates or replaces the buyer's one application. Its receipt stays the same. An application that succeeds takes part in the draw. A
-        /// repetition of the stored application also succeeds after the close.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`, `PRESALE_ONLY`); `RESOURCE_EXHAUSTED` (`OVERLOADED`).
-        pub async fn apply(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ApplyRequest>,
-        ) -> std::result::Result<tonic::Response<super::Application>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/Apply", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Withdraws an application until the close. A repetition changes nothing.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`, `APPLICATION_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
-        pub async fn withdraw_application(
-            &mut self,
-            request: impl tonic::IntoRequest<super::WithdrawApplicationRequest>,
-        ) -> std::result::Result<tonic::Response<super::Application>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/WithdrawApplication", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Returns a buyer's application with its result.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`, `APPLICATION_NOT_FOUND`).
-        pub async fn get_application(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GetApplicationRequest>,
-        ) -> std::result::Result<tonic::Response<super::Application>, tonic::Status> {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/GetApplication", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Lists the applications of a buyer by ballot, or for an administrator those of a ballot by receipt.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`).
-        pub async fn list_applications(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListApplicationsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListApplicationsResponse>,
-            tonic::Status,
-        > {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/ListApplications", request);
-            crate::unary_client::decode_reply(reply.await)
-        }
-        /// Returns a page of the published record. All pages together are the file that `earlybirdctl verify-ballot` checks. It names no buyer.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`DRAW_NOT_DUE`).
-        pub async fn get_ballot_record(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GetBallotRecordRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::GetBallotRecordResponse>,
-            tonic::Status,
-        > {
-            let request = crate::unary_client::encode_request(request.into_request());
-            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Ballots/GetBallotRecord", request);
             crate::unary_client::decode_reply(reply.await)
         }
     }

@@ -67,26 +67,115 @@ impl v1::shows_server::Shows for CatalogService {
     async fn search_shows(&self, request: Request<v1::SearchShowsRequest>) -> Result<Response<v1::SearchShowsResponse>, Status> {
         Ok(Response::new(self.search_shows(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
+    async fn list_shows(&self, request: Request<v1::ListShowsRequest>) -> Result<Response<v1::ListShowsResponse>, Status> {
+        Ok(Response::new(self.list_shows(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
     async fn validate_show(&self, request: Request<v1::ValidateShowRequest>) -> Result<Response<v1::ValidateShowResponse>, Status> {
         Ok(Response::new(self.validate_show(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
 }
-impl v1::waitlist_server::Waitlist for Services {
-    async fn join_waitlist(&self, request: Request<v1::JoinWaitlistRequest>) -> Result<Response<v1::WaitlistEntry>, Status> {
-        self.0.run_mutation(request).await.map(Response::new)
+impl v1::access_codes_server::AccessCodes for Services {
+    async fn create_access_codes(&self, request: Request<v1::CreateAccessCodesRequest>) -> Result<Response<v1::CreateAccessCodesResponse>, Status> {
+        Ok(Response::new(self.0.create_access_codes(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
-    async fn leave_waitlist(&self, request: Request<v1::LeaveWaitlistRequest>) -> Result<Response<v1::LeaveWaitlistResponse>, Status> {
-        self.0.run_mutation(request).await.map(Response::new)
+    async fn list_access_codes(&self, request: Request<v1::ListAccessCodesRequest>) -> Result<Response<v1::ListAccessCodesResponse>, Status> {
+        Ok(Response::new(self.0.list_access_codes(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
-    async fn get_waitlist_entry(&self, request: Request<v1::GetWaitlistEntryRequest>) -> Result<Response<v1::WaitlistEntry>, Status> {
-        Ok(Response::new(self.0.get_waitlist_entry(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    async fn redeem_access_code(&self, request: Request<v1::RedeemAccessCodeRequest>) -> Result<Response<v1::RedeemAccessCodeResponse>, Status> {
+        Ok(Response::new(self.0.redeem_access_code(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
-    async fn list_waitlist_entries(&self, request: Request<v1::ListWaitlistEntriesRequest>) -> Result<Response<v1::ListWaitlistEntriesResponse>, Status> {
-        Ok(Response::new(self.0.list_waitlist_entries(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    async fn get_access_code_grades(&self, request: Request<v1::GetAccessCodeGradesRequest>) -> Result<Response<v1::AccessCodeGrades>, Status> {
+        Ok(Response::new(self.0.get_access_code_grades(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
-    type WatchOffersStream = futures::stream::BoxStream<'static, Result<v1::WatchOffersResponse, Status>>;
-    async fn watch_offers(&self, request: Request<v1::WatchOffersRequest>) -> Result<Response<futures::stream::BoxStream<'static, Result<v1::WatchOffersResponse, Status>>>, Status> {
-        Ok(Response::new(self.0.watch_offers(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    async fn revoke_access_code(&self, request: Request<v1::RevokeAccessCodeRequest>) -> Result<Response<v1::AccessCode>, Status> {
+        Ok(Response::new(self.0.revoke_access_code(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn free_access_code(&self, request: Request<v1::FreeAccessCodeRequest>) -> Result<Response<v1::AccessCode>, Status> {
+        Ok(Response::new(self.0.free_access_code(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn validate_access_codes(&self, request: Request<v1::ValidateAccessCodesRequest>) -> Result<Response<v1::ValidateAccessCodesResponse>, Status> {
+        Ok(Response::new(self.0.validate_access_codes(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+}
+impl v1::waiting_rooms_server::WaitingRooms for Services {
+    async fn create_waiting_room(&self, request: Request<v1::CreateWaitingRoomRequest>) -> Result<Response<v1::WaitingRoom>, Status> {
+        Ok(Response::new(self.0.create_waiting_room(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn get_waiting_room(&self, request: Request<v1::GetWaitingRoomRequest>) -> Result<Response<v1::WaitingRoom>, Status> {
+        Ok(Response::new(self.0.get_waiting_room(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn list_waiting_rooms(&self, request: Request<v1::ListWaitingRoomsRequest>) -> Result<Response<v1::ListWaitingRoomsResponse>, Status> {
+        Ok(Response::new(self.0.list_waiting_rooms(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn update_waiting_room(&self, request: Request<v1::UpdateWaitingRoomRequest>) -> Result<Response<v1::WaitingRoom>, Status> {
+        Ok(Response::new(self.0.update_waiting_room(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn delete_waiting_room(&self, request: Request<v1::DeleteWaitingRoomRequest>) -> Result<Response<v1::DeleteWaitingRoomResponse>, Status> {
+        Ok(Response::new(self.0.delete_waiting_room(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn get_waiting_room_status(&self, request: Request<v1::GetWaitingRoomStatusRequest>) -> Result<Response<v1::WaitingRoomStatus>, Status> {
+        Ok(Response::new(self.0.get_waiting_room_status(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn enter_waiting_room(&self, request: Request<v1::EnterWaitingRoomRequest>) -> Result<Response<v1::EnterWaitingRoomResponse>, Status> {
+        Ok(Response::new(self.0.enter_waiting_room(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn take_turn(&self, request: Request<v1::TakeTurnRequest>) -> Result<Response<v1::Entrant>, Status> {
+        Ok(Response::new(self.0.take_turn(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn leave_waiting_room(&self, request: Request<v1::LeaveWaitingRoomRequest>) -> Result<Response<v1::Entrant>, Status> {
+        Ok(Response::new(self.0.leave_waiting_room(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn admit_buyer(&self, request: Request<v1::AdmitBuyerRequest>) -> Result<Response<v1::Entrant>, Status> {
+        Ok(Response::new(self.0.admit_buyer(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn draw_locally(&self, request: Request<v1::DrawLocallyRequest>) -> Result<Response<v1::QueueDraw>, Status> {
+        Ok(Response::new(self.0.draw_locally(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+}
+impl v1::ballots_server::Ballots for Services {
+    async fn create_ballot(&self, request: Request<v1::CreateBallotRequest>) -> Result<Response<v1::Ballot>, Status> {
+        Ok(Response::new(self.0.create_ballot(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn update_ballot(&self, request: Request<v1::UpdateBallotRequest>) -> Result<Response<v1::Ballot>, Status> {
+        Ok(Response::new(self.0.update_ballot(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn cancel_ballot(&self, request: Request<v1::CancelBallotRequest>) -> Result<Response<v1::Ballot>, Status> {
+        Ok(Response::new(self.0.cancel_ballot(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn get_ballot(&self, request: Request<v1::GetBallotRequest>) -> Result<Response<v1::Ballot>, Status> {
+        Ok(Response::new(self.0.get_ballot(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn list_ballots(&self, request: Request<v1::ListBallotsRequest>) -> Result<Response<v1::ListBallotsResponse>, Status> {
+        Ok(Response::new(self.0.list_ballots(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn apply(&self, request: Request<v1::ApplyRequest>) -> Result<Response<v1::Application>, Status> {
+        Ok(Response::new(self.0.apply(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn withdraw_application(&self, request: Request<v1::WithdrawApplicationRequest>) -> Result<Response<v1::Application>, Status> {
+        Ok(Response::new(self.0.withdraw_application(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn get_application(&self, request: Request<v1::GetApplicationRequest>) -> Result<Response<v1::Application>, Status> {
+        Ok(Response::new(self.0.get_application(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn list_applications(&self, request: Request<v1::ListApplicationsRequest>) -> Result<Response<v1::ListApplicationsResponse>, Status> {
+        Ok(Response::new(self.0.list_applications(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn get_ballot_record(&self, request: Request<v1::GetBallotRecordRequest>) -> Result<Response<v1::GetBallotRecordResponse>, Status> {
+        Ok(Response::new(self.0.get_ballot_record(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+}
+impl v1::jobs_server::Jobs for Services {
+    async fn get_job(&self, request: Request<v1::GetJobRequest>) -> Result<Response<v1::Job>, Status> {
+        Ok(Response::new(self.0.get_job(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn list_jobs(&self, request: Request<v1::ListJobsRequest>) -> Result<Response<v1::ListJobsResponse>, Status> {
+        Ok(Response::new(self.0.list_jobs(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn start_job(&self, request: Request<v1::StartJobRequest>) -> Result<Response<v1::Job>, Status> {
+        Ok(Response::new(self.0.start_job(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn cancel_job(&self, request: Request<v1::CancelJobRequest>) -> Result<Response<v1::Job>, Status> {
+        Ok(Response::new(self.0.cancel_job(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
 }
 impl v1::orders_server::Orders for Services {
@@ -131,6 +220,73 @@ impl v1::orders_server::Orders for Services {
     }
     async fn withdraw_from_resale(&self, request: Request<v1::WithdrawFromResaleRequest>) -> Result<Response<v1::Order>, Status> {
         self.0.run_mutation(request).await.map(Response::new)
+    }
+}
+impl v1::coupons_server::Coupons for Services {
+    async fn create_campaign(&self, request: Request<v1::CreateCampaignRequest>) -> Result<Response<v1::Campaign>, Status> {
+        Ok(Response::new(self.0.create_campaign(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn get_campaign(&self, request: Request<v1::GetCampaignRequest>) -> Result<Response<v1::Campaign>, Status> {
+        Ok(Response::new(self.0.get_campaign(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn list_campaigns(&self, request: Request<v1::ListCampaignsRequest>) -> Result<Response<v1::ListCampaignsResponse>, Status> {
+        Ok(Response::new(self.0.list_campaigns(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn update_campaign(&self, request: Request<v1::UpdateCampaignRequest>) -> Result<Response<v1::Campaign>, Status> {
+        Ok(Response::new(self.0.update_campaign(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn end_campaign(&self, request: Request<v1::EndCampaignRequest>) -> Result<Response<v1::Campaign>, Status> {
+        Ok(Response::new(self.0.end_campaign(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn issue_coupon(&self, request: Request<v1::IssueCouponRequest>) -> Result<Response<v1::Coupon>, Status> {
+        Ok(Response::new(self.0.issue_coupon(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn issue_coupons(&self, request: Request<v1::IssueCouponsRequest>) -> Result<Response<v1::Job>, Status> {
+        Ok(Response::new(self.0.issue_coupons(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn claim_coupon(&self, request: Request<v1::ClaimCouponRequest>) -> Result<Response<v1::Coupon>, Status> {
+        Ok(Response::new(self.0.claim_coupon(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn revoke_coupon(&self, request: Request<v1::RevokeCouponRequest>) -> Result<Response<v1::Coupon>, Status> {
+        Ok(Response::new(self.0.revoke_coupon(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn get_coupon(&self, request: Request<v1::GetCouponRequest>) -> Result<Response<v1::Coupon>, Status> {
+        Ok(Response::new(self.0.get_coupon(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn list_coupons(&self, request: Request<v1::ListCouponsRequest>) -> Result<Response<v1::ListCouponsResponse>, Status> {
+        Ok(Response::new(self.0.list_coupons(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn quote_price(&self, request: Request<v1::QuotePriceRequest>) -> Result<Response<v1::PriceQuote>, Status> {
+        Ok(Response::new(self.0.quote_price(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn validate_campaign(&self, request: Request<v1::ValidateCampaignRequest>) -> Result<Response<v1::ValidateCampaignResponse>, Status> {
+        Ok(Response::new(self.0.validate_campaign(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn find_promo_code(&self, request: Request<v1::FindPromoCodeRequest>) -> Result<Response<v1::Campaign>, Status> {
+        Ok(Response::new(self.0.find_promo_code(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+}
+impl v1::productions_server::Productions for Services {
+    async fn apply_show(&self, request: Request<v1::ApplyShowRequest>) -> Result<Response<v1::ApplyShowResponse>, Status> {
+        Ok(Response::new(self.0.apply_show(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+}
+impl v1::waitlist_server::Waitlist for Services {
+    async fn join_waitlist(&self, request: Request<v1::JoinWaitlistRequest>) -> Result<Response<v1::WaitlistEntry>, Status> {
+        self.0.run_mutation(request).await.map(Response::new)
+    }
+    async fn leave_waitlist(&self, request: Request<v1::LeaveWaitlistRequest>) -> Result<Response<v1::LeaveWaitlistResponse>, Status> {
+        self.0.run_mutation(request).await.map(Response::new)
+    }
+    async fn get_waitlist_entry(&self, request: Request<v1::GetWaitlistEntryRequest>) -> Result<Response<v1::WaitlistEntry>, Status> {
+        Ok(Response::new(self.0.get_waitlist_entry(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn list_waitlist_entries(&self, request: Request<v1::ListWaitlistEntriesRequest>) -> Result<Response<v1::ListWaitlistEntriesResponse>, Status> {
+        Ok(Response::new(self.0.list_waitlist_entries(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    type WatchOffersStream = futures::stream::BoxStream<'static, Result<v1::WatchOffersResponse, Status>>;
+    async fn watch_offers(&self, request: Request<v1::WatchOffersRequest>) -> Result<Response<futures::stream::BoxStream<'static, Result<v1::WatchOffersResponse, Status>>>, Status> {
+        Ok(Response::new(self.0.watch_offers(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
 }
 impl v1::seating_server::Seating for Services {
@@ -214,64 +370,6 @@ impl v1::members_server::Members for Services {
     }
     async fn delete_member(&self, request: Request<v1::DeleteMemberRequest>) -> Result<Response<v1::DeleteMemberResponse>, Status> {
         Ok(Response::new(self.0.delete_member(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-}
-impl v1::jobs_server::Jobs for Services {
-    async fn get_job(&self, request: Request<v1::GetJobRequest>) -> Result<Response<v1::Job>, Status> {
-        Ok(Response::new(self.0.get_job(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn list_jobs(&self, request: Request<v1::ListJobsRequest>) -> Result<Response<v1::ListJobsResponse>, Status> {
-        Ok(Response::new(self.0.list_jobs(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn start_job(&self, request: Request<v1::StartJobRequest>) -> Result<Response<v1::Job>, Status> {
-        Ok(Response::new(self.0.start_job(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn cancel_job(&self, request: Request<v1::CancelJobRequest>) -> Result<Response<v1::Job>, Status> {
-        Ok(Response::new(self.0.cancel_job(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-}
-impl v1::coupons_server::Coupons for Services {
-    async fn create_campaign(&self, request: Request<v1::CreateCampaignRequest>) -> Result<Response<v1::Campaign>, Status> {
-        Ok(Response::new(self.0.create_campaign(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn get_campaign(&self, request: Request<v1::GetCampaignRequest>) -> Result<Response<v1::Campaign>, Status> {
-        Ok(Response::new(self.0.get_campaign(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn list_campaigns(&self, request: Request<v1::ListCampaignsRequest>) -> Result<Response<v1::ListCampaignsResponse>, Status> {
-        Ok(Response::new(self.0.list_campaigns(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn update_campaign(&self, request: Request<v1::UpdateCampaignRequest>) -> Result<Response<v1::Campaign>, Status> {
-        Ok(Response::new(self.0.update_campaign(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn end_campaign(&self, request: Request<v1::EndCampaignRequest>) -> Result<Response<v1::Campaign>, Status> {
-        Ok(Response::new(self.0.end_campaign(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn issue_coupon(&self, request: Request<v1::IssueCouponRequest>) -> Result<Response<v1::Coupon>, Status> {
-        Ok(Response::new(self.0.issue_coupon(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn issue_coupons(&self, request: Request<v1::IssueCouponsRequest>) -> Result<Response<v1::Job>, Status> {
-        Ok(Response::new(self.0.issue_coupons(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn claim_coupon(&self, request: Request<v1::ClaimCouponRequest>) -> Result<Response<v1::Coupon>, Status> {
-        Ok(Response::new(self.0.claim_coupon(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn revoke_coupon(&self, request: Request<v1::RevokeCouponRequest>) -> Result<Response<v1::Coupon>, Status> {
-        Ok(Response::new(self.0.revoke_coupon(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn get_coupon(&self, request: Request<v1::GetCouponRequest>) -> Result<Response<v1::Coupon>, Status> {
-        Ok(Response::new(self.0.get_coupon(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn list_coupons(&self, request: Request<v1::ListCouponsRequest>) -> Result<Response<v1::ListCouponsResponse>, Status> {
-        Ok(Response::new(self.0.list_coupons(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn quote_price(&self, request: Request<v1::QuotePriceRequest>) -> Result<Response<v1::PriceQuote>, Status> {
-        Ok(Response::new(self.0.quote_price(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn validate_campaign(&self, request: Request<v1::ValidateCampaignRequest>) -> Result<Response<v1::ValidateCampaignResponse>, Status> {
-        Ok(Response::new(self.0.validate_campaign(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn find_promo_code(&self, request: Request<v1::FindPromoCodeRequest>) -> Result<Response<v1::Campaign>, Status> {
-        Ok(Response::new(self.0.find_promo_code(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
 }
 impl v1::payments_server::Payments for Services {
@@ -435,26 +533,6 @@ impl v1::allotments_server::Allotments for Services {
         self.0.run_mutation(request).await.map(Response::new)
     }
 }
-impl v1::access_codes_server::AccessCodes for Services {
-    async fn create_access_codes(&self, request: Request<v1::CreateAccessCodesRequest>) -> Result<Response<v1::CreateAccessCodesResponse>, Status> {
-        Ok(Response::new(self.0.create_access_codes(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn list_access_codes(&self, request: Request<v1::ListAccessCodesRequest>) -> Result<Response<v1::ListAccessCodesResponse>, Status> {
-        Ok(Response::new(self.0.list_access_codes(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn redeem_access_code(&self, request: Request<v1::RedeemAccessCodeRequest>) -> Result<Response<v1::RedeemAccessCodeResponse>, Status> {
-        Ok(Response::new(self.0.redeem_access_code(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn revoke_access_code(&self, request: Request<v1::RevokeAccessCodeRequest>) -> Result<Response<v1::AccessCode>, Status> {
-        Ok(Response::new(self.0.revoke_access_code(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn free_access_code(&self, request: Request<v1::FreeAccessCodeRequest>) -> Result<Response<v1::AccessCode>, Status> {
-        Ok(Response::new(self.0.free_access_code(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn validate_access_codes(&self, request: Request<v1::ValidateAccessCodesRequest>) -> Result<Response<v1::ValidateAccessCodesResponse>, Status> {
-        Ok(Response::new(self.0.validate_access_codes(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-}
 impl v1::box_office_server::BoxOffice for Services {
     async fn sell_hold(&self, request: Request<v1::SellHoldRequest>) -> Result<Response<v1::Order>, Status> {
         Ok(Response::new(self.0.sell_hold(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
@@ -470,73 +548,6 @@ impl v1::box_office_server::BoxOffice for Services {
     }
     async fn get_cash_up(&self, request: Request<v1::GetCashUpRequest>) -> Result<Response<v1::CashUp>, Status> {
         Ok(Response::new(self.0.get_cash_up(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-}
-impl v1::waiting_rooms_server::WaitingRooms for Services {
-    async fn create_waiting_room(&self, request: Request<v1::CreateWaitingRoomRequest>) -> Result<Response<v1::WaitingRoom>, Status> {
-        Ok(Response::new(self.0.create_waiting_room(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn get_waiting_room(&self, request: Request<v1::GetWaitingRoomRequest>) -> Result<Response<v1::WaitingRoom>, Status> {
-        Ok(Response::new(self.0.get_waiting_room(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn list_waiting_rooms(&self, request: Request<v1::ListWaitingRoomsRequest>) -> Result<Response<v1::ListWaitingRoomsResponse>, Status> {
-        Ok(Response::new(self.0.list_waiting_rooms(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn update_waiting_room(&self, request: Request<v1::UpdateWaitingRoomRequest>) -> Result<Response<v1::WaitingRoom>, Status> {
-        Ok(Response::new(self.0.update_waiting_room(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn delete_waiting_room(&self, request: Request<v1::DeleteWaitingRoomRequest>) -> Result<Response<v1::DeleteWaitingRoomResponse>, Status> {
-        Ok(Response::new(self.0.delete_waiting_room(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn get_waiting_room_status(&self, request: Request<v1::GetWaitingRoomStatusRequest>) -> Result<Response<v1::WaitingRoomStatus>, Status> {
-        Ok(Response::new(self.0.get_waiting_room_status(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn enter_waiting_room(&self, request: Request<v1::EnterWaitingRoomRequest>) -> Result<Response<v1::EnterWaitingRoomResponse>, Status> {
-        Ok(Response::new(self.0.enter_waiting_room(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn take_turn(&self, request: Request<v1::TakeTurnRequest>) -> Result<Response<v1::Entrant>, Status> {
-        Ok(Response::new(self.0.take_turn(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn leave_waiting_room(&self, request: Request<v1::LeaveWaitingRoomRequest>) -> Result<Response<v1::Entrant>, Status> {
-        Ok(Response::new(self.0.leave_waiting_room(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn admit_buyer(&self, request: Request<v1::AdmitBuyerRequest>) -> Result<Response<v1::Entrant>, Status> {
-        Ok(Response::new(self.0.admit_buyer(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn draw_locally(&self, request: Request<v1::DrawLocallyRequest>) -> Result<Response<v1::QueueDraw>, Status> {
-        Ok(Response::new(self.0.draw_locally(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-}
-impl v1::ballots_server::Ballots for Services {
-    async fn create_ballot(&self, request: Request<v1::CreateBallotRequest>) -> Result<Response<v1::Ballot>, Status> {
-        Ok(Response::new(self.0.create_ballot(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn update_ballot(&self, request: Request<v1::UpdateBallotRequest>) -> Result<Response<v1::Ballot>, Status> {
-        Ok(Response::new(self.0.update_ballot(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn cancel_ballot(&self, request: Request<v1::CancelBallotRequest>) -> Result<Response<v1::Ballot>, Status> {
-        Ok(Response::new(self.0.cancel_ballot(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn get_ballot(&self, request: Request<v1::GetBallotRequest>) -> Result<Response<v1::Ballot>, Status> {
-        Ok(Response::new(self.0.get_ballot(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn list_ballots(&self, request: Request<v1::ListBallotsRequest>) -> Result<Response<v1::ListBallotsResponse>, Status> {
-        Ok(Response::new(self.0.list_ballots(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn apply(&self, request: Request<v1::ApplyRequest>) -> Result<Response<v1::Application>, Status> {
-        Ok(Response::new(self.0.apply(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn withdraw_application(&self, request: Request<v1::WithdrawApplicationRequest>) -> Result<Response<v1::Application>, Status> {
-        Ok(Response::new(self.0.withdraw_application(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn get_application(&self, request: Request<v1::GetApplicationRequest>) -> Result<Response<v1::Application>, Status> {
-        Ok(Response::new(self.0.get_application(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn list_applications(&self, request: Request<v1::ListApplicationsRequest>) -> Result<Response<v1::ListApplicationsResponse>, Status> {
-        Ok(Response::new(self.0.list_applications(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
-    }
-    async fn get_ballot_record(&self, request: Request<v1::GetBallotRecordRequest>) -> Result<Response<v1::GetBallotRecordResponse>, Status> {
-        Ok(Response::new(self.0.get_ballot_record(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
 }
 impl v1::api_keys_server::ApiKeys for Services {

@@ -22,12 +22,40 @@ pub(crate) enum Request {
     UpdateShow(v1::UpdateShowRequest),
     DeleteShow(v1::DeleteShowRequest),
     SearchShows(v1::SearchShowsRequest),
+    ListShows(v1::ListShowsRequest),
     ValidateShow(v1::ValidateShowRequest),
-    JoinWaitlist(v1::JoinWaitlistRequest),
-    LeaveWaitlist(v1::LeaveWaitlistRequest),
-    GetWaitlistEntry(v1::GetWaitlistEntryRequest),
-    ListWaitlistEntries(v1::ListWaitlistEntriesRequest),
-    WatchOffers(v1::WatchOffersRequest),
+    CreateAccessCodes(v1::CreateAccessCodesRequest),
+    ListAccessCodes(v1::ListAccessCodesRequest),
+    RedeemAccessCode(v1::RedeemAccessCodeRequest),
+    GetAccessCodeGrades(v1::GetAccessCodeGradesRequest),
+    RevokeAccessCode(v1::RevokeAccessCodeRequest),
+    FreeAccessCode(v1::FreeAccessCodeRequest),
+    ValidateAccessCodes(v1::ValidateAccessCodesRequest),
+    CreateWaitingRoom(v1::CreateWaitingRoomRequest),
+    GetWaitingRoom(v1::GetWaitingRoomRequest),
+    ListWaitingRooms(v1::ListWaitingRoomsRequest),
+    UpdateWaitingRoom(v1::UpdateWaitingRoomRequest),
+    DeleteWaitingRoom(v1::DeleteWaitingRoomRequest),
+    GetWaitingRoomStatus(v1::GetWaitingRoomStatusRequest),
+    EnterWaitingRoom(v1::EnterWaitingRoomRequest),
+    TakeTurn(v1::TakeTurnRequest),
+    LeaveWaitingRoom(v1::LeaveWaitingRoomRequest),
+    AdmitBuyer(v1::AdmitBuyerRequest),
+    DrawLocally(v1::DrawLocallyRequest),
+    CreateBallot(v1::CreateBallotRequest),
+    UpdateBallot(v1::UpdateBallotRequest),
+    CancelBallot(v1::CancelBallotRequest),
+    GetBallot(v1::GetBallotRequest),
+    ListBallots(v1::ListBallotsRequest),
+    Apply(v1::ApplyRequest),
+    WithdrawApplication(v1::WithdrawApplicationRequest),
+    GetApplication(v1::GetApplicationRequest),
+    ListApplications(v1::ListApplicationsRequest),
+    GetBallotRecord(v1::GetBallotRecordRequest),
+    GetJob(v1::GetJobRequest),
+    ListJobs(v1::ListJobsRequest),
+    StartJob(v1::StartJobRequest),
+    CancelJob(v1::CancelJobRequest),
     PayHold(v1::PayHoldRequest),
     CancelPayment(v1::CancelPaymentRequest),
     BeginPayment(v1::BeginPaymentRequest),
@@ -42,6 +70,26 @@ pub(crate) enum Request {
     ListForResale(v1::ListForResaleRequest),
     QuoteResale(v1::QuoteResaleRequest),
     WithdrawFromResale(v1::WithdrawFromResaleRequest),
+    CreateCampaign(v1::CreateCampaignRequest),
+    GetCampaign(v1::GetCampaignRequest),
+    ListCampaigns(v1::ListCampaignsRequest),
+    UpdateCampaign(v1::UpdateCampaignRequest),
+    EndCampaign(v1::EndCampaignRequest),
+    IssueCoupon(v1::IssueCouponRequest),
+    IssueCoupons(v1::IssueCouponsRequest),
+    ClaimCoupon(v1::ClaimCouponRequest),
+    RevokeCoupon(v1::RevokeCouponRequest),
+    GetCoupon(v1::GetCouponRequest),
+    ListCoupons(v1::ListCouponsRequest),
+    QuotePrice(v1::QuotePriceRequest),
+    ValidateCampaign(v1::ValidateCampaignRequest),
+    FindPromoCode(v1::FindPromoCodeRequest),
+    ApplyShow(v1::ApplyShowRequest),
+    JoinWaitlist(v1::JoinWaitlistRequest),
+    LeaveWaitlist(v1::LeaveWaitlistRequest),
+    GetWaitlistEntry(v1::GetWaitlistEntryRequest),
+    ListWaitlistEntries(v1::ListWaitlistEntriesRequest),
+    WatchOffers(v1::WatchOffersRequest),
     GetSeatMap(v1::GetSeatMapRequest),
     WatchSeatMap(v1::WatchSeatMapRequest),
     HoldSeats(v1::HoldSeatsRequest),
@@ -69,24 +117,6 @@ pub(crate) enum Request {
     GetMember(v1::GetMemberRequest),
     ListMembers(v1::ListMembersRequest),
     DeleteMember(v1::DeleteMemberRequest),
-    GetJob(v1::GetJobRequest),
-    ListJobs(v1::ListJobsRequest),
-    StartJob(v1::StartJobRequest),
-    CancelJob(v1::CancelJobRequest),
-    CreateCampaign(v1::CreateCampaignRequest),
-    GetCampaign(v1::GetCampaignRequest),
-    ListCampaigns(v1::ListCampaignsRequest),
-    UpdateCampaign(v1::UpdateCampaignRequest),
-    EndCampaign(v1::EndCampaignRequest),
-    IssueCoupon(v1::IssueCouponRequest),
-    IssueCoupons(v1::IssueCouponsRequest),
-    ClaimCoupon(v1::ClaimCouponRequest),
-    RevokeCoupon(v1::RevokeCouponRequest),
-    GetCoupon(v1::GetCouponRequest),
-    ListCoupons(v1::ListCouponsRequest),
-    QuotePrice(v1::QuotePriceRequest),
-    ValidateCampaign(v1::ValidateCampaignRequest),
-    FindPromoCode(v1::FindPromoCodeRequest),
     Reconcile(v1::ReconcileRequest),
     GetReport(v1::GetReportRequest),
     GetSettlement(v1::GetSettlementRequest),
@@ -134,38 +164,11 @@ pub(crate) enum Request {
     ReplayDelivery(v1::ReplayDeliveryRequest),
     ListAllotments(v1::ListAllotmentsRequest),
     ReleaseAllotment(v1::ReleaseAllotmentRequest),
-    CreateAccessCodes(v1::CreateAccessCodesRequest),
-    ListAccessCodes(v1::ListAccessCodesRequest),
-    RedeemAccessCode(v1::RedeemAccessCodeRequest),
-    RevokeAccessCode(v1::RevokeAccessCodeRequest),
-    FreeAccessCode(v1::FreeAccessCodeRequest),
-    ValidateAccessCodes(v1::ValidateAccessCodesRequest),
     SellHold(v1::SellHoldRequest),
     IssueComplimentary(v1::IssueComplimentaryRequest),
     CreateLongHold(v1::CreateLongHoldRequest),
     ListLongHolds(v1::ListLongHoldsRequest),
     GetCashUp(v1::GetCashUpRequest),
-    CreateWaitingRoom(v1::CreateWaitingRoomRequest),
-    GetWaitingRoom(v1::GetWaitingRoomRequest),
-    ListWaitingRooms(v1::ListWaitingRoomsRequest),
-    UpdateWaitingRoom(v1::UpdateWaitingRoomRequest),
-    DeleteWaitingRoom(v1::DeleteWaitingRoomRequest),
-    GetWaitingRoomStatus(v1::GetWaitingRoomStatusRequest),
-    EnterWaitingRoom(v1::EnterWaitingRoomRequest),
-    TakeTurn(v1::TakeTurnRequest),
-    LeaveWaitingRoom(v1::LeaveWaitingRoomRequest),
-    AdmitBuyer(v1::AdmitBuyerRequest),
-    DrawLocally(v1::DrawLocallyRequest),
-    CreateBallot(v1::CreateBallotRequest),
-    UpdateBallot(v1::UpdateBallotRequest),
-    CancelBallot(v1::CancelBallotRequest),
-    GetBallot(v1::GetBallotRequest),
-    ListBallots(v1::ListBallotsRequest),
-    Apply(v1::ApplyRequest),
-    WithdrawApplication(v1::WithdrawApplicationRequest),
-    GetApplication(v1::GetApplicationRequest),
-    ListApplications(v1::ListApplicationsRequest),
-    GetBallotRecord(v1::GetBallotRecordRequest),
     CreateApiKey(v1::CreateApiKeyRequest),
     ListApiKeys(v1::ListApiKeysRequest),
     RevokeApiKey(v1::RevokeApiKeyRequest),
@@ -231,12 +234,40 @@ impl Request {
             Self::UpdateShow(_) => "Shows/UpdateShow",
             Self::DeleteShow(_) => "Shows/DeleteShow",
             Self::SearchShows(_) => "Shows/SearchShows",
+            Self::ListShows(_) => "Shows/ListShows",
             Self::ValidateShow(_) => "Shows/ValidateShow",
-            Self::JoinWaitlist(_) => "Waitlist/JoinWaitlist",
-            Self::LeaveWaitlist(_) => "Waitlist/LeaveWaitlist",
-            Self::GetWaitlistEntry(_) => "Waitlist/GetWaitlistEntry",
-            Self::ListWaitlistEntries(_) => "Waitlist/ListWaitlistEntries",
-            Self::WatchOffers(_) => "Waitlist/WatchOffers",
+            Self::CreateAccessCodes(_) => "AccessCodes/CreateAccessCodes",
+            Self::ListAccessCodes(_) => "AccessCodes/ListAccessCodes",
+            Self::RedeemAccessCode(_) => "AccessCodes/RedeemAccessCode",
+            Self::GetAccessCodeGrades(_) => "AccessCodes/GetAccessCodeGrades",
+            Self::RevokeAccessCode(_) => "AccessCodes/RevokeAccessCode",
+            Self::FreeAccessCode(_) => "AccessCodes/FreeAccessCode",
+            Self::ValidateAccessCodes(_) => "AccessCodes/ValidateAccessCodes",
+            Self::CreateWaitingRoom(_) => "WaitingRooms/CreateWaitingRoom",
+            Self::GetWaitingRoom(_) => "WaitingRooms/GetWaitingRoom",
+            Self::ListWaitingRooms(_) => "WaitingRooms/ListWaitingRooms",
+            Self::UpdateWaitingRoom(_) => "WaitingRooms/UpdateWaitingRoom",
+            Self::DeleteWaitingRoom(_) => "WaitingRooms/DeleteWaitingRoom",
+            Self::GetWaitingRoomStatus(_) => "WaitingRooms/GetWaitingRoomStatus",
+            Self::EnterWaitingRoom(_) => "WaitingRooms/EnterWaitingRoom",
+            Self::TakeTurn(_) => "WaitingRooms/TakeTurn",
+            Self::LeaveWaitingRoom(_) => "WaitingRooms/LeaveWaitingRoom",
+            Self::AdmitBuyer(_) => "WaitingRooms/AdmitBuyer",
+            Self::DrawLocally(_) => "WaitingRooms/DrawLocally",
+            Self::CreateBallot(_) => "Ballots/CreateBallot",
+            Self::UpdateBallot(_) => "Ballots/UpdateBallot",
+            Self::CancelBallot(_) => "Ballots/CancelBallot",
+            Self::GetBallot(_) => "Ballots/GetBallot",
+            Self::ListBallots(_) => "Ballots/ListBallots",
+            Self::Apply(_) => "Ballots/Apply",
+            Self::WithdrawApplication(_) => "Ballots/WithdrawApplication",
+            Self::GetApplication(_) => "Ballots/GetApplication",
+            Self::ListApplications(_) => "Ballots/ListApplications",
+            Self::GetBallotRecord(_) => "Ballots/GetBallotRecord",
+            Self::GetJob(_) => "Jobs/GetJob",
+            Self::ListJobs(_) => "Jobs/ListJobs",
+            Self::StartJob(_) => "Jobs/StartJob",
+            Self::CancelJob(_) => "Jobs/CancelJob",
             Self::PayHold(_) => "Orders/PayHold",
             Self::CancelPayment(_) => "Orders/CancelPayment",
             Self::BeginPayment(_) => "Orders/BeginPayment",
@@ -251,6 +282,26 @@ impl Request {
             Self::ListForResale(_) => "Orders/ListForResale",
             Self::QuoteResale(_) => "Orders/QuoteResale",
             Self::WithdrawFromResale(_) => "Orders/WithdrawFromResale",
+            Self::CreateCampaign(_) => "Coupons/CreateCampaign",
+            Self::GetCampaign(_) => "Coupons/GetCampaign",
+            Self::ListCampaigns(_) => "Coupons/ListCampaigns",
+            Self::UpdateCampaign(_) => "Coupons/UpdateCampaign",
+            Self::EndCampaign(_) => "Coupons/EndCampaign",
+            Self::IssueCoupon(_) => "Coupons/IssueCoupon",
+            Self::IssueCoupons(_) => "Coupons/IssueCoupons",
+            Self::ClaimCoupon(_) => "Coupons/ClaimCoupon",
+            Self::RevokeCoupon(_) => "Coupons/RevokeCoupon",
+            Self::GetCoupon(_) => "Coupons/GetCoupon",
+            Self::ListCoupons(_) => "Coupons/ListCoupons",
+            Self::QuotePrice(_) => "Coupons/QuotePrice",
+            Self::ValidateCampaign(_) => "Coupons/ValidateCampaign",
+            Self::FindPromoCode(_) => "Coupons/FindPromoCode",
+            Self::ApplyShow(_) => "Productions/ApplyShow",
+            Self::JoinWaitlist(_) => "Waitlist/JoinWaitlist",
+            Self::LeaveWaitlist(_) => "Waitlist/LeaveWaitlist",
+            Self::GetWaitlistEntry(_) => "Waitlist/GetWaitlistEntry",
+            Self::ListWaitlistEntries(_) => "Waitlist/ListWaitlistEntries",
+            Self::WatchOffers(_) => "Waitlist/WatchOffers",
             Self::GetSeatMap(_) => "Seating/GetSeatMap",
             Self::WatchSeatMap(_) => "Seating/WatchSeatMap",
             Self::HoldSeats(_) => "Seating/HoldSeats",
@@ -278,24 +329,6 @@ impl Request {
             Self::GetMember(_) => "Members/GetMember",
             Self::ListMembers(_) => "Members/ListMembers",
             Self::DeleteMember(_) => "Members/DeleteMember",
-            Self::GetJob(_) => "Jobs/GetJob",
-            Self::ListJobs(_) => "Jobs/ListJobs",
-            Self::StartJob(_) => "Jobs/StartJob",
-            Self::CancelJob(_) => "Jobs/CancelJob",
-            Self::CreateCampaign(_) => "Coupons/CreateCampaign",
-            Self::GetCampaign(_) => "Coupons/GetCampaign",
-            Self::ListCampaigns(_) => "Coupons/ListCampaigns",
-            Self::UpdateCampaign(_) => "Coupons/UpdateCampaign",
-            Self::EndCampaign(_) => "Coupons/EndCampaign",
-            Self::IssueCoupon(_) => "Coupons/IssueCoupon",
-            Self::IssueCoupons(_) => "Coupons/IssueCoupons",
-            Self::ClaimCoupon(_) => "Coupons/ClaimCoupon",
-            Self::RevokeCoupon(_) => "Coupons/RevokeCoupon",
-            Self::GetCoupon(_) => "Coupons/GetCoupon",
-            Self::ListCoupons(_) => "Coupons/ListCoupons",
-            Self::QuotePrice(_) => "Coupons/QuotePrice",
-            Self::ValidateCampaign(_) => "Coupons/ValidateCampaign",
-            Self::FindPromoCode(_) => "Coupons/FindPromoCode",
             Self::Reconcile(_) => "Payments/Reconcile",
             Self::GetReport(_) => "Payments/GetReport",
             Self::GetSettlement(_) => "Payments/GetSettlement",
@@ -343,38 +376,11 @@ impl Request {
             Self::ReplayDelivery(_) => "Webhooks/ReplayDelivery",
             Self::ListAllotments(_) => "Allotments/ListAllotments",
             Self::ReleaseAllotment(_) => "Allotments/ReleaseAllotment",
-            Self::CreateAccessCodes(_) => "AccessCodes/CreateAccessCodes",
-            Self::ListAccessCodes(_) => "AccessCodes/ListAccessCodes",
-            Self::RedeemAccessCode(_) => "AccessCodes/RedeemAccessCode",
-            Self::RevokeAccessCode(_) => "AccessCodes/RevokeAccessCode",
-            Self::FreeAccessCode(_) => "AccessCodes/FreeAccessCode",
-            Self::ValidateAccessCodes(_) => "AccessCodes/ValidateAccessCodes",
             Self::SellHold(_) => "BoxOffice/SellHold",
             Self::IssueComplimentary(_) => "BoxOffice/IssueComplimentary",
             Self::CreateLongHold(_) => "BoxOffice/CreateLongHold",
             Self::ListLongHolds(_) => "BoxOffice/ListLongHolds",
             Self::GetCashUp(_) => "BoxOffice/GetCashUp",
-            Self::CreateWaitingRoom(_) => "WaitingRooms/CreateWaitingRoom",
-            Self::GetWaitingRoom(_) => "WaitingRooms/GetWaitingRoom",
-            Self::ListWaitingRooms(_) => "WaitingRooms/ListWaitingRooms",
-            Self::UpdateWaitingRoom(_) => "WaitingRooms/UpdateWaitingRoom",
-            Self::DeleteWaitingRoom(_) => "WaitingRooms/DeleteWaitingRoom",
-            Self::GetWaitingRoomStatus(_) => "WaitingRooms/GetWaitingRoomStatus",
-            Self::EnterWaitingRoom(_) => "WaitingRooms/EnterWaitingRoom",
-            Self::TakeTurn(_) => "WaitingRooms/TakeTurn",
-            Self::LeaveWaitingRoom(_) => "WaitingRooms/LeaveWaitingRoom",
-            Self::AdmitBuyer(_) => "WaitingRooms/AdmitBuyer",
-            Self::DrawLocally(_) => "WaitingRooms/DrawLocally",
-            Self::CreateBallot(_) => "Ballots/CreateBallot",
-            Self::UpdateBallot(_) => "Ballots/UpdateBallot",
-            Self::CancelBallot(_) => "Ballots/CancelBallot",
-            Self::GetBallot(_) => "Ballots/GetBallot",
-            Self::ListBallots(_) => "Ballots/ListBallots",
-            Self::Apply(_) => "Ballots/Apply",
-            Self::WithdrawApplication(_) => "Ballots/WithdrawApplication",
-            Self::GetApplication(_) => "Ballots/GetApplication",
-            Self::ListApplications(_) => "Ballots/ListApplications",
-            Self::GetBallotRecord(_) => "Ballots/GetBallotRecord",
             Self::CreateApiKey(_) => "ApiKeys/CreateApiKey",
             Self::ListApiKeys(_) => "ApiKeys/ListApiKeys",
             Self::RevokeApiKey(_) => "ApiKeys/RevokeApiKey",
@@ -427,8 +433,9 @@ impl Request {
             Self::CreateShow(sent) => Some(&sent.request_id),
             Self::UpdateShow(sent) => Some(&sent.request_id),
             Self::DeleteShow(sent) => Some(&sent.request_id),
-            Self::JoinWaitlist(sent) => Some(&sent.request_id),
-            Self::LeaveWaitlist(sent) => Some(&sent.request_id),
+            Self::CreateAccessCodes(sent) => Some(&sent.request_id),
+            Self::FreeAccessCode(sent) => Some(&sent.request_id),
+            Self::StartJob(sent) => Some(&sent.request_id),
             Self::PayHold(sent) => Some(&sent.request_id),
             Self::BeginPayment(sent) => Some(&sent.request_id),
             Self::RefundOrder(sent) => Some(&sent.request_id),
@@ -436,6 +443,16 @@ impl Request {
             Self::ExchangeSeats(sent) => Some(&sent.request_id),
             Self::ListForResale(sent) => Some(&sent.request_id),
             Self::WithdrawFromResale(sent) => Some(&sent.request_id),
+            Self::CreateCampaign(sent) => Some(&sent.request_id),
+            Self::UpdateCampaign(sent) => Some(&sent.request_id),
+            Self::EndCampaign(sent) => Some(&sent.request_id),
+            Self::IssueCoupon(sent) => Some(&sent.request_id),
+            Self::IssueCoupons(sent) => Some(&sent.request_id),
+            Self::ClaimCoupon(sent) => Some(&sent.request_id),
+            Self::RevokeCoupon(sent) => Some(&sent.request_id),
+            Self::ApplyShow(sent) => Some(&sent.request_id),
+            Self::JoinWaitlist(sent) => Some(&sent.request_id),
+            Self::LeaveWaitlist(sent) => Some(&sent.request_id),
             Self::HoldSeats(sent) => Some(&sent.request_id),
             Self::HoldBestAvailable(sent) => Some(&sent.request_id),
             Self::ExtendHold(sent) => Some(&sent.request_id),
@@ -448,14 +465,6 @@ impl Request {
             Self::UpdatePerformance(sent) => Some(&sent.request_id),
             Self::PostponePerformance(sent) => Some(&sent.request_id),
             Self::CopyPerformance(sent) => Some(&sent.request_id),
-            Self::StartJob(sent) => Some(&sent.request_id),
-            Self::CreateCampaign(sent) => Some(&sent.request_id),
-            Self::UpdateCampaign(sent) => Some(&sent.request_id),
-            Self::EndCampaign(sent) => Some(&sent.request_id),
-            Self::IssueCoupon(sent) => Some(&sent.request_id),
-            Self::IssueCoupons(sent) => Some(&sent.request_id),
-            Self::ClaimCoupon(sent) => Some(&sent.request_id),
-            Self::RevokeCoupon(sent) => Some(&sent.request_id),
             Self::ReissueTicket(sent) => Some(&sent.request_id),
             Self::TransferTicket(sent) => Some(&sent.request_id),
             Self::AcceptTransfer(sent) => Some(&sent.request_id),
@@ -464,8 +473,6 @@ impl Request {
             Self::RotateTicketKey(sent) => Some(&sent.request_id),
             Self::CreateScanner(sent) => Some(&sent.request_id),
             Self::ReleaseAllotment(sent) => Some(&sent.request_id),
-            Self::CreateAccessCodes(sent) => Some(&sent.request_id),
-            Self::FreeAccessCode(sent) => Some(&sent.request_id),
             Self::SellHold(sent) => Some(&sent.request_id),
             Self::IssueComplimentary(sent) => Some(&sent.request_id),
             Self::CreateLongHold(sent) => Some(&sent.request_id),
@@ -498,12 +505,40 @@ impl Request {
             Self::UpdateShow(sent) => sent.encode_to_vec().into(),
             Self::DeleteShow(sent) => sent.encode_to_vec().into(),
             Self::SearchShows(sent) => sent.encode_to_vec().into(),
+            Self::ListShows(sent) => sent.encode_to_vec().into(),
             Self::ValidateShow(sent) => sent.encode_to_vec().into(),
-            Self::JoinWaitlist(sent) => sent.encode_to_vec().into(),
-            Self::LeaveWaitlist(sent) => sent.encode_to_vec().into(),
-            Self::GetWaitlistEntry(sent) => sent.encode_to_vec().into(),
-            Self::ListWaitlistEntries(sent) => sent.encode_to_vec().into(),
-            Self::WatchOffers(sent) => sent.encode_to_vec().into(),
+            Self::CreateAccessCodes(sent) => sent.encode_to_vec().into(),
+            Self::ListAccessCodes(sent) => sent.encode_to_vec().into(),
+            Self::RedeemAccessCode(sent) => sent.encode_to_vec().into(),
+            Self::GetAccessCodeGrades(sent) => sent.encode_to_vec().into(),
+            Self::RevokeAccessCode(sent) => sent.encode_to_vec().into(),
+            Self::FreeAccessCode(sent) => sent.encode_to_vec().into(),
+            Self::ValidateAccessCodes(sent) => sent.encode_to_vec().into(),
+            Self::CreateWaitingRoom(sent) => sent.encode_to_vec().into(),
+            Self::GetWaitingRoom(sent) => sent.encode_to_vec().into(),
+            Self::ListWaitingRooms(sent) => sent.encode_to_vec().into(),
+            Self::UpdateWaitingRoom(sent) => sent.encode_to_vec().into(),
+            Self::DeleteWaitingRoom(sent) => sent.encode_to_vec().into(),
+            Self::GetWaitingRoomStatus(sent) => sent.encode_to_vec().into(),
+            Self::EnterWaitingRoom(sent) => sent.encode_to_vec().into(),
+            Self::TakeTurn(sent) => sent.encode_to_vec().into(),
+            Self::LeaveWaitingRoom(sent) => sent.encode_to_vec().into(),
+            Self::AdmitBuyer(sent) => sent.encode_to_vec().into(),
+            Self::DrawLocally(sent) => sent.encode_to_vec().into(),
+            Self::CreateBallot(sent) => sent.encode_to_vec().into(),
+            Self::UpdateBallot(sent) => sent.encode_to_vec().into(),
+            Self::CancelBallot(sent) => sent.encode_to_vec().into(),
+            Self::GetBallot(sent) => sent.encode_to_vec().into(),
+            Self::ListBallots(sent) => sent.encode_to_vec().into(),
+            Self::Apply(sent) => sent.encode_to_vec().into(),
+            Self::WithdrawApplication(sent) => sent.encode_to_vec().into(),
+            Self::GetApplication(sent) => sent.encode_to_vec().into(),
+            Self::ListApplications(sent) => sent.encode_to_vec().into(),
+            Self::GetBallotRecord(sent) => sent.encode_to_vec().into(),
+            Self::GetJob(sent) => sent.encode_to_vec().into(),
+            Self::ListJobs(sent) => sent.encode_to_vec().into(),
+            Self::StartJob(sent) => sent.encode_to_vec().into(),
+            Self::CancelJob(sent) => sent.encode_to_vec().into(),
             Self::PayHold(sent) => sent.encode_to_vec().into(),
             Self::CancelPayment(sent) => sent.encode_to_vec().into(),
             Self::BeginPayment(sent) => sent.encode_to_vec().into(),
@@ -518,6 +553,26 @@ impl Request {
             Self::ListForResale(sent) => sent.encode_to_vec().into(),
             Self::QuoteResale(sent) => sent.encode_to_vec().into(),
             Self::WithdrawFromResale(sent) => sent.encode_to_vec().into(),
+            Self::CreateCampaign(sent) => sent.encode_to_vec().into(),
+            Self::GetCampaign(sent) => sent.encode_to_vec().into(),
+            Self::ListCampaigns(sent) => sent.encode_to_vec().into(),
+            Self::UpdateCampaign(sent) => sent.encode_to_vec().into(),
+            Self::EndCampaign(sent) => sent.encode_to_vec().into(),
+            Self::IssueCoupon(sent) => sent.encode_to_vec().into(),
+            Self::IssueCoupons(sent) => sent.encode_to_vec().into(),
+            Self::ClaimCoupon(sent) => sent.encode_to_vec().into(),
+            Self::RevokeCoupon(sent) => sent.encode_to_vec().into(),
+            Self::GetCoupon(sent) => sent.encode_to_vec().into(),
+            Self::ListCoupons(sent) => sent.encode_to_vec().into(),
+            Self::QuotePrice(sent) => sent.encode_to_vec().into(),
+            Self::ValidateCampaign(sent) => sent.encode_to_vec().into(),
+            Self::FindPromoCode(sent) => sent.encode_to_vec().into(),
+            Self::ApplyShow(sent) => sent.encode_to_vec().into(),
+            Self::JoinWaitlist(sent) => sent.encode_to_vec().into(),
+            Self::LeaveWaitlist(sent) => sent.encode_to_vec().into(),
+            Self::GetWaitlistEntry(sent) => sent.encode_to_vec().into(),
+            Self::ListWaitlistEntries(sent) => sent.encode_to_vec().into(),
+            Self::WatchOffers(sent) => sent.encode_to_vec().into(),
             Self::GetSeatMap(sent) => sent.encode_to_vec().into(),
             Self::WatchSeatMap(sent) => sent.encode_to_vec().into(),
             Self::HoldSeats(sent) => sent.encode_to_vec().into(),
@@ -545,24 +600,6 @@ impl Request {
             Self::GetMember(sent) => sent.encode_to_vec().into(),
             Self::ListMembers(sent) => sent.encode_to_vec().into(),
             Self::DeleteMember(sent) => sent.encode_to_vec().into(),
-            Self::GetJob(sent) => sent.encode_to_vec().into(),
-            Self::ListJobs(sent) => sent.encode_to_vec().into(),
-            Self::StartJob(sent) => sent.encode_to_vec().into(),
-            Self::CancelJob(sent) => sent.encode_to_vec().into(),
-            Self::CreateCampaign(sent) => sent.encode_to_vec().into(),
-            Self::GetCampaign(sent) => sent.encode_to_vec().into(),
-            Self::ListCampaigns(sent) => sent.encode_to_vec().into(),
-            Self::UpdateCampaign(sent) => sent.encode_to_vec().into(),
-            Self::EndCampaign(sent) => sent.encode_to_vec().into(),
-            Self::IssueCoupon(sent) => sent.encode_to_vec().into(),
-            Self::IssueCoupons(sent) => sent.encode_to_vec().into(),
-            Self::ClaimCoupon(sent) => sent.encode_to_vec().into(),
-            Self::RevokeCoupon(sent) => sent.encode_to_vec().into(),
-            Self::GetCoupon(sent) => sent.encode_to_vec().into(),
-            Self::ListCoupons(sent) => sent.encode_to_vec().into(),
-            Self::QuotePrice(sent) => sent.encode_to_vec().into(),
-            Self::ValidateCampaign(sent) => sent.encode_to_vec().into(),
-            Self::FindPromoCode(sent) => sent.encode_to_vec().into(),
             Self::Reconcile(sent) => sent.encode_to_vec().into(),
             Self::GetReport(sent) => sent.encode_to_vec().into(),
             Self::GetSettlement(sent) => sent.encode_to_vec().into(),
@@ -610,38 +647,11 @@ impl Request {
             Self::ReplayDelivery(sent) => sent.encode_to_vec().into(),
             Self::ListAllotments(sent) => sent.encode_to_vec().into(),
             Self::ReleaseAllotment(sent) => sent.encode_to_vec().into(),
-            Self::CreateAccessCodes(sent) => sent.encode_to_vec().into(),
-            Self::ListAccessCodes(sent) => sent.encode_to_vec().into(),
-            Self::RedeemAccessCode(sent) => sent.encode_to_vec().into(),
-            Self::RevokeAccessCode(sent) => sent.encode_to_vec().into(),
-            Self::FreeAccessCode(sent) => sent.encode_to_vec().into(),
-            Self::ValidateAccessCodes(sent) => sent.encode_to_vec().into(),
             Self::SellHold(sent) => sent.encode_to_vec().into(),
             Self::IssueComplimentary(sent) => sent.encode_to_vec().into(),
             Self::CreateLongHold(sent) => sent.encode_to_vec().into(),
             Self::ListLongHolds(sent) => sent.encode_to_vec().into(),
             Self::GetCashUp(sent) => sent.encode_to_vec().into(),
-            Self::CreateWaitingRoom(sent) => sent.encode_to_vec().into(),
-            Self::GetWaitingRoom(sent) => sent.encode_to_vec().into(),
-            Self::ListWaitingRooms(sent) => sent.encode_to_vec().into(),
-            Self::UpdateWaitingRoom(sent) => sent.encode_to_vec().into(),
-            Self::DeleteWaitingRoom(sent) => sent.encode_to_vec().into(),
-            Self::GetWaitingRoomStatus(sent) => sent.encode_to_vec().into(),
-            Self::EnterWaitingRoom(sent) => sent.encode_to_vec().into(),
-            Self::TakeTurn(sent) => sent.encode_to_vec().into(),
-            Self::LeaveWaitingRoom(sent) => sent.encode_to_vec().into(),
-            Self::AdmitBuyer(sent) => sent.encode_to_vec().into(),
-            Self::DrawLocally(sent) => sent.encode_to_vec().into(),
-            Self::CreateBallot(sent) => sent.encode_to_vec().into(),
-            Self::UpdateBallot(sent) => sent.encode_to_vec().into(),
-            Self::CancelBallot(sent) => sent.encode_to_vec().into(),
-            Self::GetBallot(sent) => sent.encode_to_vec().into(),
-            Self::ListBallots(sent) => sent.encode_to_vec().into(),
-            Self::Apply(sent) => sent.encode_to_vec().into(),
-            Self::WithdrawApplication(sent) => sent.encode_to_vec().into(),
-            Self::GetApplication(sent) => sent.encode_to_vec().into(),
-            Self::ListApplications(sent) => sent.encode_to_vec().into(),
-            Self::GetBallotRecord(sent) => sent.encode_to_vec().into(),
             Self::CreateApiKey(sent) => sent.encode_to_vec().into(),
             Self::ListApiKeys(sent) => sent.encode_to_vec().into(),
             Self::RevokeApiKey(sent) => sent.encode_to_vec().into(),
@@ -705,12 +715,40 @@ impl From<v1::GetShowRequest> for Request { fn from(sent: v1::GetShowRequest) ->
 impl From<v1::UpdateShowRequest> for Request { fn from(sent: v1::UpdateShowRequest) -> Self { Self::UpdateShow(sent) } }
 impl From<v1::DeleteShowRequest> for Request { fn from(sent: v1::DeleteShowRequest) -> Self { Self::DeleteShow(sent) } }
 impl From<v1::SearchShowsRequest> for Request { fn from(sent: v1::SearchShowsRequest) -> Self { Self::SearchShows(sent) } }
+impl From<v1::ListShowsRequest> for Request { fn from(sent: v1::ListShowsRequest) -> Self { Self::ListShows(sent) } }
 impl From<v1::ValidateShowRequest> for Request { fn from(sent: v1::ValidateShowRequest) -> Self { Self::ValidateShow(sent) } }
-impl From<v1::JoinWaitlistRequest> for Request { fn from(sent: v1::JoinWaitlistRequest) -> Self { Self::JoinWaitlist(sent) } }
-impl From<v1::LeaveWaitlistRequest> for Request { fn from(sent: v1::LeaveWaitlistRequest) -> Self { Self::LeaveWaitlist(sent) } }
-impl From<v1::GetWaitlistEntryRequest> for Request { fn from(sent: v1::GetWaitlistEntryRequest) -> Self { Self::GetWaitlistEntry(sent) } }
-impl From<v1::ListWaitlistEntriesRequest> for Request { fn from(sent: v1::ListWaitlistEntriesRequest) -> Self { Self::ListWaitlistEntries(sent) } }
-impl From<v1::WatchOffersRequest> for Request { fn from(sent: v1::WatchOffersRequest) -> Self { Self::WatchOffers(sent) } }
+impl From<v1::CreateAccessCodesRequest> for Request { fn from(sent: v1::CreateAccessCodesRequest) -> Self { Self::CreateAccessCodes(sent) } }
+impl From<v1::ListAccessCodesRequest> for Request { fn from(sent: v1::ListAccessCodesRequest) -> Self { Self::ListAccessCodes(sent) } }
+impl From<v1::RedeemAccessCodeRequest> for Request { fn from(sent: v1::RedeemAccessCodeRequest) -> Self { Self::RedeemAccessCode(sent) } }
+impl From<v1::GetAccessCodeGradesRequest> for Request { fn from(sent: v1::GetAccessCodeGradesRequest) -> Self { Self::GetAccessCodeGrades(sent) } }
+impl From<v1::RevokeAccessCodeRequest> for Request { fn from(sent: v1::RevokeAccessCodeRequest) -> Self { Self::RevokeAccessCode(sent) } }
+impl From<v1::FreeAccessCodeRequest> for Request { fn from(sent: v1::FreeAccessCodeRequest) -> Self { Self::FreeAccessCode(sent) } }
+impl From<v1::ValidateAccessCodesRequest> for Request { fn from(sent: v1::ValidateAccessCodesRequest) -> Self { Self::ValidateAccessCodes(sent) } }
+impl From<v1::CreateWaitingRoomRequest> for Request { fn from(sent: v1::CreateWaitingRoomRequest) -> Self { Self::CreateWaitingRoom(sent) } }
+impl From<v1::GetWaitingRoomRequest> for Request { fn from(sent: v1::GetWaitingRoomRequest) -> Self { Self::GetWaitingRoom(sent) } }
+impl From<v1::ListWaitingRoomsRequest> for Request { fn from(sent: v1::ListWaitingRoomsRequest) -> Self { Self::ListWaitingRooms(sent) } }
+impl From<v1::UpdateWaitingRoomRequest> for Request { fn from(sent: v1::UpdateWaitingRoomRequest) -> Self { Self::UpdateWaitingRoom(sent) } }
+impl From<v1::DeleteWaitingRoomRequest> for Request { fn from(sent: v1::DeleteWaitingRoomRequest) -> Self { Self::DeleteWaitingRoom(sent) } }
+impl From<v1::GetWaitingRoomStatusRequest> for Request { fn from(sent: v1::GetWaitingRoomStatusRequest) -> Self { Self::GetWaitingRoomStatus(sent) } }
+impl From<v1::EnterWaitingRoomRequest> for Request { fn from(sent: v1::EnterWaitingRoomRequest) -> Self { Self::EnterWaitingRoom(sent) } }
+impl From<v1::TakeTurnRequest> for Request { fn from(sent: v1::TakeTurnRequest) -> Self { Self::TakeTurn(sent) } }
+impl From<v1::LeaveWaitingRoomRequest> for Request { fn from(sent: v1::LeaveWaitingRoomRequest) -> Self { Self::LeaveWaitingRoom(sent) } }
+impl From<v1::AdmitBuyerRequest> for Request { fn from(sent: v1::AdmitBuyerRequest) -> Self { Self::AdmitBuyer(sent) } }
+impl From<v1::DrawLocallyRequest> for Request { fn from(sent: v1::DrawLocallyRequest) -> Self { Self::DrawLocally(sent) } }
+impl From<v1::CreateBallotRequest> for Request { fn from(sent: v1::CreateBallotRequest) -> Self { Self::CreateBallot(sent) } }
+impl From<v1::UpdateBallotRequest> for Request { fn from(sent: v1::UpdateBallotRequest) -> Self { Self::UpdateBallot(sent) } }
+impl From<v1::CancelBallotRequest> for Request { fn from(sent: v1::CancelBallotRequest) -> Self { Self::CancelBallot(sent) } }
+impl From<v1::GetBallotRequest> for Request { fn from(sent: v1::GetBallotRequest) -> Self { Self::GetBallot(sent) } }
+impl From<v1::ListBallotsRequest> for Request { fn from(sent: v1::ListBallotsRequest) -> Self { Self::ListBallots(sent) } }
+impl From<v1::ApplyRequest> for Request { fn from(sent: v1::ApplyRequest) -> Self { Self::Apply(sent) } }
+impl From<v1::WithdrawApplicationRequest> for Request { fn from(sent: v1::WithdrawApplicationRequest) -> Self { Self::WithdrawApplication(sent) } }
+impl From<v1::GetApplicationRequest> for Request { fn from(sent: v1::GetApplicationRequest) -> Self { Self::GetApplication(sent) } }
+impl From<v1::ListApplicationsRequest> for Request { fn from(sent: v1::ListApplicationsRequest) -> Self { Self::ListApplications(sent) } }
+impl From<v1::GetBallotRecordRequest> for Request { fn from(sent: v1::GetBallotRecordRequest) -> Self { Self::GetBallotRecord(sent) } }
+impl From<v1::GetJobRequest> for Request { fn from(sent: v1::GetJobRequest) -> Self { Self::GetJob(sent) } }
+impl From<v1::ListJobsRequest> for Request { fn from(sent: v1::ListJobsRequest) -> Self { Self::ListJobs(sent) } }
+impl From<v1::StartJobRequest> for Request { fn from(sent: v1::StartJobRequest) -> Self { Self::StartJob(sent) } }
+impl From<v1::CancelJobRequest> for Request { fn from(sent: v1::CancelJobRequest) -> Self { Self::CancelJob(sent) } }
 impl From<v1::PayHoldRequest> for Request { fn from(sent: v1::PayHoldRequest) -> Self { Self::PayHold(sent) } }
 impl From<v1::CancelPaymentRequest> for Request { fn from(sent: v1::CancelPaymentRequest) -> Self { Self::CancelPayment(sent) } }
 impl From<v1::BeginPaymentRequest> for Request { fn from(sent: v1::BeginPaymentRequest) -> Self { Self::BeginPayment(sent) } }
@@ -725,6 +763,26 @@ impl From<v1::ExchangeSeatsRequest> for Request { fn from(sent: v1::ExchangeSeat
 impl From<v1::ListForResaleRequest> for Request { fn from(sent: v1::ListForResaleRequest) -> Self { Self::ListForResale(sent) } }
 impl From<v1::QuoteResaleRequest> for Request { fn from(sent: v1::QuoteResaleRequest) -> Self { Self::QuoteResale(sent) } }
 impl From<v1::WithdrawFromResaleRequest> for Request { fn from(sent: v1::WithdrawFromResaleRequest) -> Self { Self::WithdrawFromResale(sent) } }
+impl From<v1::CreateCampaignRequest> for Request { fn from(sent: v1::CreateCampaignRequest) -> Self { Self::CreateCampaign(sent) } }
+impl From<v1::GetCampaignRequest> for Request { fn from(sent: v1::GetCampaignRequest) -> Self { Self::GetCampaign(sent) } }
+impl From<v1::ListCampaignsRequest> for Request { fn from(sent: v1::ListCampaignsRequest) -> Self { Self::ListCampaigns(sent) } }
+impl From<v1::UpdateCampaignRequest> for Request { fn from(sent: v1::UpdateCampaignRequest) -> Self { Self::UpdateCampaign(sent) } }
+impl From<v1::EndCampaignRequest> for Request { fn from(sent: v1::EndCampaignRequest) -> Self { Self::EndCampaign(sent) } }
+impl From<v1::IssueCouponRequest> for Request { fn from(sent: v1::IssueCouponRequest) -> Self { Self::IssueCoupon(sent) } }
+impl From<v1::IssueCouponsRequest> for Request { fn from(sent: v1::IssueCouponsRequest) -> Self { Self::IssueCoupons(sent) } }
+impl From<v1::ClaimCouponRequest> for Request { fn from(sent: v1::ClaimCouponRequest) -> Self { Self::ClaimCoupon(sent) } }
+impl From<v1::RevokeCouponRequest> for Request { fn from(sent: v1::RevokeCouponRequest) -> Self { Self::RevokeCoupon(sent) } }
+impl From<v1::GetCouponRequest> for Request { fn from(sent: v1::GetCouponRequest) -> Self { Self::GetCoupon(sent) } }
+impl From<v1::ListCouponsRequest> for Request { fn from(sent: v1::ListCouponsRequest) -> Self { Self::ListCoupons(sent) } }
+impl From<v1::QuotePriceRequest> for Request { fn from(sent: v1::QuotePriceRequest) -> Self { Self::QuotePrice(sent) } }
+impl From<v1::ValidateCampaignRequest> for Request { fn from(sent: v1::ValidateCampaignRequest) -> Self { Self::ValidateCampaign(sent) } }
+impl From<v1::FindPromoCodeRequest> for Request { fn from(sent: v1::FindPromoCodeRequest) -> Self { Self::FindPromoCode(sent) } }
+impl From<v1::ApplyShowRequest> for Request { fn from(sent: v1::ApplyShowRequest) -> Self { Self::ApplyShow(sent) } }
+impl From<v1::JoinWaitlistRequest> for Request { fn from(sent: v1::JoinWaitlistRequest) -> Self { Self::JoinWaitlist(sent) } }
+impl From<v1::LeaveWaitlistRequest> for Request { fn from(sent: v1::LeaveWaitlistRequest) -> Self { Self::LeaveWaitlist(sent) } }
+impl From<v1::GetWaitlistEntryRequest> for Request { fn from(sent: v1::GetWaitlistEntryRequest) -> Self { Self::GetWaitlistEntry(sent) } }
+impl From<v1::ListWaitlistEntriesRequest> for Request { fn from(sent: v1::ListWaitlistEntriesRequest) -> Self { Self::ListWaitlistEntries(sent) } }
+impl From<v1::WatchOffersRequest> for Request { fn from(sent: v1::WatchOffersRequest) -> Self { Self::WatchOffers(sent) } }
 impl From<v1::GetSeatMapRequest> for Request { fn from(sent: v1::GetSeatMapRequest) -> Self { Self::GetSeatMap(sent) } }
 impl From<v1::WatchSeatMapRequest> for Request { fn from(sent: v1::WatchSeatMapRequest) -> Self { Self::WatchSeatMap(sent) } }
 impl From<v1::HoldSeatsRequest> for Request { fn from(sent: v1::HoldSeatsRequest) -> Self { Self::HoldSeats(sent) } }
@@ -752,24 +810,6 @@ impl From<v1::ImportMembersRequest> for Request { fn from(sent: v1::ImportMember
 impl From<v1::GetMemberRequest> for Request { fn from(sent: v1::GetMemberRequest) -> Self { Self::GetMember(sent) } }
 impl From<v1::ListMembersRequest> for Request { fn from(sent: v1::ListMembersRequest) -> Self { Self::ListMembers(sent) } }
 impl From<v1::DeleteMemberRequest> for Request { fn from(sent: v1::DeleteMemberRequest) -> Self { Self::DeleteMember(sent) } }
-impl From<v1::GetJobRequest> for Request { fn from(sent: v1::GetJobRequest) -> Self { Self::GetJob(sent) } }
-impl From<v1::ListJobsRequest> for Request { fn from(sent: v1::ListJobsRequest) -> Self { Self::ListJobs(sent) } }
-impl From<v1::StartJobRequest> for Request { fn from(sent: v1::StartJobRequest) -> Self { Self::StartJob(sent) } }
-impl From<v1::CancelJobRequest> for Request { fn from(sent: v1::CancelJobRequest) -> Self { Self::CancelJob(sent) } }
-impl From<v1::CreateCampaignRequest> for Request { fn from(sent: v1::CreateCampaignRequest) -> Self { Self::CreateCampaign(sent) } }
-impl From<v1::GetCampaignRequest> for Request { fn from(sent: v1::GetCampaignRequest) -> Self { Self::GetCampaign(sent) } }
-impl From<v1::ListCampaignsRequest> for Request { fn from(sent: v1::ListCampaignsRequest) -> Self { Self::ListCampaigns(sent) } }
-impl From<v1::UpdateCampaignRequest> for Request { fn from(sent: v1::UpdateCampaignRequest) -> Self { Self::UpdateCampaign(sent) } }
-impl From<v1::EndCampaignRequest> for Request { fn from(sent: v1::EndCampaignRequest) -> Self { Self::EndCampaign(sent) } }
-impl From<v1::IssueCouponRequest> for Request { fn from(sent: v1::IssueCouponRequest) -> Self { Self::IssueCoupon(sent) } }
-impl From<v1::IssueCouponsRequest> for Request { fn from(sent: v1::IssueCouponsRequest) -> Self { Self::IssueCoupons(sent) } }
-impl From<v1::ClaimCouponRequest> for Request { fn from(sent: v1::ClaimCouponRequest) -> Self { Self::ClaimCoupon(sent) } }
-impl From<v1::RevokeCouponRequest> for Request { fn from(sent: v1::RevokeCouponRequest) -> Self { Self::RevokeCoupon(sent) } }
-impl From<v1::GetCouponRequest> for Request { fn from(sent: v1::GetCouponRequest) -> Self { Self::GetCoupon(sent) } }
-impl From<v1::ListCouponsRequest> for Request { fn from(sent: v1::ListCouponsRequest) -> Self { Self::ListCoupons(sent) } }
-impl From<v1::QuotePriceRequest> for Request { fn from(sent: v1::QuotePriceRequest) -> Self { Self::QuotePrice(sent) } }
-impl From<v1::ValidateCampaignRequest> for Request { fn from(sent: v1::ValidateCampaignRequest) -> Self { Self::ValidateCampaign(sent) } }
-impl From<v1::FindPromoCodeRequest> for Request { fn from(sent: v1::FindPromoCodeRequest) -> Self { Self::FindPromoCode(sent) } }
 impl From<v1::ReconcileRequest> for Request { fn from(sent: v1::ReconcileRequest) -> Self { Self::Reconcile(sent) } }
 impl From<v1::GetReportRequest> for Request { fn from(sent: v1::GetReportRequest) -> Self { Self::GetReport(sent) } }
 impl From<v1::GetSettlementRequest> for Request { fn from(sent: v1::GetSettlementRequest) -> Self { Self::GetSettlement(sent) } }
@@ -817,38 +857,11 @@ impl From<v1::SkipDeliveryRequest> for Request { fn from(sent: v1::SkipDeliveryR
 impl From<v1::ReplayDeliveryRequest> for Request { fn from(sent: v1::ReplayDeliveryRequest) -> Self { Self::ReplayDelivery(sent) } }
 impl From<v1::ListAllotmentsRequest> for Request { fn from(sent: v1::ListAllotmentsRequest) -> Self { Self::ListAllotments(sent) } }
 impl From<v1::ReleaseAllotmentRequest> for Request { fn from(sent: v1::ReleaseAllotmentRequest) -> Self { Self::ReleaseAllotment(sent) } }
-impl From<v1::CreateAccessCodesRequest> for Request { fn from(sent: v1::CreateAccessCodesRequest) -> Self { Self::CreateAccessCodes(sent) } }
-impl From<v1::ListAccessCodesRequest> for Request { fn from(sent: v1::ListAccessCodesRequest) -> Self { Self::ListAccessCodes(sent) } }
-impl From<v1::RedeemAccessCodeRequest> for Request { fn from(sent: v1::RedeemAccessCodeRequest) -> Self { Self::RedeemAccessCode(sent) } }
-impl From<v1::RevokeAccessCodeRequest> for Request { fn from(sent: v1::RevokeAccessCodeRequest) -> Self { Self::RevokeAccessCode(sent) } }
-impl From<v1::FreeAccessCodeRequest> for Request { fn from(sent: v1::FreeAccessCodeRequest) -> Self { Self::FreeAccessCode(sent) } }
-impl From<v1::ValidateAccessCodesRequest> for Request { fn from(sent: v1::ValidateAccessCodesRequest) -> Self { Self::ValidateAccessCodes(sent) } }
 impl From<v1::SellHoldRequest> for Request { fn from(sent: v1::SellHoldRequest) -> Self { Self::SellHold(sent) } }
 impl From<v1::IssueComplimentaryRequest> for Request { fn from(sent: v1::IssueComplimentaryRequest) -> Self { Self::IssueComplimentary(sent) } }
 impl From<v1::CreateLongHoldRequest> for Request { fn from(sent: v1::CreateLongHoldRequest) -> Self { Self::CreateLongHold(sent) } }
 impl From<v1::ListLongHoldsRequest> for Request { fn from(sent: v1::ListLongHoldsRequest) -> Self { Self::ListLongHolds(sent) } }
 impl From<v1::GetCashUpRequest> for Request { fn from(sent: v1::GetCashUpRequest) -> Self { Self::GetCashUp(sent) } }
-impl From<v1::CreateWaitingRoomRequest> for Request { fn from(sent: v1::CreateWaitingRoomRequest) -> Self { Self::CreateWaitingRoom(sent) } }
-impl From<v1::GetWaitingRoomRequest> for Request { fn from(sent: v1::GetWaitingRoomRequest) -> Self { Self::GetWaitingRoom(sent) } }
-impl From<v1::ListWaitingRoomsRequest> for Request { fn from(sent: v1::ListWaitingRoomsRequest) -> Self { Self::ListWaitingRooms(sent) } }
-impl From<v1::UpdateWaitingRoomRequest> for Request { fn from(sent: v1::UpdateWaitingRoomRequest) -> Self { Self::UpdateWaitingRoom(sent) } }
-impl From<v1::DeleteWaitingRoomRequest> for Request { fn from(sent: v1::DeleteWaitingRoomRequest) -> Self { Self::DeleteWaitingRoom(sent) } }
-impl From<v1::GetWaitingRoomStatusRequest> for Request { fn from(sent: v1::GetWaitingRoomStatusRequest) -> Self { Self::GetWaitingRoomStatus(sent) } }
-impl From<v1::EnterWaitingRoomRequest> for Request { fn from(sent: v1::EnterWaitingRoomRequest) -> Self { Self::EnterWaitingRoom(sent) } }
-impl From<v1::TakeTurnRequest> for Request { fn from(sent: v1::TakeTurnRequest) -> Self { Self::TakeTurn(sent) } }
-impl From<v1::LeaveWaitingRoomRequest> for Request { fn from(sent: v1::LeaveWaitingRoomRequest) -> Self { Self::LeaveWaitingRoom(sent) } }
-impl From<v1::AdmitBuyerRequest> for Request { fn from(sent: v1::AdmitBuyerRequest) -> Self { Self::AdmitBuyer(sent) } }
-impl From<v1::DrawLocallyRequest> for Request { fn from(sent: v1::DrawLocallyRequest) -> Self { Self::DrawLocally(sent) } }
-impl From<v1::CreateBallotRequest> for Request { fn from(sent: v1::CreateBallotRequest) -> Self { Self::CreateBallot(sent) } }
-impl From<v1::UpdateBallotRequest> for Request { fn from(sent: v1::UpdateBallotRequest) -> Self { Self::UpdateBallot(sent) } }
-impl From<v1::CancelBallotRequest> for Request { fn from(sent: v1::CancelBallotRequest) -> Self { Self::CancelBallot(sent) } }
-impl From<v1::GetBallotRequest> for Request { fn from(sent: v1::GetBallotRequest) -> Self { Self::GetBallot(sent) } }
-impl From<v1::ListBallotsRequest> for Request { fn from(sent: v1::ListBallotsRequest) -> Self { Self::ListBallots(sent) } }
-impl From<v1::ApplyRequest> for Request { fn from(sent: v1::ApplyRequest) -> Self { Self::Apply(sent) } }
-impl From<v1::WithdrawApplicationRequest> for Request { fn from(sent: v1::WithdrawApplicationRequest) -> Self { Self::WithdrawApplication(sent) } }
-impl From<v1::GetApplicationRequest> for Request { fn from(sent: v1::GetApplicationRequest) -> Self { Self::GetApplication(sent) } }
-impl From<v1::ListApplicationsRequest> for Request { fn from(sent: v1::ListApplicationsRequest) -> Self { Self::ListApplications(sent) } }
-impl From<v1::GetBallotRecordRequest> for Request { fn from(sent: v1::GetBallotRecordRequest) -> Self { Self::GetBallotRecord(sent) } }
 impl From<v1::CreateApiKeyRequest> for Request { fn from(sent: v1::CreateApiKeyRequest) -> Self { Self::CreateApiKey(sent) } }
 impl From<v1::ListApiKeysRequest> for Request { fn from(sent: v1::ListApiKeysRequest) -> Self { Self::ListApiKeys(sent) } }
 impl From<v1::RevokeApiKeyRequest> for Request { fn from(sent: v1::RevokeApiKeyRequest) -> Self { Self::RevokeApiKey(sent) } }

@@ -1,10 +1,13 @@
 fn add_services(api: &mut NamedRoutes, services: &Services, max: usize) {
-    api.add(earlybird_proto::v1::waitlist_server::WaitlistServer::new(services.clone()).max_decoding_message_size(max));
+    api.add(earlybird_proto::v1::access_codes_server::AccessCodesServer::new(services.clone()).max_decoding_message_size(max));
+    api.add(earlybird_proto::v1::waiting_rooms_server::WaitingRoomsServer::new(services.clone()).max_decoding_message_size(max));
+    api.add(earlybird_proto::v1::ballots_server::BallotsServer::new(services.clone()).max_decoding_message_size(max));
+    api.add(earlybird_proto::v1::jobs_server::JobsServer::new(services.clone()).max_decoding_message_size(max));
     api.add(earlybird_proto::v1::orders_server::OrdersServer::new(services.clone()).max_decoding_message_size(max));
+    api.add(earlybird_proto::v1::coupons_server::CouponsServer::new(services.clone()).max_decoding_message_size(max));
+    api.add(earlybird_proto::v1::waitlist_server::WaitlistServer::new(services.clone()).max_decoding_message_size(max));
     api.add(earlybird_proto::v1::admin_server::AdminServer::new(services.clone()).max_decoding_message_size(max));
     api.add(earlybird_proto::v1::members_server::MembersServer::new(services.clone()).max_decoding_message_size(max));
-    api.add(earlybird_proto::v1::jobs_server::JobsServer::new(services.clone()).max_decoding_message_size(max));
-    api.add(earlybird_proto::v1::coupons_server::CouponsServer::new(services.clone()).max_decoding_message_size(max));
     api.add(earlybird_proto::v1::payments_server::PaymentsServer::new(services.clone()).max_decoding_message_size(max));
     api.add(earlybird_proto::v1::cluster_server::ClusterServer::new(services.clone()).max_decoding_message_size(max));
     api.add(earlybird_proto::v1::tickets_server::TicketsServer::new(services.clone()).max_decoding_message_size(max));
@@ -12,10 +15,7 @@ fn add_services(api: &mut NamedRoutes, services: &Services, max: usize) {
     api.add(earlybird_proto::v1::changes_server::ChangesServer::new(services.clone()).max_decoding_message_size(max));
     api.add(earlybird_proto::v1::webhooks_server::WebhooksServer::new(services.clone()).max_decoding_message_size(max));
     api.add(earlybird_proto::v1::allotments_server::AllotmentsServer::new(services.clone()).max_decoding_message_size(max));
-    api.add(earlybird_proto::v1::access_codes_server::AccessCodesServer::new(services.clone()).max_decoding_message_size(max));
     api.add(earlybird_proto::v1::box_office_server::BoxOfficeServer::new(services.clone()).max_decoding_message_size(max));
-    api.add(earlybird_proto::v1::waiting_rooms_server::WaitingRoomsServer::new(services.clone()).max_decoding_message_size(max));
-    api.add(earlybird_proto::v1::ballots_server::BallotsServer::new(services.clone()).max_decoding_message_size(max));
     api.add(earlybird_proto::v1::api_keys_server::ApiKeysServer::new(services.clone()).max_decoding_message_size(max));
     api.add(earlybird_proto::v1::sign_in_server::SignInServer::new(services.clone()).max_decoding_message_size(max));
     api.add(earlybird_proto::v1::staff_server::StaffServer::new(services.clone()).max_decoding_message_size(max));

@@ -42,12 +42,76 @@ impl PagedRpc for v1::SearchShowsRequest {
     fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
     fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.shows, page.next_page_token) }
 }
+impl Rpc for v1::ListShowsRequest { type Response = v1::ListShowsResponse; const PATH: &'static str = "/earlybird.v1.Shows/ListShows"; }
+impl PagedRpc for v1::ListShowsRequest {
+    type Item = v1::Show;
+    fn page_size_mut(&mut self) -> &mut i32 { &mut self.page_size }
+    fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
+    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.shows, page.next_page_token) }
+}
 impl Rpc for v1::ValidateShowRequest { type Response = v1::ValidateShowResponse; const PATH: &'static str = "/earlybird.v1.Shows/ValidateShow"; }
-impl Rpc for v1::JoinWaitlistRequest { type Response = v1::WaitlistEntry; const PATH: &'static str = "/earlybird.v1.Waitlist/JoinWaitlist"; }
-impl Rpc for v1::LeaveWaitlistRequest { type Response = v1::LeaveWaitlistResponse; const PATH: &'static str = "/earlybird.v1.Waitlist/LeaveWaitlist"; }
-impl Rpc for v1::GetWaitlistEntryRequest { type Response = v1::WaitlistEntry; const PATH: &'static str = "/earlybird.v1.Waitlist/GetWaitlistEntry"; }
-impl Rpc for v1::ListWaitlistEntriesRequest { type Response = v1::ListWaitlistEntriesResponse; const PATH: &'static str = "/earlybird.v1.Waitlist/ListWaitlistEntries"; }
-impl Rpc for v1::WatchOffersRequest { type Response = v1::WatchOffersResponse; const PATH: &'static str = "/earlybird.v1.Waitlist/WatchOffers"; }
+impl Rpc for v1::CreateAccessCodesRequest { type Response = v1::CreateAccessCodesResponse; const PATH: &'static str = "/earlybird.v1.AccessCodes/CreateAccessCodes"; }
+impl Rpc for v1::ListAccessCodesRequest { type Response = v1::ListAccessCodesResponse; const PATH: &'static str = "/earlybird.v1.AccessCodes/ListAccessCodes"; }
+impl PagedRpc for v1::ListAccessCodesRequest {
+    type Item = v1::AccessCode;
+    fn page_size_mut(&mut self) -> &mut i32 { &mut self.page_size }
+    fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
+    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.access_codes, page.next_page_token) }
+}
+impl Rpc for v1::RedeemAccessCodeRequest { type Response = v1::RedeemAccessCodeResponse; const PATH: &'static str = "/earlybird.v1.AccessCodes/RedeemAccessCode"; }
+impl Rpc for v1::GetAccessCodeGradesRequest { type Response = v1::AccessCodeGrades; const PATH: &'static str = "/earlybird.v1.AccessCodes/GetAccessCodeGrades"; }
+impl Rpc for v1::RevokeAccessCodeRequest { type Response = v1::AccessCode; const PATH: &'static str = "/earlybird.v1.AccessCodes/RevokeAccessCode"; }
+impl Rpc for v1::FreeAccessCodeRequest { type Response = v1::AccessCode; const PATH: &'static str = "/earlybird.v1.AccessCodes/FreeAccessCode"; }
+impl Rpc for v1::ValidateAccessCodesRequest { type Response = v1::ValidateAccessCodesResponse; const PATH: &'static str = "/earlybird.v1.AccessCodes/ValidateAccessCodes"; }
+impl Rpc for v1::CreateWaitingRoomRequest { type Response = v1::WaitingRoom; const PATH: &'static str = "/earlybird.v1.WaitingRooms/CreateWaitingRoom"; }
+impl Rpc for v1::GetWaitingRoomRequest { type Response = v1::WaitingRoom; const PATH: &'static str = "/earlybird.v1.WaitingRooms/GetWaitingRoom"; }
+impl Rpc for v1::ListWaitingRoomsRequest { type Response = v1::ListWaitingRoomsResponse; const PATH: &'static str = "/earlybird.v1.WaitingRooms/ListWaitingRooms"; }
+impl PagedRpc for v1::ListWaitingRoomsRequest {
+    type Item = v1::WaitingRoom;
+    fn page_size_mut(&mut self) -> &mut i32 { &mut self.page_size }
+    fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
+    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.waiting_rooms, page.next_page_token) }
+}
+impl Rpc for v1::UpdateWaitingRoomRequest { type Response = v1::WaitingRoom; const PATH: &'static str = "/earlybird.v1.WaitingRooms/UpdateWaitingRoom"; }
+impl Rpc for v1::DeleteWaitingRoomRequest { type Response = v1::DeleteWaitingRoomResponse; const PATH: &'static str = "/earlybird.v1.WaitingRooms/DeleteWaitingRoom"; }
+impl Rpc for v1::GetWaitingRoomStatusRequest { type Response = v1::WaitingRoomStatus; const PATH: &'static str = "/earlybird.v1.WaitingRooms/GetWaitingRoomStatus"; }
+impl Rpc for v1::EnterWaitingRoomRequest { type Response = v1::EnterWaitingRoomResponse; const PATH: &'static str = "/earlybird.v1.WaitingRooms/EnterWaitingRoom"; }
+impl Rpc for v1::TakeTurnRequest { type Response = v1::Entrant; const PATH: &'static str = "/earlybird.v1.WaitingRooms/TakeTurn"; }
+impl Rpc for v1::LeaveWaitingRoomRequest { type Response = v1::Entrant; const PATH: &'static str = "/earlybird.v1.WaitingRooms/LeaveWaitingRoom"; }
+impl Rpc for v1::AdmitBuyerRequest { type Response = v1::Entrant; const PATH: &'static str = "/earlybird.v1.WaitingRooms/AdmitBuyer"; }
+impl Rpc for v1::DrawLocallyRequest { type Response = v1::QueueDraw; const PATH: &'static str = "/earlybird.v1.WaitingRooms/DrawLocally"; }
+impl Rpc for v1::CreateBallotRequest { type Response = v1::Ballot; const PATH: &'static str = "/earlybird.v1.Ballots/CreateBallot"; }
+impl Rpc for v1::UpdateBallotRequest { type Response = v1::Ballot; const PATH: &'static str = "/earlybird.v1.Ballots/UpdateBallot"; }
+impl Rpc for v1::CancelBallotRequest { type Response = v1::Ballot; const PATH: &'static str = "/earlybird.v1.Ballots/CancelBallot"; }
+impl Rpc for v1::GetBallotRequest { type Response = v1::Ballot; const PATH: &'static str = "/earlybird.v1.Ballots/GetBallot"; }
+impl Rpc for v1::ListBallotsRequest { type Response = v1::ListBallotsResponse; const PATH: &'static str = "/earlybird.v1.Ballots/ListBallots"; }
+impl PagedRpc for v1::ListBallotsRequest {
+    type Item = v1::Ballot;
+    fn page_size_mut(&mut self) -> &mut i32 { &mut self.page_size }
+    fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
+    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.ballots, page.next_page_token) }
+}
+impl Rpc for v1::ApplyRequest { type Response = v1::Application; const PATH: &'static str = "/earlybird.v1.Ballots/Apply"; }
+impl Rpc for v1::WithdrawApplicationRequest { type Response = v1::Application; const PATH: &'static str = "/earlybird.v1.Ballots/WithdrawApplication"; }
+impl Rpc for v1::GetApplicationRequest { type Response = v1::Application; const PATH: &'static str = "/earlybird.v1.Ballots/GetApplication"; }
+impl Rpc for v1::ListApplicationsRequest { type Response = v1::ListApplicationsResponse; const PATH: &'static str = "/earlybird.v1.Ballots/ListApplications"; }
+impl PagedRpc for v1::ListApplicationsRequest {
+    type Item = v1::Application;
+    fn page_size_mut(&mut self) -> &mut i32 { &mut self.page_size }
+    fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
+    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.applications, page.next_page_token) }
+}
+impl Rpc for v1::GetBallotRecordRequest { type Response = v1::GetBallotRecordResponse; const PATH: &'static str = "/earlybird.v1.Ballots/GetBallotRecord"; }
+impl Rpc for v1::GetJobRequest { type Response = v1::Job; const PATH: &'static str = "/earlybird.v1.Jobs/GetJob"; }
+impl Rpc for v1::ListJobsRequest { type Response = v1::ListJobsResponse; const PATH: &'static str = "/earlybird.v1.Jobs/ListJobs"; }
+impl PagedRpc for v1::ListJobsRequest {
+    type Item = v1::Job;
+    fn page_size_mut(&mut self) -> &mut i32 { &mut self.page_size }
+    fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
+    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.jobs, page.next_page_token) }
+}
+impl Rpc for v1::StartJobRequest { type Response = v1::Job; const PATH: &'static str = "/earlybird.v1.Jobs/StartJob"; }
+impl Rpc for v1::CancelJobRequest { type Response = v1::Job; const PATH: &'static str = "/earlybird.v1.Jobs/CancelJob"; }
 impl Rpc for v1::PayHoldRequest { type Response = v1::Order; const PATH: &'static str = "/earlybird.v1.Orders/PayHold"; }
 impl Rpc for v1::CancelPaymentRequest { type Response = v1::Order; const PATH: &'static str = "/earlybird.v1.Orders/CancelPayment"; }
 impl Rpc for v1::BeginPaymentRequest { type Response = v1::Order; const PATH: &'static str = "/earlybird.v1.Orders/BeginPayment"; }
@@ -68,6 +132,38 @@ impl Rpc for v1::ExchangeSeatsRequest { type Response = v1::Order; const PATH: &
 impl Rpc for v1::ListForResaleRequest { type Response = v1::Order; const PATH: &'static str = "/earlybird.v1.Orders/ListForResale"; }
 impl Rpc for v1::QuoteResaleRequest { type Response = v1::QuoteResaleResponse; const PATH: &'static str = "/earlybird.v1.Orders/QuoteResale"; }
 impl Rpc for v1::WithdrawFromResaleRequest { type Response = v1::Order; const PATH: &'static str = "/earlybird.v1.Orders/WithdrawFromResale"; }
+impl Rpc for v1::CreateCampaignRequest { type Response = v1::Campaign; const PATH: &'static str = "/earlybird.v1.Coupons/CreateCampaign"; }
+impl Rpc for v1::GetCampaignRequest { type Response = v1::Campaign; const PATH: &'static str = "/earlybird.v1.Coupons/GetCampaign"; }
+impl Rpc for v1::ListCampaignsRequest { type Response = v1::ListCampaignsResponse; const PATH: &'static str = "/earlybird.v1.Coupons/ListCampaigns"; }
+impl PagedRpc for v1::ListCampaignsRequest {
+    type Item = v1::Campaign;
+    fn page_size_mut(&mut self) -> &mut i32 { &mut self.page_size }
+    fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
+    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.campaigns, page.next_page_token) }
+}
+impl Rpc for v1::UpdateCampaignRequest { type Response = v1::Campaign; const PATH: &'static str = "/earlybird.v1.Coupons/UpdateCampaign"; }
+impl Rpc for v1::EndCampaignRequest { type Response = v1::Campaign; const PATH: &'static str = "/earlybird.v1.Coupons/EndCampaign"; }
+impl Rpc for v1::IssueCouponRequest { type Response = v1::Coupon; const PATH: &'static str = "/earlybird.v1.Coupons/IssueCoupon"; }
+impl Rpc for v1::IssueCouponsRequest { type Response = v1::Job; const PATH: &'static str = "/earlybird.v1.Coupons/IssueCoupons"; }
+impl Rpc for v1::ClaimCouponRequest { type Response = v1::Coupon; const PATH: &'static str = "/earlybird.v1.Coupons/ClaimCoupon"; }
+impl Rpc for v1::RevokeCouponRequest { type Response = v1::Coupon; const PATH: &'static str = "/earlybird.v1.Coupons/RevokeCoupon"; }
+impl Rpc for v1::GetCouponRequest { type Response = v1::Coupon; const PATH: &'static str = "/earlybird.v1.Coupons/GetCoupon"; }
+impl Rpc for v1::ListCouponsRequest { type Response = v1::ListCouponsResponse; const PATH: &'static str = "/earlybird.v1.Coupons/ListCoupons"; }
+impl PagedRpc for v1::ListCouponsRequest {
+    type Item = v1::Coupon;
+    fn page_size_mut(&mut self) -> &mut i32 { &mut self.page_size }
+    fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
+    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.coupons, page.next_page_token) }
+}
+impl Rpc for v1::QuotePriceRequest { type Response = v1::PriceQuote; const PATH: &'static str = "/earlybird.v1.Coupons/QuotePrice"; }
+impl Rpc for v1::ValidateCampaignRequest { type Response = v1::ValidateCampaignResponse; const PATH: &'static str = "/earlybird.v1.Coupons/ValidateCampaign"; }
+impl Rpc for v1::FindPromoCodeRequest { type Response = v1::Campaign; const PATH: &'static str = "/earlybird.v1.Coupons/FindPromoCode"; }
+impl Rpc for v1::ApplyShowRequest { type Response = v1::ApplyShowResponse; const PATH: &'static str = "/earlybird.v1.Productions/ApplyShow"; }
+impl Rpc for v1::JoinWaitlistRequest { type Response = v1::WaitlistEntry; const PATH: &'static str = "/earlybird.v1.Waitlist/JoinWaitlist"; }
+impl Rpc for v1::LeaveWaitlistRequest { type Response = v1::LeaveWaitlistResponse; const PATH: &'static str = "/earlybird.v1.Waitlist/LeaveWaitlist"; }
+impl Rpc for v1::GetWaitlistEntryRequest { type Response = v1::WaitlistEntry; const PATH: &'static str = "/earlybird.v1.Waitlist/GetWaitlistEntry"; }
+impl Rpc for v1::ListWaitlistEntriesRequest { type Response = v1::ListWaitlistEntriesResponse; const PATH: &'static str = "/earlybird.v1.Waitlist/ListWaitlistEntries"; }
+impl Rpc for v1::WatchOffersRequest { type Response = v1::WatchOffersResponse; const PATH: &'static str = "/earlybird.v1.Waitlist/WatchOffers"; }
 impl Rpc for v1::GetSeatMapRequest { type Response = v1::SeatMap; const PATH: &'static str = "/earlybird.v1.Seating/GetSeatMap"; }
 impl Rpc for v1::WatchSeatMapRequest { type Response = v1::WatchSeatMapResponse; const PATH: &'static str = "/earlybird.v1.Seating/WatchSeatMap"; }
 impl Rpc for v1::HoldSeatsRequest { type Response = v1::Hold; const PATH: &'static str = "/earlybird.v1.Seating/HoldSeats"; }
@@ -107,42 +203,6 @@ impl PagedRpc for v1::ListMembersRequest {
     fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.members, page.next_page_token) }
 }
 impl Rpc for v1::DeleteMemberRequest { type Response = v1::DeleteMemberResponse; const PATH: &'static str = "/earlybird.v1.Members/DeleteMember"; }
-impl Rpc for v1::GetJobRequest { type Response = v1::Job; const PATH: &'static str = "/earlybird.v1.Jobs/GetJob"; }
-impl Rpc for v1::ListJobsRequest { type Response = v1::ListJobsResponse; const PATH: &'static str = "/earlybird.v1.Jobs/ListJobs"; }
-impl PagedRpc for v1::ListJobsRequest {
-    type Item = v1::Job;
-    fn page_size_mut(&mut self) -> &mut i32 { &mut self.page_size }
-    fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
-    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.jobs, page.next_page_token) }
-}
-impl Rpc for v1::StartJobRequest { type Response = v1::Job; const PATH: &'static str = "/earlybird.v1.Jobs/StartJob"; }
-impl Rpc for v1::CancelJobRequest { type Response = v1::Job; const PATH: &'static str = "/earlybird.v1.Jobs/CancelJob"; }
-impl Rpc for v1::CreateCampaignRequest { type Response = v1::Campaign; const PATH: &'static str = "/earlybird.v1.Coupons/CreateCampaign"; }
-impl Rpc for v1::GetCampaignRequest { type Response = v1::Campaign; const PATH: &'static str = "/earlybird.v1.Coupons/GetCampaign"; }
-impl Rpc for v1::ListCampaignsRequest { type Response = v1::ListCampaignsResponse; const PATH: &'static str = "/earlybird.v1.Coupons/ListCampaigns"; }
-impl PagedRpc for v1::ListCampaignsRequest {
-    type Item = v1::Campaign;
-    fn page_size_mut(&mut self) -> &mut i32 { &mut self.page_size }
-    fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
-    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.campaigns, page.next_page_token) }
-}
-impl Rpc for v1::UpdateCampaignRequest { type Response = v1::Campaign; const PATH: &'static str = "/earlybird.v1.Coupons/UpdateCampaign"; }
-impl Rpc for v1::EndCampaignRequest { type Response = v1::Campaign; const PATH: &'static str = "/earlybird.v1.Coupons/EndCampaign"; }
-impl Rpc for v1::IssueCouponRequest { type Response = v1::Coupon; const PATH: &'static str = "/earlybird.v1.Coupons/IssueCoupon"; }
-impl Rpc for v1::IssueCouponsRequest { type Response = v1::Job; const PATH: &'static str = "/earlybird.v1.Coupons/IssueCoupons"; }
-impl Rpc for v1::ClaimCouponRequest { type Response = v1::Coupon; const PATH: &'static str = "/earlybird.v1.Coupons/ClaimCoupon"; }
-impl Rpc for v1::RevokeCouponRequest { type Response = v1::Coupon; const PATH: &'static str = "/earlybird.v1.Coupons/RevokeCoupon"; }
-impl Rpc for v1::GetCouponRequest { type Response = v1::Coupon; const PATH: &'static str = "/earlybird.v1.Coupons/GetCoupon"; }
-impl Rpc for v1::ListCouponsRequest { type Response = v1::ListCouponsResponse; const PATH: &'static str = "/earlybird.v1.Coupons/ListCoupons"; }
-impl PagedRpc for v1::ListCouponsRequest {
-    type Item = v1::Coupon;
-    fn page_size_mut(&mut self) -> &mut i32 { &mut self.page_size }
-    fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
-    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.coupons, page.next_page_token) }
-}
-impl Rpc for v1::QuotePriceRequest { type Response = v1::PriceQuote; const PATH: &'static str = "/earlybird.v1.Coupons/QuotePrice"; }
-impl Rpc for v1::ValidateCampaignRequest { type Response = v1::ValidateCampaignResponse; const PATH: &'static str = "/earlybird.v1.Coupons/ValidateCampaign"; }
-impl Rpc for v1::FindPromoCodeRequest { type Response = v1::Campaign; const PATH: &'static str = "/earlybird.v1.Coupons/FindPromoCode"; }
 impl Rpc for v1::ReconcileRequest { type Response = v1::ReconcileResponse; const PATH: &'static str = "/earlybird.v1.Payments/Reconcile"; }
 impl Rpc for v1::GetReportRequest { type Response = v1::Report; const PATH: &'static str = "/earlybird.v1.Payments/GetReport"; }
 impl Rpc for v1::GetSettlementRequest { type Response = v1::Settlement; const PATH: &'static str = "/earlybird.v1.Payments/GetSettlement"; }
@@ -226,18 +286,6 @@ impl Rpc for v1::SkipDeliveryRequest { type Response = v1::SkipDeliveryResponse;
 impl Rpc for v1::ReplayDeliveryRequest { type Response = v1::ReplayDeliveryResponse; const PATH: &'static str = "/earlybird.v1.Webhooks/ReplayDelivery"; }
 impl Rpc for v1::ListAllotmentsRequest { type Response = v1::ListAllotmentsResponse; const PATH: &'static str = "/earlybird.v1.Allotments/ListAllotments"; }
 impl Rpc for v1::ReleaseAllotmentRequest { type Response = v1::ReleaseAllotmentResponse; const PATH: &'static str = "/earlybird.v1.Allotments/ReleaseAllotment"; }
-impl Rpc for v1::CreateAccessCodesRequest { type Response = v1::CreateAccessCodesResponse; const PATH: &'static str = "/earlybird.v1.AccessCodes/CreateAccessCodes"; }
-impl Rpc for v1::ListAccessCodesRequest { type Response = v1::ListAccessCodesResponse; const PATH: &'static str = "/earlybird.v1.AccessCodes/ListAccessCodes"; }
-impl PagedRpc for v1::ListAccessCodesRequest {
-    type Item = v1::AccessCode;
-    fn page_size_mut(&mut self) -> &mut i32 { &mut self.page_size }
-    fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
-    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.access_codes, page.next_page_token) }
-}
-impl Rpc for v1::RedeemAccessCodeRequest { type Response = v1::RedeemAccessCodeResponse; const PATH: &'static str = "/earlybird.v1.AccessCodes/RedeemAccessCode"; }
-impl Rpc for v1::RevokeAccessCodeRequest { type Response = v1::AccessCode; const PATH: &'static str = "/earlybird.v1.AccessCodes/RevokeAccessCode"; }
-impl Rpc for v1::FreeAccessCodeRequest { type Response = v1::AccessCode; const PATH: &'static str = "/earlybird.v1.AccessCodes/FreeAccessCode"; }
-impl Rpc for v1::ValidateAccessCodesRequest { type Response = v1::ValidateAccessCodesResponse; const PATH: &'static str = "/earlybird.v1.AccessCodes/ValidateAccessCodes"; }
 impl Rpc for v1::SellHoldRequest { type Response = v1::Order; const PATH: &'static str = "/earlybird.v1.BoxOffice/SellHold"; }
 impl Rpc for v1::IssueComplimentaryRequest { type Response = v1::Order; const PATH: &'static str = "/earlybird.v1.BoxOffice/IssueComplimentary"; }
 impl Rpc for v1::CreateLongHoldRequest { type Response = v1::Hold; const PATH: &'static str = "/earlybird.v1.BoxOffice/CreateLongHold"; }
@@ -249,45 +297,6 @@ impl PagedRpc for v1::ListLongHoldsRequest {
     fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.long_holds, page.next_page_token) }
 }
 impl Rpc for v1::GetCashUpRequest { type Response = v1::CashUp; const PATH: &'static str = "/earlybird.v1.BoxOffice/GetCashUp"; }
-impl Rpc for v1::CreateWaitingRoomRequest { type Response = v1::WaitingRoom; const PATH: &'static str = "/earlybird.v1.WaitingRooms/CreateWaitingRoom"; }
-impl Rpc for v1::GetWaitingRoomRequest { type Response = v1::WaitingRoom; const PATH: &'static str = "/earlybird.v1.WaitingRooms/GetWaitingRoom"; }
-impl Rpc for v1::ListWaitingRoomsRequest { type Response = v1::ListWaitingRoomsResponse; const PATH: &'static str = "/earlybird.v1.WaitingRooms/ListWaitingRooms"; }
-impl PagedRpc for v1::ListWaitingRoomsRequest {
-    type Item = v1::WaitingRoom;
-    fn page_size_mut(&mut self) -> &mut i32 { &mut self.page_size }
-    fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
-    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.waiting_rooms, page.next_page_token) }
-}
-impl Rpc for v1::UpdateWaitingRoomRequest { type Response = v1::WaitingRoom; const PATH: &'static str = "/earlybird.v1.WaitingRooms/UpdateWaitingRoom"; }
-impl Rpc for v1::DeleteWaitingRoomRequest { type Response = v1::DeleteWaitingRoomResponse; const PATH: &'static str = "/earlybird.v1.WaitingRooms/DeleteWaitingRoom"; }
-impl Rpc for v1::GetWaitingRoomStatusRequest { type Response = v1::WaitingRoomStatus; const PATH: &'static str = "/earlybird.v1.WaitingRooms/GetWaitingRoomStatus"; }
-impl Rpc for v1::EnterWaitingRoomRequest { type Response = v1::EnterWaitingRoomResponse; const PATH: &'static str = "/earlybird.v1.WaitingRooms/EnterWaitingRoom"; }
-impl Rpc for v1::TakeTurnRequest { type Response = v1::Entrant; const PATH: &'static str = "/earlybird.v1.WaitingRooms/TakeTurn"; }
-impl Rpc for v1::LeaveWaitingRoomRequest { type Response = v1::Entrant; const PATH: &'static str = "/earlybird.v1.WaitingRooms/LeaveWaitingRoom"; }
-impl Rpc for v1::AdmitBuyerRequest { type Response = v1::Entrant; const PATH: &'static str = "/earlybird.v1.WaitingRooms/AdmitBuyer"; }
-impl Rpc for v1::DrawLocallyRequest { type Response = v1::QueueDraw; const PATH: &'static str = "/earlybird.v1.WaitingRooms/DrawLocally"; }
-impl Rpc for v1::CreateBallotRequest { type Response = v1::Ballot; const PATH: &'static str = "/earlybird.v1.Ballots/CreateBallot"; }
-impl Rpc for v1::UpdateBallotRequest { type Response = v1::Ballot; const PATH: &'static str = "/earlybird.v1.Ballots/UpdateBallot"; }
-impl Rpc for v1::CancelBallotRequest { type Response = v1::Ballot; const PATH: &'static str = "/earlybird.v1.Ballots/CancelBallot"; }
-impl Rpc for v1::GetBallotRequest { type Response = v1::Ballot; const PATH: &'static str = "/earlybird.v1.Ballots/GetBallot"; }
-impl Rpc for v1::ListBallotsRequest { type Response = v1::ListBallotsResponse; const PATH: &'static str = "/earlybird.v1.Ballots/ListBallots"; }
-impl PagedRpc for v1::ListBallotsRequest {
-    type Item = v1::Ballot;
-    fn page_size_mut(&mut self) -> &mut i32 { &mut self.page_size }
-    fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
-    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.ballots, page.next_page_token) }
-}
-impl Rpc for v1::ApplyRequest { type Response = v1::Application; const PATH: &'static str = "/earlybird.v1.Ballots/Apply"; }
-impl Rpc for v1::WithdrawApplicationRequest { type Response = v1::Application; const PATH: &'static str = "/earlybird.v1.Ballots/WithdrawApplication"; }
-impl Rpc for v1::GetApplicationRequest { type Response = v1::Application; const PATH: &'static str = "/earlybird.v1.Ballots/GetApplication"; }
-impl Rpc for v1::ListApplicationsRequest { type Response = v1::ListApplicationsResponse; const PATH: &'static str = "/earlybird.v1.Ballots/ListApplications"; }
-impl PagedRpc for v1::ListApplicationsRequest {
-    type Item = v1::Application;
-    fn page_size_mut(&mut self) -> &mut i32 { &mut self.page_size }
-    fn page_token_mut(&mut self) -> &mut String { &mut self.page_token }
-    fn split_page(page: Self::Response) -> (Vec<Self::Item>, String) { (page.applications, page.next_page_token) }
-}
-impl Rpc for v1::GetBallotRecordRequest { type Response = v1::GetBallotRecordResponse; const PATH: &'static str = "/earlybird.v1.Ballots/GetBallotRecord"; }
 impl Rpc for v1::CreateApiKeyRequest { type Response = v1::ApiKey; const PATH: &'static str = "/earlybird.v1.ApiKeys/CreateApiKey"; }
 impl Rpc for v1::ListApiKeysRequest { type Response = v1::ListApiKeysResponse; const PATH: &'static str = "/earlybird.v1.ApiKeys/ListApiKeys"; }
 impl Rpc for v1::RevokeApiKeyRequest { type Response = v1::ApiKey; const PATH: &'static str = "/earlybird.v1.ApiKeys/RevokeApiKey"; }

@@ -23,6 +23,7 @@ use earlybird_persistence::{
     Cause, CreateOutcome, Fingerprint, JobId, JobRow, JobRunnerStore, NewJob, NodeId, RequestId, StoreError,
     UnixMillis,
 };
+use parking_lot::RwLock;
 use tokio::sync::{Notify, Semaphore};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -58,7 +59,7 @@ pub struct Jobs {
     clock: Arc<Clock>,
     node: NodeId,
     config: JobsConfig,
-    kinds: BTreeMap<&'static str, Arc<dyn JobKind>>,
+    kinds: RwLock<BTreeMap<&'static str, Arc<dyn JobKind>>>,
     slots: Arc<Semaphore>,
     /// Notified when a job was created or a slot became free.
     wake_up: Notify,
@@ -80,7 +81,7 @@ impl Jobs {
         kinds: Vec<Arc<dyn JobKind>>,
     ) -> Arc<Self> {
         let slots = Arc::new(Semaphore::new(config.running_max.max(1)));
-        let kinds = kinds.into_iter().map(|kind| (kind.name(), kind)).collect();
+        let kinds = RwLock::new(kinds.into_iter().map(|kind| (kind.name(), kind)).collect());
         Arc::new(Self {
             store,
             clock,
@@ -93,6 +94,67 @@ impl Jobs {
             abandoned: CancellationToken::new(),
             running: TaskTracker::new(),
         })
+    }
+
+    /// Adds a kind whose steps need more than the core, such as the rules of the API.
+    pub fn add_kind(&self, kind: Arc<dyn JobKind>) {
+        self.kinds.write().insert(kind.name(), kind);
+        self.wake_up.notify_one();
+    }
+
+    fn find_kind(&self, name: &str) -> Option<Arc<dyn JobKind>> {
+        self.kinds.read().get(name).cloned()
+    }
+
+    fn list_kinds(&self) -> Vec<&'static str> {
+        self.kinds.read().keys().copied().collect()
+    }
+
+    /// The job that a request starts, for a caller who stores it together with other rows, and then calls
+    /// [`Jobs::announce`].
+    #[must_use]
+    pub fn describe_job(
+        &self,
+        kind: &str,
+        arguments: &Arguments,
+        request: (RequestId, Fingerprint),
+    ) -> NewJob {
+        NewJob {
+            id: name_job(kind, request.0),
+            kind: kind.into(),
+            arguments: kind::encode_arguments(arguments),
+            request: Some(request),
+            created_at: self.now(),
+        }
+    }
+
+    /// Has this node take a job that was just stored, and returns it.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn announce(&self, id: &JobId) -> Result<JobRow, StoreError> {
+        self.wake_up.notify_one();
+        self.read_created(id).await
+    }
+
+    async fn read_created(&self, id: &JobId) -> Result<JobRow, StoreError> {
+        // A failover of the database can lose the new row. A retry creates it again.
+        self.store.job(id).await?.ok_or(StoreError::Unavailable { source: Cause::RolledBack })
+    }
+
+    /// The job that this request has started before.
+    ///
+    /// # Errors
+    /// The store does not answer, or another request had this id.
+    pub async fn find_started(
+        &self,
+        kind: &str,
+        request: (RequestId, Fingerprint),
+    ) -> Result<Option<JobRow>, StartError> {
+        match self.store.job(&name_job(kind, request.0)).await? {
+            Some(row) if row.job.request != Some(request) => Err(StartError::RequestIdReused),
+            found => Ok(found),
+        }
     }
 
     /// Creates a job for an operator, once for each request id (I8).
@@ -119,18 +181,15 @@ impl Jobs {
         arguments: &Arguments,
         request: (RequestId, Fingerprint),
     ) -> Result<JobRow, StartError> {
-        let unknown = || StartError::UnknownKind { known: self.kinds.keys().copied().collect() };
-        let (name, kind) = self.kinds.get_key_value(kind).ok_or_else(unknown)?;
+        let kind =
+            self.find_kind(kind).ok_or_else(|| StartError::UnknownKind { known: self.list_kinds() })?;
+        let name = kind.name();
         kind.check(arguments).map_err(StartError::Arguments)?;
         let mut arguments = arguments.clone();
         kind.add_starter(&mut arguments, by);
         let id = name_job(name, request.0);
         match self.create_job(id.clone(), name, &arguments, Some(request)).await? {
-            CreateOutcome::Created => {
-                let created = self.store.job(&id).await?;
-                // A failover of the database can lose the new row. A retry creates it again.
-                created.ok_or_else(|| StoreError::Unavailable { source: Cause::RolledBack }.into())
-            }
+            CreateOutcome::Created => Ok(self.read_created(&id).await?),
             CreateOutcome::Replayed(row) => Ok(row),
             CreateOutcome::RequestIdReused | CreateOutcome::AlreadyExists => Err(StartError::RequestIdReused),
         }

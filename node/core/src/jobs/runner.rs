@@ -2,6 +2,7 @@
 
 use std::collections::HashSet;
 use std::panic::AssertUnwindSafe;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -10,6 +11,7 @@ use earlybird_persistence::{
     Bucket, ClusterView, JobEnd, JobId, JobRow, NodeId, NodeRow, NodeState, PerformanceId,
 };
 use futures::FutureExt as _;
+use futures::future::maybe_done;
 use metrics::Gauge;
 
 use super::{Arguments, JobKind, Jobs, Step, StepError, decode_arguments};
@@ -27,13 +29,12 @@ impl Jobs {
     /// Creates the jobs that are due, and runs jobs, until the node drains. Dropped before, it leaves its jobs as a crash
     /// does.
     pub async fn run(self: Arc<Self>) {
-        let names: Vec<&str> = self.kinds.keys().copied().collect();
         let mut known = HashSet::new();
         let mut seen = LastChanges::default();
         let _abandoned = AbandonOnDrop(&self);
         loop {
             self.create_due_jobs(&mut known).await;
-            while self.take_next_job(&names, &mut seen).await {}
+            while self.take_next_job(&self.list_kinds(), &mut seen).await {}
             tokio::select! {
                 biased;
                 () = self.stopping.cancelled() => return,
@@ -44,7 +45,8 @@ impl Jobs {
     }
 
     async fn create_due_jobs(&self, known: &mut HashSet<JobId>) {
-        for (name, kind) in &self.kinds {
+        let kinds = self.kinds.read().clone();
+        for (name, kind) in kinds {
             let due = match kind.due_jobs(self.clock.now()).await {
                 Ok(due) => due,
                 Err(error) => {
@@ -128,8 +130,8 @@ impl Jobs {
     async fn run_job(&self, mut held: JobRow) {
         let id = held.job.id.clone();
         tracing::info!(job = %id, attempt = held.attempt, cursor = %held.progress.cursor, "a job begins");
-        let Some(kind) = self.kinds.get(&*held.job.kind) else { return };
-        let Some(end) = self.do_steps(&**kind, &mut held).await else { return };
+        let Some(kind) = self.find_kind(&held.job.kind) else { return };
+        let Some(end) = self.do_steps(&*kind, &mut held).await else { return };
         match &end {
             JobEnd::Failed(why) => tracing::error!(job = %id, why, "a job failed"),
             JobEnd::Succeeded | JobEnd::Cancelled => {
@@ -220,18 +222,24 @@ impl Jobs {
         arguments: &Arguments,
     ) -> Option<Result<Step, StepError>> {
         let before = held.clone();
-        let mut step = std::pin::pin!(AssertUnwindSafe(kind.do_step(&before, arguments)).catch_unwind());
+        let mut step = pin!(maybe_done(AssertUnwindSafe(kind.do_step(&before, arguments)).catch_unwind()));
         loop {
             tokio::select! {
                 // The timer comes first, so that a busy step cannot starve the renewal.
                 biased;
-                () = tokio::time::sleep(renew_after(&self.config)) => self.store_progress(held).await?,
-                done = &mut step => {
-                    let panicked = |_| Err(StepError::Fatal("the step panicked; see the log".to_owned()));
-                    return Some(done.unwrap_or_else(panicked));
-                }
+                () = tokio::time::sleep(renew_after(&self.config)) => {}
+                () = &mut step => break,
+            }
+            // The step goes on during the renewal, because it may have SQLite's only connection.
+            let mut renewal = pin!(self.store_progress(held));
+            tokio::select! {
+                biased;
+                kept = &mut renewal => kept?,
+                () = &mut step => renewal.await?,
             }
         }
+        let panicked = |_| Err(StepError::Fatal("the step panicked; see the log".to_owned()));
+        Some(step.take_output()?.unwrap_or_else(panicked))
     }
 
     /// Stores the progress and renews the lease. Returns none when another node has the job, or may have it because the

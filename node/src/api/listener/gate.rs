@@ -52,8 +52,8 @@ const PUBLIC_PATHS: &str = "/grpc.health.v1.Health/";
 /// The path of the service for nodes of the cluster, which send its key.
 const PEER_PATHS: &str = "/earlybird.cluster.v1.Peer/";
 
-/// The paths of the service that accepts messages as long as a seating plan.
-const CATALOG_PATHS: &str = "/earlybird.v1.Catalog/";
+/// The paths of the services that accept messages as long as a seating plan.
+const IMPORT_PATHS: [&str; 2] = ["/earlybird.v1.Catalog/", "/earlybird.v1.Productions/"];
 
 static FORWARDED_HEADER: HeaderName = HeaderName::from_static(FORWARDED);
 
@@ -375,7 +375,7 @@ impl Gate {
     fn decompressed_bytes_max(&self, path: &str, caller: &Caller) -> usize {
         match caller.buyer() {
             Some(_) => BUYER_REQUEST_BYTES_MAX,
-            None if path.starts_with(CATALOG_PATHS) => IMPORT_BYTES_MAX,
+            None if IMPORT_PATHS.iter().any(|service| path.starts_with(service)) => IMPORT_BYTES_MAX,
             None => self.message_bytes_max,
         }
     }

@@ -16,6 +16,8 @@ use crate::api::wire::{names, validate};
 const JOBS: Listing = Listing { name: "jobs", size_default: 50, size_max: 1_000 };
 /// Most bytes of all arguments together. They are stored with the job, and read at each of its steps.
 const ARGUMENTS_BYTES_MAX: usize = 4_096;
+/// The argument of a job that is about several resources of one organiser.
+pub(super) const ORGANISER_ARGUMENT: &str = "organiser";
 
 impl From<StartError> for Problem {
     fn from(error: StartError) -> Self {
@@ -54,11 +56,12 @@ pub(crate) fn wire_job(row: &JobRow) -> v1::Job {
     }
 }
 
-/// Whether a caller may see a job. Those of an organiser are about its performances and campaigns.
+/// Whether a caller may see a job. Those of an organiser are about its shows, performances and campaigns.
 fn may_see_job(caller: &Caller, row: &JobRow) -> bool {
     let arguments = decode_arguments(&row.job.arguments).unwrap_or_default();
     let mut about = ["performance", "campaign"].into_iter().filter_map(|name| arguments.get(name));
-    caller.organiser().is_none() || about.any(|id| caller.sees(id))
+    let owner = arguments.get(ORGANISER_ARGUMENT).map(String::as_str);
+    caller.organiser().is_none() || caller.organiser() == owner || about.any(|id| caller.sees(id))
 }
 
 fn job_response(row: Option<JobRow>) -> Result<v1::Job, Problem> {

@@ -23,6 +23,10 @@ impl Violations {
         }
     }
 
+    pub(crate) fn is_empty(&self) -> bool {
+        self.listed.is_empty()
+    }
+
     /// Returns the value of `field`, or adds its error.
     pub(crate) fn check_value<T>(
         &mut self,

@@ -25,7 +25,7 @@ enum For {
 use For::{Administrators, Buyers, Cashiers, Frontends, FrontendsAndCashiers};
 
 /// Every method. What is told of one buyer is asked for with that buyer's name, and has tests of its own.
-const METHODS: [(&str, &[(&str, For)]); 27] = [
+const METHODS: [(&str, &[(&str, For)]); 28] = [
     (
         "Ballots",
         &[
@@ -506,7 +506,7 @@ fn body(method: &str) -> Vec<u8> {
 }
 
 /// Methods that a token for one organiser opens whatever it asks for: lists have what is its own, and a member belongs to all.
-const OPEN_TO_ORGANISERS: [&str; 39] = [
+const OPEN_TO_ORGANISERS: [&str; 40] = [
     "ListVisitorOrders",
     "CheckSession",
     "EndSessions",

@@ -415,6 +415,14 @@ pub mod shows_server {
             tonic::Response<crate::v1::SearchShowsResponse>,
             tonic::Status,
         >> + Send;
+        /// Lists shows by name, each with all its dates: past and cancelled ones too, and drafts for staff.
+        fn list_shows(
+            &self,
+            request: tonic::Request<crate::v1::ListShowsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListShowsResponse>,
+            tonic::Status,
+        >> + Send;
         /// Checks a new or changed show, and changes nothing. It needs the role `admin`.
         ///
         /// Errors: those of `CreateShow` for a new show, and of `UpdateShow` for an existing one.
@@ -535,6 +543,12 @@ pub mod shows_server {
                         crate::unary::encode_reply(<T as Shows>::search_shows(inner, request).await)
                     }))
                 }
+                "/earlybird.v1.Shows/ListShows" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Shows>::list_shows(inner, request).await)
+                    }))
+                }
                 "/earlybird.v1.Shows/ValidateShow" => {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
@@ -582,7 +596,7 @@ pub mod shows_server {
     }
 }
 /// Generated server implementations.
-pub mod waitlist_server {
+pub mod access_codes_server {
     #![allow(
         unused_variables,
         dead_code,
@@ -592,82 +606,83 @@ pub mod waitlist_server {
         clippy::double_must_use,
     )]
     use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with WaitlistServer.
-    pub trait Waitlist: std::marker::Send + std::marker::Sync + 'static {
-        /// Queues for a seat that is taken, or as a group. A group fails with `NOT_ENOUGH_SEATS` if the venue has no such
-        /// seats together.
+    /// Generated trait containing gRPC methods that should be implemented for use with AccessCodesServer.
+    pub trait AccessCodes: std::marker::Send + std::marker::Sync + 'static {
+        /// Adds codes to a set, all or none. The set exists from its first codes on.
         ///
-        /// Errors: `FAILED_PRECONDITION` (`SEAT_FREE`: hold it; `SEAT_BLOCKED`, `SEAT_GIVEN_BACK`, `ALREADY_HOLDER`, `WAITLIST_NOT_OPEN`,
-        /// `SALE_NOT_OPEN`, `PRESALE_ONLY`, `SALE_PAUSED`, `PERFORMANCE_CANCELLED`, `NOT_ADMITTED`); `ALREADY_EXISTS` (`ALREADY_WAITING`);
-        /// `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`); `INVALID_ARGUMENT` (`INVALID_SEATS`).
-        fn join_waitlist(
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`CODE_EXISTS`): another set of the organiser has
+        /// one of the codes. A code that this set already has stays as it is.
+        fn create_access_codes(
             &self,
-            request: tonic::Request<crate::v1::JoinWaitlistRequest>,
+            request: tonic::Request<crate::v1::CreateAccessCodesRequest>,
         ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::WaitlistEntry>,
+            tonic::Response<crate::v1::CreateAccessCodesResponse>,
             tonic::Status,
         >> + Send;
-        /// Stops queueing for a seat, or as a group. `NOT_FOUND` (`NOT_WAITING`).
-        fn leave_waitlist(
+        /// Lists the codes of a set.
+        fn list_access_codes(
             &self,
-            request: tonic::Request<crate::v1::LeaveWaitlistRequest>,
+            request: tonic::Request<crate::v1::ListAccessCodesRequest>,
         ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::LeaveWaitlistResponse>,
+            tonic::Response<crate::v1::ListAccessCodesResponse>,
             tonic::Status,
         >> + Send;
-        /// Returns a buyer's place in the queue of a seat. `NOT_FOUND` (`NOT_WAITING`).
-        fn get_waitlist_entry(
-            &self,
-            request: tonic::Request<crate::v1::GetWaitlistEntryRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::WaitlistEntry>,
-            tonic::Status,
-        >> + Send;
-        /// Lists the places of one buyer in a performance, by seat.
-        fn list_waitlist_entries(
-            &self,
-            request: tonic::Request<crate::v1::ListWaitlistEntriesRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::ListWaitlistEntriesResponse>,
-            tonic::Status,
-        >> + Send;
-        /// Server streaming response type for the WatchOffers method.
-        type WatchOffersStream: tonic::codegen::tokio_stream::Stream<
-                Item = std::result::Result<crate::v1::WatchOffersResponse, tonic::Status>,
-            >
-            + std::marker::Send
-            + 'static;
-        /// Streams what a waiter needs to hear: the offers that are open, then new ones and those that lapsed.
+        /// Binds a code to a buyer, and returns its grade. Repeating it changes nothing until the code is freed. A request with an
+        /// `access_code` does the same, so a shop needs this method only to check a code before the buyer chooses seats. A code with
+        /// `frees_when_unused` is only checked.
         ///
-        /// The stream goes on when the performance changes its owner. When the node that it comes from is stopped or lost, it ends with
-        /// `UNAVAILABLE` (`DRAINING`, `OWNER_LOST`), or is cut: call again at any node with `known_offers`, and nothing is missed or
-        /// told twice. Some minutes after its token it ends with `UNAUTHENTICATED` (`TOKEN_EXPIRED`): call again with a new one.
-        fn watch_offers(
+        /// Errors: `FAILED_PRECONDITION` (`ACCESS_CODE_INVALID`, `ACCESS_CODE_USED`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`) after many wrong codes.
+        fn redeem_access_code(
             &self,
-            request: tonic::Request<crate::v1::WatchOffersRequest>,
+            request: tonic::Request<crate::v1::RedeemAccessCodeRequest>,
         ) -> impl Future<Output = std::result::Result<
-            tonic::Response<Self::WatchOffersStream>,
+            tonic::Response<crate::v1::RedeemAccessCodeResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Returns the grades for which a performance has valid codes. A shop asks for a code only if one can open something.
+        fn get_access_code_grades(
+            &self,
+            request: tonic::Request<crate::v1::GetAccessCodeGradesRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::AccessCodeGrades>,
+            tonic::Status,
+        >> + Send;
+        /// Revokes a code, also for the buyers who have redeemed it. Their holds and orders stay. Every node refuses it within five seconds.
+        ///
+        /// Errors: `NOT_FOUND` (`ACCESS_CODE_NOT_FOUND`).
+        fn revoke_access_code(
+            &self,
+            request: tonic::Request<crate::v1::RevokeAccessCodeRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::AccessCode>, tonic::Status>> + Send;
+        /// Frees a code from all its buyers, so that it has room for `buyers_max` new ones. Their holds and orders stay, and still count towards
+        /// `tickets_max`. Every node follows within five seconds.
+        ///
+        /// Errors: `NOT_FOUND` (`ACCESS_CODE_NOT_FOUND`); `FAILED_PRECONDITION` (`ACCESS_CODE_INVALID`): the code is revoked.
+        fn free_access_code(
+            &self,
+            request: tonic::Request<crate::v1::FreeAccessCodeRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::AccessCode>, tonic::Status>> + Send;
+        /// Checks codes as `CreateAccessCodes` does, with its errors, and stores nothing. Their performances do not have to exist yet.
+        fn validate_access_codes(
+            &self,
+            request: tonic::Request<crate::v1::ValidateAccessCodesRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ValidateAccessCodesResponse>,
             tonic::Status,
         >> + Send;
     }
-    /// The queue of each seat. When a seat frees it is offered, as a hold, to the first of its queue that may have it; the offer
-    /// and the freeing are one step, so nobody slips in between. Where the `return_policy` of the performance says so, it is offered to one who
-    /// is drawn among all who queue for a seat of its category: then a buyer may be offered another seat than the one that they queue for.
-    ///
-    /// A group queues for a `count` of seats together in a `category`, and is offered them as one hold. All waiters share one order: the earliest
-    /// whose wish the seats satisfy gets them.
-    ///
-    /// No offer is made after the last sale phase has closed. Waiters keep their positions, and get the free seats first if
-    /// `UpdatePerformance` reopens the sale.
+    /// Access codes. A code stands for a member grade, so it opens the presales, allotments and ticket types of that grade. Codes are compared
+    /// without letter case, spaces and hyphens, and are unique within an organiser. They are grouped in sets, `accessCodeSets/{set}`, whose ids
+    /// are chosen like those of campaigns.
     #[derive(Debug)]
-    pub struct WaitlistServer<T> {
+    pub struct AccessCodesServer<T> {
         inner: Arc<T>,
         accept_compression_encodings: EnabledCompressionEncodings,
         send_compression_encodings: EnabledCompressionEncodings,
         max_decoding_message_size: Option<usize>,
         max_encoding_message_size: Option<usize>,
     }
-    impl<T> WaitlistServer<T> {
+    impl<T> AccessCodesServer<T> {
         pub fn new(inner: T) -> Self {
             Self::from_arc(Arc::new(inner))
         }
@@ -718,9 +733,9 @@ pub mod waitlist_server {
             self
         }
     }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for WaitlistServer<T>
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for AccessCodesServer<T>
     where
-        T: Waitlist,
+        T: AccessCodes,
         B: Body<Data = Bytes> + std::marker::Send + 'static,
         B::Error: Into<StdError> + std::marker::Send + 'static,
     {
@@ -735,76 +750,47 @@ pub mod waitlist_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/earlybird.v1.Waitlist/JoinWaitlist" => {
+                "/earlybird.v1.AccessCodes/CreateAccessCodes" => {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Waitlist>::join_waitlist(inner, request).await)
+                        crate::unary::encode_reply(<T as AccessCodes>::create_access_codes(inner, request).await)
                     }))
                 }
-                "/earlybird.v1.Waitlist/LeaveWaitlist" => {
+                "/earlybird.v1.AccessCodes/ListAccessCodes" => {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Waitlist>::leave_waitlist(inner, request).await)
+                        crate::unary::encode_reply(<T as AccessCodes>::list_access_codes(inner, request).await)
                     }))
                 }
-                "/earlybird.v1.Waitlist/GetWaitlistEntry" => {
+                "/earlybird.v1.AccessCodes/RedeemAccessCode" => {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Waitlist>::get_waitlist_entry(inner, request).await)
+                        crate::unary::encode_reply(<T as AccessCodes>::redeem_access_code(inner, request).await)
                     }))
                 }
-                "/earlybird.v1.Waitlist/ListWaitlistEntries" => {
+                "/earlybird.v1.AccessCodes/GetAccessCodeGrades" => {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Waitlist>::list_waitlist_entries(inner, request).await)
+                        crate::unary::encode_reply(<T as AccessCodes>::get_access_code_grades(inner, request).await)
                     }))
                 }
-                "/earlybird.v1.Waitlist/WatchOffers" => {
-                    #[allow(non_camel_case_types)]
-                    struct WatchOffersSvc<T: Waitlist>(pub Arc<T>);
-                    impl<
-                        T: Waitlist,
-                    > tonic::server::ServerStreamingService<
-                        crate::v1::WatchOffersRequest,
-                    > for WatchOffersSvc<T> {
-                        type Response = crate::v1::WatchOffersResponse;
-                        type ResponseStream = T::WatchOffersStream;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::ResponseStream>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<crate::v1::WatchOffersRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Waitlist>::watch_offers(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = WatchOffersSvc(inner);
-                        let codec = crate::server_codec::ServerCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.server_streaming(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
+                "/earlybird.v1.AccessCodes/RevokeAccessCode" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as AccessCodes>::revoke_access_code(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.AccessCodes/FreeAccessCode" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as AccessCodes>::free_access_code(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.AccessCodes/ValidateAccessCodes" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as AccessCodes>::validate_access_codes(inner, request).await)
+                    }))
                 }
                 _ => {
                     Box::pin(async move {
@@ -828,7 +814,7 @@ pub mod waitlist_server {
             }
         }
     }
-    impl<T> Clone for WaitlistServer<T> {
+    impl<T> Clone for AccessCodesServer<T> {
         fn clone(&self) -> Self {
             let inner = self.inner.clone();
             Self {
@@ -841,8 +827,754 @@ pub mod waitlist_server {
         }
     }
     /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "earlybird.v1.Waitlist";
-    impl<T> tonic::server::NamedService for WaitlistServer<T> {
+    pub const SERVICE_NAME: &str = "earlybird.v1.AccessCodes";
+    impl<T> tonic::server::NamedService for AccessCodesServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod waiting_rooms_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with WaitingRoomsServer.
+    pub trait WaitingRooms: std::marker::Send + std::marker::Sync + 'static {
+        /// Creates a room. Repeating the call with the same values returns the room.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a `draw_time` if the node's beacon relay does not serve the
+        /// configured chain; `ALREADY_EXISTS` (`WAITING_ROOM_EXISTS`).
+        fn create_waiting_room(
+            &self,
+            request: tonic::Request<crate::v1::CreateWaitingRoomRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::WaitingRoom>, tonic::Status>> + Send;
+        /// Returns the settings of a room.
+        fn get_waiting_room(
+            &self,
+            request: tonic::Request<crate::v1::GetWaitingRoomRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::WaitingRoom>, tonic::Status>> + Send;
+        /// Lists the rooms by name.
+        fn list_waiting_rooms(
+            &self,
+            request: tonic::Request<crate::v1::ListWaitingRoomsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListWaitingRoomsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Changes the settings of a room. This also pauses and resumes admissions.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a new `open_time` or `draw_time` once the draw is announced; `ABORTED`
+        /// (`ETAG_MISMATCH`).
+        fn update_waiting_room(
+            &self,
+            request: tonic::Request<crate::v1::UpdateWaitingRoomRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::WaitingRoom>, tonic::Status>> + Send;
+        /// Deletes a room with its queue. A room is deleted by itself a week after the last phase that names it has closed.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_IN_USE`): a phase that has not closed names the room.
+        fn delete_waiting_room(
+            &self,
+            request: tonic::Request<crate::v1::DeleteWaitingRoomRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::DeleteWaitingRoomResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Returns the public status of a room. The port for browsers serves the same message as JSON, without a token, at
+        /// `GET /v1/waitingRooms/{room}`.
+        fn get_waiting_room_status(
+            &self,
+            request: tonic::Request<crate::v1::GetWaitingRoomStatusRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::WaitingRoomStatus>,
+            tonic::Status,
+        >> + Send;
+        /// Puts buyers into the queue. A buyer who is in it already keeps the same place, so a retry or a second device is harmless.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_NOT_OPEN`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`): the room is full, or the only buyer
+        /// has left and rejoined 10 times within 600 ticks. In a call with several buyers, such a buyer stays `OVER`.
+        fn enter_waiting_room(
+            &self,
+            request: tonic::Request<crate::v1::EnterWaitingRoomRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::EnterWaitingRoomResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Says that a buyer is present and wants seats of a performance. Once the buyer's number is called, this puts the buyer into that
+        /// performance's ready line, from which the lowest number is admitted. Repeat the call every `tick` until the state is `ADMITTED`: five
+        /// ticks without a call remove the buyer from the line, but not from the queue. Before the number is called, the call changes nothing. The
+        /// state `ADMITTED` is durable.
+        ///
+        /// A performance without free seats admits buyers for its waitlists, if they are open. That turn does not cost the number: the buyer
+        /// can still take a turn for another performance, or for this one if seats are free after the admission has ended.
+        ///
+        /// Errors: `NOT_FOUND` (`ENTRANT_NOT_FOUND`); `INVALID_ARGUMENT` (`INVALID_FIELD`): the performance has not joined the room.
+        fn take_turn(
+            &self,
+            request: tonic::Request<crate::v1::TakeTurnRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Entrant>, tonic::Status>> + Send;
+        /// Gives up a buyer's number. An admission that the buyer has stays valid.
+        ///
+        /// Errors: `NOT_FOUND` (`ENTRANT_NOT_FOUND`).
+        fn leave_waiting_room(
+            &self,
+            request: tonic::Request<crate::v1::LeaveWaitingRoomRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Entrant>, tonic::Status>> + Send;
+        /// Admits a buyer at once for `admission_ttl`, with or without a number, for example after a call to support. A buyer without a number
+        /// gets one at the end of the queue.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`): the performance has not joined the room; `FAILED_PRECONDITION` if no phase with this room
+        /// is on sale.
+        fn admit_buyer(
+            &self,
+            request: tonic::Request<crate::v1::AdmitBuyerRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Entrant>, tonic::Status>> + Send;
+        /// Ends the wait for a beacon that is down, with a draw that cannot be verified. If the draw is complete, it changes nothing.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`DRAW_NOT_DUE`) before `draw_time`.
+        fn draw_locally(
+            &self,
+            request: tonic::Request<crate::v1::DrawLocallyRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::QueueDraw>, tonic::Status>> + Send;
+    }
+    /// Waiting rooms. A room gives each buyer a queue number, and admits buyers to a performance as fast as its free seats allow. A performance
+    /// joins a room by naming it in `SalePhase.waiting_room`. In that phase, only admitted buyers can hold seats or join waitlists.
+    ///
+    /// A browser session may call the buyers' methods of a room that its performance has joined, and takes turns for that performance only.
+    /// Every method that names a room fails with `NOT_FOUND` (`WAITING_ROOM_NOT_FOUND`) if there is none.
+    #[derive(Debug)]
+    pub struct WaitingRoomsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> WaitingRoomsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for WaitingRoomsServer<T>
+    where
+        T: WaitingRooms,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.WaitingRooms/CreateWaitingRoom" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::create_waiting_room(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.WaitingRooms/GetWaitingRoom" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::get_waiting_room(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.WaitingRooms/ListWaitingRooms" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::list_waiting_rooms(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.WaitingRooms/UpdateWaitingRoom" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::update_waiting_room(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.WaitingRooms/DeleteWaitingRoom" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::delete_waiting_room(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.WaitingRooms/GetWaitingRoomStatus" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::get_waiting_room_status(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.WaitingRooms/EnterWaitingRoom" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::enter_waiting_room(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.WaitingRooms/TakeTurn" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::take_turn(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.WaitingRooms/LeaveWaitingRoom" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::leave_waiting_room(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.WaitingRooms/AdmitBuyer" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::admit_buyer(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.WaitingRooms/DrawLocally" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as WaitingRooms>::draw_locally(inner, request).await)
+                    }))
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for WaitingRoomsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.WaitingRooms";
+    impl<T> tonic::server::NamedService for WaitingRoomsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod ballots_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with BallotsServer.
+    pub trait Ballots: std::marker::Send + std::marker::Sync + 'static {
+        /// Creates a ballot. A repetition with the same settings returns it.
+        ///
+        /// Errors: `ALREADY_EXISTS` (`BALLOT_EXISTS`).
+        fn create_ballot(
+            &self,
+            request: tonic::Request<crate::v1::CreateBallotRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Ballot>, tonic::Status>> + Send;
+        /// Changes settings until the close. `performances` and `allotment` never change. `open_time`, `grades`, `seats_max` and `choices_max`
+        /// change only until the ballot opens.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
+        fn update_ballot(
+            &self,
+            request: tonic::Request<crate::v1::UpdateBallotRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Ballot>, tonic::Status>> + Send;
+        /// Calls a ballot off before its close, and mails its applicants. The allotment stays as it is. A repetition changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
+        fn cancel_ballot(
+            &self,
+            request: tonic::Request<crate::v1::CancelBallotRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Ballot>, tonic::Status>> + Send;
+        /// Returns a ballot with the figures of its options.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`).
+        fn get_ballot(
+            &self,
+            request: tonic::Request<crate::v1::GetBallotRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Ballot>, tonic::Status>> + Send;
+        /// Lists ballots by name, without `status.options` and, before the close, without `status.applications`.
+        fn list_ballots(
+            &self,
+            request: tonic::Request<crate::v1::ListBallotsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListBallotsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Creates or replaces the buyer's one application. Its receipt stays the same. An application that succeeds takes part in the draw. A
+        /// repetition of the stored application also succeeds after the close.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`, `PRESALE_ONLY`); `RESOURCE_EXHAUSTED` (`OVERLOADED`).
+        fn apply(
+            &self,
+            request: tonic::Request<crate::v1::ApplyRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Application>, tonic::Status>> + Send;
+        /// Withdraws an application until the close. A repetition changes nothing.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`, `APPLICATION_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
+        fn withdraw_application(
+            &self,
+            request: tonic::Request<crate::v1::WithdrawApplicationRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Application>, tonic::Status>> + Send;
+        /// Returns a buyer's application with its result.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`, `APPLICATION_NOT_FOUND`).
+        fn get_application(
+            &self,
+            request: tonic::Request<crate::v1::GetApplicationRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Application>, tonic::Status>> + Send;
+        /// Lists the applications of a buyer by ballot, or for an administrator those of a ballot by receipt.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`).
+        fn list_applications(
+            &self,
+            request: tonic::Request<crate::v1::ListApplicationsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListApplicationsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Returns a page of the published record. All pages together are the file that `earlybirdctl verify-ballot` checks. It names no buyer.
+        ///
+        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`DRAW_NOT_DUE`).
+        fn get_ballot_record(
+            &self,
+            request: tonic::Request<crate::v1::GetBallotRecordRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::GetBallotRecordResponse>,
+            tonic::Status,
+        >> + Send;
+    }
+    /// Sales by a draw. Buyers apply until a close, and winners get holds, which they pay as usual. `docs/api/ballots.md` is the guide.
+    #[derive(Debug)]
+    pub struct BallotsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> BallotsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for BallotsServer<T>
+    where
+        T: Ballots,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.Ballots/CreateBallot" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::create_ballot(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Ballots/UpdateBallot" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::update_ballot(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Ballots/CancelBallot" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::cancel_ballot(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Ballots/GetBallot" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::get_ballot(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Ballots/ListBallots" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::list_ballots(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Ballots/Apply" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::apply(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Ballots/WithdrawApplication" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::withdraw_application(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Ballots/GetApplication" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::get_application(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Ballots/ListApplications" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::list_applications(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Ballots/GetBallotRecord" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Ballots>::get_ballot_record(inner, request).await)
+                    }))
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for BallotsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.Ballots";
+    impl<T> tonic::server::NamedService for BallotsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod jobs_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with JobsServer.
+    pub trait Jobs: std::marker::Send + std::marker::Sync + 'static {
+        /// Returns a job. `NOT_FOUND` (`JOB_NOT_FOUND`).
+        fn get_job(
+            &self,
+            request: tonic::Request<crate::v1::GetJobRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>> + Send;
+        /// Lists jobs, newest first.
+        fn list_jobs(
+            &self,
+            request: tonic::Request<crate::v1::ListJobsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListJobsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Starts a job by hand. `INVALID_ARGUMENT` (`INVALID_FIELD`) names the kinds that there are, or the argument.
+        fn start_job(
+            &self,
+            request: tonic::Request<crate::v1::StartJobRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>> + Send;
+        /// Stops a job: one that nobody has begun at once, one that is running after its step. What it did stays done. A job that
+        /// has ended is returned as it is, so a repetition does no harm. `NOT_FOUND` (`JOB_NOT_FOUND`).
+        fn cancel_job(
+            &self,
+            request: tonic::Request<crate::v1::CancelJobRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>> + Send;
+    }
+    /// Jobs: work that takes long, done in steps on one node at a time. A job whose node dies goes on elsewhere from where it
+    /// was. Needs the role `admin`. Jobs that ended are kept for 30 days.
+    #[derive(Debug)]
+    pub struct JobsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> JobsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for JobsServer<T>
+    where
+        T: Jobs,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.Jobs/GetJob" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Jobs>::get_job(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Jobs/ListJobs" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Jobs>::list_jobs(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Jobs/StartJob" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Jobs>::start_job(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Jobs/CancelJob" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Jobs>::cancel_job(inner, request).await)
+                    }))
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for JobsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.Jobs";
+    impl<T> tonic::server::NamedService for JobsServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
@@ -1224,6 +1956,747 @@ pub mod orders_server {
     }
 }
 /// Generated server implementations.
+pub mod coupons_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with CouponsServer.
+    pub trait Coupons: std::marker::Send + std::marker::Sync + 'static {
+        /// Creates a campaign. Needs the role `admin`.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the field; `ALREADY_EXISTS` (`CAMPAIGN_EXISTS`,
+        /// `CODE_EXISTS`).
+        fn create_campaign(
+            &self,
+            request: tonic::Request<crate::v1::CreateCampaignRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>> + Send;
+        /// Returns a campaign. Needs the role `bff` or `admin`.
+        fn get_campaign(
+            &self,
+            request: tonic::Request<crate::v1::GetCampaignRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>> + Send;
+        /// Lists campaigns by name. Needs the role `bff` or `admin`.
+        fn list_campaigns(
+            &self,
+            request: tonic::Request<crate::v1::ListCampaignsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListCampaignsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Changes a campaign while it runs: its name, its stock and limits, its times, who may claim, and for how long and for which performances
+        /// its coupons are good. What a coupon takes off never changes, and a coupon that was issued keeps its own date. Needs the role `admin`.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the fields; `ABORTED` (`ETAG_MISMATCH`); for a new `promo_code`, those of
+        /// `CreateCampaign`.
+        fn update_campaign(
+            &self,
+            request: tonic::Request<crate::v1::UpdateCampaignRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>> + Send;
+        /// Sets when a campaign ends, in whatever state it is. Coupons that were issued keep their own dates. A repetition does no harm. Needs
+        /// the role `admin`.
+        fn end_campaign(
+            &self,
+            request: tonic::Request<crate::v1::EndCampaignRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>> + Send;
+        /// Issues a coupon to a member, also of a campaign whose coupons cannot be claimed. Needs the role `admin`. Errors: as
+        /// `ClaimCoupon`.
+        fn issue_coupon(
+            &self,
+            request: tonic::Request<crate::v1::IssueCouponRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>> + Send;
+        /// Issues a coupon to each of many members: a job, whose progress `GetJob` shows. One coupon for each member, however
+        /// often the job runs or crashes; members who had as many as the campaign grants are passed over. Needs the role `admin`.
+        /// An organiser's token hears `RESOURCE_EXHAUSTED` (`OVERLOADED`) while four such jobs of that organiser have not ended.
+        fn issue_coupons(
+            &self,
+            request: tonic::Request<crate::v1::IssueCouponsRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>> + Send;
+        /// Takes a coupon of a campaign for oneself, first come, first served, as long as there are some. The campaign must be
+        /// `claimable`. Many claims are decided together; the stock is never exceeded.
+        /// The role `cashier` may claim for any buyer, but only with a `promo_code`.
+        ///
+        /// Errors: `RESOURCE_EXHAUSTED` (`CAMPAIGN_OUT_OF_STOCK`; `LIMIT_REACHED` with `QuotaFailure` when the member has had as
+        /// many as the campaign grants; `OVERLOADED` with `RetryInfo` when too many wait: nothing was done);
+        /// `FAILED_PRECONDITION` (`CAMPAIGN_NOT_CLAIMABLE`; `CAMPAIGN_NOT_OPEN`, metadata `open_time`; `CAMPAIGN_ENDED`; `PROMO_CODE_INVALID`).
+        fn claim_coupon(
+            &self,
+            request: tonic::Request<crate::v1::ClaimCouponRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>> + Send;
+        /// Takes a coupon back that was not used: it is `EXPIRED` at once. Its place in the stock stays taken. One that has expired is returned as
+        /// it is. Needs the role `admin`.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`COUPON_RESERVED`: a payment with it is under way, which may be declined; `COUPON_USED`: refund its order).
+        fn revoke_coupon(
+            &self,
+            request: tonic::Request<crate::v1::RevokeCouponRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>> + Send;
+        /// Returns a coupon.
+        fn get_coupon(
+            &self,
+            request: tonic::Request<crate::v1::GetCouponRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>> + Send;
+        /// Lists the coupons of a member, newest first.
+        fn list_coupons(
+            &self,
+            request: tonic::Request<crate::v1::ListCouponsRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListCouponsResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Tells what a hold costs with these tickets and a coupon, and changes nothing. Pay with `payable_minor` as the amount.
+        ///
+        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`, `COUPON_NOT_OWNER`); `FAILED_PRECONDITION`
+        /// (`COUPON_USED`, `COUPON_RESERVED` when another payment has it, `COUPON_EXPIRED`, `COUPON_NOT_YET_VALID`, metadata
+        /// `valid_from`; `COUPON_NOT_APPLICABLE`; `MINIMUM_SPEND`, metadata `minimum_minor` and `currency_code`; `TICKET_TYPE_RESTRICTED`);
+        /// `INVALID_ARGUMENT` (`TICKET_TYPE_UNKNOWN`, `INVALID_SEATS`); `RESOURCE_EXHAUSTED` (`CAMPAIGN_OUT_OF_STOCK`).
+        fn quote_price(
+            &self,
+            request: tonic::Request<crate::v1::QuotePriceRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::PriceQuote>, tonic::Status>> + Send;
+        /// Checks a new or changed campaign, and changes nothing.
+        ///
+        /// Errors: those of `CreateCampaign` for a new campaign, and of `UpdateCampaign` for an existing one.
+        fn validate_campaign(
+            &self,
+            request: tonic::Request<crate::v1::ValidateCampaignRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ValidateCampaignResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Returns the campaign of a promo code, and takes no coupon. Wrong codes are limited as in `ClaimCoupon`, and have its errors.
+        fn find_promo_code(
+            &self,
+            request: tonic::Request<crate::v1::FindPromoCodeRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>> + Send;
+    }
+    /// Coupons, and the campaigns that they come from. One coupon may be used with an order: it is named in `PayHold`, taken for
+    /// the payment, used up when the order is paid, and free again when the payment is declined.
+    ///
+    /// Errors of every call about a campaign: `NOT_FOUND` (`CAMPAIGN_NOT_FOUND`); about a coupon: `NOT_FOUND`
+    /// (`COUPON_NOT_FOUND`).
+    #[derive(Debug)]
+    pub struct CouponsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> CouponsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for CouponsServer<T>
+    where
+        T: Coupons,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.Coupons/CreateCampaign" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::create_campaign(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Coupons/GetCampaign" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::get_campaign(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Coupons/ListCampaigns" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::list_campaigns(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Coupons/UpdateCampaign" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::update_campaign(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Coupons/EndCampaign" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::end_campaign(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Coupons/IssueCoupon" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::issue_coupon(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Coupons/IssueCoupons" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::issue_coupons(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Coupons/ClaimCoupon" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::claim_coupon(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Coupons/RevokeCoupon" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::revoke_coupon(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Coupons/GetCoupon" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::get_coupon(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Coupons/ListCoupons" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::list_coupons(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Coupons/QuotePrice" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::quote_price(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Coupons/ValidateCampaign" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::validate_campaign(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Coupons/FindPromoCode" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Coupons>::find_promo_code(inner, request).await)
+                    }))
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for CouponsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.Coupons";
+    impl<T> tonic::server::NamedService for CouponsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod productions_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with ProductionsServer.
+    pub trait Productions: std::marker::Send + std::marker::Sync + 'static {
+        /// Makes a show, its dates, waiting rooms, codes and ballots as the request describes them. The node checks the final
+        /// state, returns the changes, and makes them in a job, which another node continues after a crash. New dates go on
+        /// sale last. Nothing is deleted, and a refused request changes nothing. Import the hall and upload the poster first.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`) with the first 50 violations; `ABORTED` (`ETAG_MISMATCH`) if an `etag`
+        /// or `plan_etag` is outdated; `RESOURCE_EXHAUSTED` (`OVERLOADED`, with `RetryInfo` and metadata `job`) while another
+        /// such job of the organiser is open.
+        fn apply_show(
+            &self,
+            request: tonic::Request<crate::v1::ApplyShowRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ApplyShowResponse>,
+            tonic::Status,
+        >> + Send;
+    }
+    /// Creates and changes a whole show in one call. `docs/api/apply-show.md` is the guide.
+    #[derive(Debug)]
+    pub struct ProductionsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> ProductionsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for ProductionsServer<T>
+    where
+        T: Productions,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.Productions/ApplyShow" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Productions>::apply_show(inner, request).await)
+                    }))
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for ProductionsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.Productions";
+    impl<T> tonic::server::NamedService for ProductionsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod waitlist_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with WaitlistServer.
+    pub trait Waitlist: std::marker::Send + std::marker::Sync + 'static {
+        /// Queues for a seat that is taken, or as a group. A group fails with `NOT_ENOUGH_SEATS` if the venue has no such
+        /// seats together.
+        ///
+        /// Errors: `FAILED_PRECONDITION` (`SEAT_FREE`: hold it; `SEAT_BLOCKED`, `SEAT_GIVEN_BACK`, `ALREADY_HOLDER`, `WAITLIST_NOT_OPEN`,
+        /// `SALE_NOT_OPEN`, `PRESALE_ONLY`, `SALE_PAUSED`, `PERFORMANCE_CANCELLED`, `NOT_ADMITTED`); `ALREADY_EXISTS` (`ALREADY_WAITING`);
+        /// `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`); `INVALID_ARGUMENT` (`INVALID_SEATS`).
+        fn join_waitlist(
+            &self,
+            request: tonic::Request<crate::v1::JoinWaitlistRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::WaitlistEntry>,
+            tonic::Status,
+        >> + Send;
+        /// Stops queueing for a seat, or as a group. `NOT_FOUND` (`NOT_WAITING`).
+        fn leave_waitlist(
+            &self,
+            request: tonic::Request<crate::v1::LeaveWaitlistRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::LeaveWaitlistResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Returns a buyer's place in the queue of a seat. `NOT_FOUND` (`NOT_WAITING`).
+        fn get_waitlist_entry(
+            &self,
+            request: tonic::Request<crate::v1::GetWaitlistEntryRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::WaitlistEntry>,
+            tonic::Status,
+        >> + Send;
+        /// Lists the places of one buyer in a performance, by seat.
+        fn list_waitlist_entries(
+            &self,
+            request: tonic::Request<crate::v1::ListWaitlistEntriesRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ListWaitlistEntriesResponse>,
+            tonic::Status,
+        >> + Send;
+        /// Server streaming response type for the WatchOffers method.
+        type WatchOffersStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<crate::v1::WatchOffersResponse, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// Streams what a waiter needs to hear: the offers that are open, then new ones and those that lapsed.
+        ///
+        /// The stream goes on when the performance changes its owner. When the node that it comes from is stopped or lost, it ends with
+        /// `UNAVAILABLE` (`DRAINING`, `OWNER_LOST`), or is cut: call again at any node with `known_offers`, and nothing is missed or
+        /// told twice. Some minutes after its token it ends with `UNAUTHENTICATED` (`TOKEN_EXPIRED`): call again with a new one.
+        fn watch_offers(
+            &self,
+            request: tonic::Request<crate::v1::WatchOffersRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<Self::WatchOffersStream>,
+            tonic::Status,
+        >> + Send;
+    }
+    /// The queue of each seat. When a seat frees it is offered, as a hold, to the first of its queue that may have it; the offer
+    /// and the freeing are one step, so nobody slips in between. Where the `return_policy` of the performance says so, it is offered to one who
+    /// is drawn among all who queue for a seat of its category: then a buyer may be offered another seat than the one that they queue for.
+    ///
+    /// A group queues for a `count` of seats together in a `category`, and is offered them as one hold. All waiters share one order: the earliest
+    /// whose wish the seats satisfy gets them.
+    ///
+    /// No offer is made after the last sale phase has closed. Waiters keep their positions, and get the free seats first if
+    /// `UpdatePerformance` reopens the sale.
+    #[derive(Debug)]
+    pub struct WaitlistServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> WaitlistServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for WaitlistServer<T>
+    where
+        T: Waitlist,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.Waitlist/JoinWaitlist" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Waitlist>::join_waitlist(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Waitlist/LeaveWaitlist" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Waitlist>::leave_waitlist(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Waitlist/GetWaitlistEntry" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Waitlist>::get_waitlist_entry(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Waitlist/ListWaitlistEntries" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Waitlist>::list_waitlist_entries(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Waitlist/WatchOffers" => {
+                    #[allow(non_camel_case_types)]
+                    struct WatchOffersSvc<T: Waitlist>(pub Arc<T>);
+                    impl<
+                        T: Waitlist,
+                    > tonic::server::ServerStreamingService<
+                        crate::v1::WatchOffersRequest,
+                    > for WatchOffersSvc<T> {
+                        type Response = crate::v1::WatchOffersResponse;
+                        type ResponseStream = T::WatchOffersStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<crate::v1::WatchOffersRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Waitlist>::watch_offers(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = WatchOffersSvc(inner);
+                        let codec = crate::server_codec::ServerCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for WaitlistServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.Waitlist";
+    impl<T> tonic::server::NamedService for WaitlistServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
 pub mod seating_server {
     #![allow(
         unused_variables,
@@ -1599,7 +3072,8 @@ pub mod admin_server {
         /// and the deadline that it was given, and an order the refund policy under which its payment began, unless the new one gives more back
         /// or the performance has begun.
         /// Who has more seats than a new limit allows keeps them; who may have more now is offered what they wait for. Venue, currency and
-        /// `hold_ack` cannot change.
+        /// `hold_ack` cannot change. A new start must be free in its venue. It postpones a performance that has buyers, unless
+        /// it is a `correction`.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_PERFORMANCE`) with the fields; `ABORTED` (`ETAG_MISMATCH`);
         /// `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`).
@@ -1615,6 +3089,8 @@ pub mod admin_server {
         /// - the release of each allotment that is still to come, and `companion_release_time`;
         /// - an allotment's opening within a day before the former start, if it is after that of the first phase;
         /// - the close of refunds.
+        ///
+        /// No other performance of the venue may have the new start, unless it is cancelled.
         ///
         /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`, `INVALID_PERFORMANCE`); `ABORTED` (`ETAG_MISMATCH`);
         /// `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`).
@@ -1659,7 +3135,8 @@ pub mod admin_server {
         /// Creates a further date with the present terms of a performance. Its times move as in a postponement. The copy joins the original's
         /// shows, and the campaigns and access codes that name all dates of such a show. After an unknown outcome, a retry completes these steps.
         ///
-        /// Errors: those of `CreatePerformance`; `INVALID_ARGUMENT` (`INVALID_FIELD`) if the original has no start.
+        /// Errors: those of `CreatePerformance`; `INVALID_ARGUMENT` (`INVALID_FIELD`) if the original has no start,
+        /// and (`INVALID_PERFORMANCE`) if another performance of the venue has the new one.
         fn copy_performance(
             &self,
             request: tonic::Request<crate::v1::CopyPerformanceRequest>,
@@ -2106,511 +3583,6 @@ pub mod members_server {
     }
 }
 /// Generated server implementations.
-pub mod jobs_server {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-        clippy::double_must_use,
-    )]
-    use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with JobsServer.
-    pub trait Jobs: std::marker::Send + std::marker::Sync + 'static {
-        /// Returns a job. `NOT_FOUND` (`JOB_NOT_FOUND`).
-        fn get_job(
-            &self,
-            request: tonic::Request<crate::v1::GetJobRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>> + Send;
-        /// Lists jobs, newest first.
-        fn list_jobs(
-            &self,
-            request: tonic::Request<crate::v1::ListJobsRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::ListJobsResponse>,
-            tonic::Status,
-        >> + Send;
-        /// Starts a job by hand. `INVALID_ARGUMENT` (`INVALID_FIELD`) names the kinds that there are, or the argument.
-        fn start_job(
-            &self,
-            request: tonic::Request<crate::v1::StartJobRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>> + Send;
-        /// Stops a job: one that nobody has begun at once, one that is running after its step. What it did stays done. A job that
-        /// has ended is returned as it is, so a repetition does no harm. `NOT_FOUND` (`JOB_NOT_FOUND`).
-        fn cancel_job(
-            &self,
-            request: tonic::Request<crate::v1::CancelJobRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>> + Send;
-    }
-    /// Jobs: work that takes long, done in steps on one node at a time. A job whose node dies goes on elsewhere from where it
-    /// was. Needs the role `admin`. Jobs that ended are kept for 30 days.
-    #[derive(Debug)]
-    pub struct JobsServer<T> {
-        inner: Arc<T>,
-        accept_compression_encodings: EnabledCompressionEncodings,
-        send_compression_encodings: EnabledCompressionEncodings,
-        max_decoding_message_size: Option<usize>,
-        max_encoding_message_size: Option<usize>,
-    }
-    impl<T> JobsServer<T> {
-        pub fn new(inner: T) -> Self {
-            Self::from_arc(Arc::new(inner))
-        }
-        pub fn from_arc(inner: Arc<T>) -> Self {
-            Self {
-                inner,
-                accept_compression_encodings: Default::default(),
-                send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
-            }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> InterceptedService<Self, F>
-        where
-            F: tonic::service::Interceptor,
-        {
-            InterceptedService::new(Self::new(inner), interceptor)
-        }
-        /// Enable decompressing requests with the given encoding.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.accept_compression_encodings.enable(encoding);
-            self
-        }
-        /// Compress responses with the given encoding, if the client supports it.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.send_compression_encodings.enable(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.max_decoding_message_size = Some(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.max_encoding_message_size = Some(limit);
-            self
-        }
-    }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for JobsServer<T>
-    where
-        T: Jobs,
-        B: Body<Data = Bytes> + std::marker::Send + 'static,
-        B::Error: Into<StdError> + std::marker::Send + 'static,
-    {
-        type Response = http::Response<tonic::body::Body>;
-        type Error = std::convert::Infallible;
-        type Future = BoxFuture<Self::Response, Self::Error>;
-        fn poll_ready(
-            &mut self,
-            _cx: &mut Context<'_>,
-        ) -> Poll<std::result::Result<(), Self::Error>> {
-            Poll::Ready(Ok(()))
-        }
-        fn call(&mut self, req: http::Request<B>) -> Self::Future {
-            match req.uri().path() {
-                "/earlybird.v1.Jobs/GetJob" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Jobs>::get_job(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Jobs/ListJobs" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Jobs>::list_jobs(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Jobs/StartJob" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Jobs>::start_job(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Jobs/CancelJob" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Jobs>::cancel_job(inner, request).await)
-                    }))
-                }
-                _ => {
-                    Box::pin(async move {
-                        let mut response = http::Response::new(
-                            tonic::body::Body::default(),
-                        );
-                        let headers = response.headers_mut();
-                        headers
-                            .insert(
-                                tonic::Status::GRPC_STATUS,
-                                (tonic::Code::Unimplemented as i32).into(),
-                            );
-                        headers
-                            .insert(
-                                http::header::CONTENT_TYPE,
-                                tonic::metadata::GRPC_CONTENT_TYPE,
-                            );
-                        Ok(response)
-                    })
-                }
-            }
-        }
-    }
-    impl<T> Clone for JobsServer<T> {
-        fn clone(&self) -> Self {
-            let inner = self.inner.clone();
-            Self {
-                inner,
-                accept_compression_encodings: self.accept_compression_encodings,
-                send_compression_encodings: self.send_compression_encodings,
-                max_decoding_message_size: self.max_decoding_message_size,
-                max_encoding_message_size: self.max_encoding_message_size,
-            }
-        }
-    }
-    /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "earlybird.v1.Jobs";
-    impl<T> tonic::server::NamedService for JobsServer<T> {
-        const NAME: &'static str = SERVICE_NAME;
-    }
-}
-/// Generated server implementations.
-pub mod coupons_server {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-        clippy::double_must_use,
-    )]
-    use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with CouponsServer.
-    pub trait Coupons: std::marker::Send + std::marker::Sync + 'static {
-        /// Creates a campaign. Needs the role `admin`.
-        ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the field; `ALREADY_EXISTS` (`CAMPAIGN_EXISTS`,
-        /// `CODE_EXISTS`).
-        fn create_campaign(
-            &self,
-            request: tonic::Request<crate::v1::CreateCampaignRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>> + Send;
-        /// Returns a campaign. Needs the role `bff` or `admin`.
-        fn get_campaign(
-            &self,
-            request: tonic::Request<crate::v1::GetCampaignRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>> + Send;
-        /// Lists campaigns by name. Needs the role `bff` or `admin`.
-        fn list_campaigns(
-            &self,
-            request: tonic::Request<crate::v1::ListCampaignsRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::ListCampaignsResponse>,
-            tonic::Status,
-        >> + Send;
-        /// Changes a campaign while it runs: its name, its stock and limits, its times, who may claim, and for how long and for which performances
-        /// its coupons are good. What a coupon takes off never changes, and a coupon that was issued keeps its own date. Needs the role `admin`.
-        ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_CAMPAIGN`) with the fields; `ABORTED` (`ETAG_MISMATCH`); for a new `promo_code`, those of
-        /// `CreateCampaign`.
-        fn update_campaign(
-            &self,
-            request: tonic::Request<crate::v1::UpdateCampaignRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>> + Send;
-        /// Sets when a campaign ends, in whatever state it is. Coupons that were issued keep their own dates. A repetition does no harm. Needs
-        /// the role `admin`.
-        fn end_campaign(
-            &self,
-            request: tonic::Request<crate::v1::EndCampaignRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>> + Send;
-        /// Issues a coupon to a member, also of a campaign whose coupons cannot be claimed. Needs the role `admin`. Errors: as
-        /// `ClaimCoupon`.
-        fn issue_coupon(
-            &self,
-            request: tonic::Request<crate::v1::IssueCouponRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>> + Send;
-        /// Issues a coupon to each of many members: a job, whose progress `GetJob` shows. One coupon for each member, however
-        /// often the job runs or crashes; members who had as many as the campaign grants are passed over. Needs the role `admin`.
-        /// An organiser's token hears `RESOURCE_EXHAUSTED` (`OVERLOADED`) while four such jobs of that organiser have not ended.
-        fn issue_coupons(
-            &self,
-            request: tonic::Request<crate::v1::IssueCouponsRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Job>, tonic::Status>> + Send;
-        /// Takes a coupon of a campaign for oneself, first come, first served, as long as there are some. The campaign must be
-        /// `claimable`. Many claims are decided together; the stock is never exceeded.
-        /// The role `cashier` may claim for any buyer, but only with a `promo_code`.
-        ///
-        /// Errors: `RESOURCE_EXHAUSTED` (`CAMPAIGN_OUT_OF_STOCK`; `LIMIT_REACHED` with `QuotaFailure` when the member has had as
-        /// many as the campaign grants; `OVERLOADED` with `RetryInfo` when too many wait: nothing was done);
-        /// `FAILED_PRECONDITION` (`CAMPAIGN_NOT_CLAIMABLE`; `CAMPAIGN_NOT_OPEN`, metadata `open_time`; `CAMPAIGN_ENDED`; `PROMO_CODE_INVALID`).
-        fn claim_coupon(
-            &self,
-            request: tonic::Request<crate::v1::ClaimCouponRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>> + Send;
-        /// Takes a coupon back that was not used: it is `EXPIRED` at once. Its place in the stock stays taken. One that has expired is returned as
-        /// it is. Needs the role `admin`.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`COUPON_RESERVED`: a payment with it is under way, which may be declined; `COUPON_USED`: refund its order).
-        fn revoke_coupon(
-            &self,
-            request: tonic::Request<crate::v1::RevokeCouponRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>> + Send;
-        /// Returns a coupon.
-        fn get_coupon(
-            &self,
-            request: tonic::Request<crate::v1::GetCouponRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Coupon>, tonic::Status>> + Send;
-        /// Lists the coupons of a member, newest first.
-        fn list_coupons(
-            &self,
-            request: tonic::Request<crate::v1::ListCouponsRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::ListCouponsResponse>,
-            tonic::Status,
-        >> + Send;
-        /// Tells what a hold costs with these tickets and a coupon, and changes nothing. Pay with `payable_minor` as the amount.
-        ///
-        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`, `COUPON_NOT_OWNER`); `FAILED_PRECONDITION`
-        /// (`COUPON_USED`, `COUPON_RESERVED` when another payment has it, `COUPON_EXPIRED`, `COUPON_NOT_YET_VALID`, metadata
-        /// `valid_from`; `COUPON_NOT_APPLICABLE`; `MINIMUM_SPEND`, metadata `minimum_minor` and `currency_code`; `TICKET_TYPE_RESTRICTED`);
-        /// `INVALID_ARGUMENT` (`TICKET_TYPE_UNKNOWN`, `INVALID_SEATS`); `RESOURCE_EXHAUSTED` (`CAMPAIGN_OUT_OF_STOCK`).
-        fn quote_price(
-            &self,
-            request: tonic::Request<crate::v1::QuotePriceRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::PriceQuote>, tonic::Status>> + Send;
-        /// Checks a new or changed campaign, and changes nothing.
-        ///
-        /// Errors: those of `CreateCampaign` for a new campaign, and of `UpdateCampaign` for an existing one.
-        fn validate_campaign(
-            &self,
-            request: tonic::Request<crate::v1::ValidateCampaignRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::ValidateCampaignResponse>,
-            tonic::Status,
-        >> + Send;
-        /// Returns the campaign of a promo code, and takes no coupon. Wrong codes are limited as in `ClaimCoupon`, and have its errors.
-        fn find_promo_code(
-            &self,
-            request: tonic::Request<crate::v1::FindPromoCodeRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Campaign>, tonic::Status>> + Send;
-    }
-    /// Coupons, and the campaigns that they come from. One coupon may be used with an order: it is named in `PayHold`, taken for
-    /// the payment, used up when the order is paid, and free again when the payment is declined.
-    ///
-    /// Errors of every call about a campaign: `NOT_FOUND` (`CAMPAIGN_NOT_FOUND`); about a coupon: `NOT_FOUND`
-    /// (`COUPON_NOT_FOUND`).
-    #[derive(Debug)]
-    pub struct CouponsServer<T> {
-        inner: Arc<T>,
-        accept_compression_encodings: EnabledCompressionEncodings,
-        send_compression_encodings: EnabledCompressionEncodings,
-        max_decoding_message_size: Option<usize>,
-        max_encoding_message_size: Option<usize>,
-    }
-    impl<T> CouponsServer<T> {
-        pub fn new(inner: T) -> Self {
-            Self::from_arc(Arc::new(inner))
-        }
-        pub fn from_arc(inner: Arc<T>) -> Self {
-            Self {
-                inner,
-                accept_compression_encodings: Default::default(),
-                send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
-            }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> InterceptedService<Self, F>
-        where
-            F: tonic::service::Interceptor,
-        {
-            InterceptedService::new(Self::new(inner), interceptor)
-        }
-        /// Enable decompressing requests with the given encoding.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.accept_compression_encodings.enable(encoding);
-            self
-        }
-        /// Compress responses with the given encoding, if the client supports it.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.send_compression_encodings.enable(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.max_decoding_message_size = Some(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.max_encoding_message_size = Some(limit);
-            self
-        }
-    }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for CouponsServer<T>
-    where
-        T: Coupons,
-        B: Body<Data = Bytes> + std::marker::Send + 'static,
-        B::Error: Into<StdError> + std::marker::Send + 'static,
-    {
-        type Response = http::Response<tonic::body::Body>;
-        type Error = std::convert::Infallible;
-        type Future = BoxFuture<Self::Response, Self::Error>;
-        fn poll_ready(
-            &mut self,
-            _cx: &mut Context<'_>,
-        ) -> Poll<std::result::Result<(), Self::Error>> {
-            Poll::Ready(Ok(()))
-        }
-        fn call(&mut self, req: http::Request<B>) -> Self::Future {
-            match req.uri().path() {
-                "/earlybird.v1.Coupons/CreateCampaign" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Coupons>::create_campaign(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Coupons/GetCampaign" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Coupons>::get_campaign(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Coupons/ListCampaigns" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Coupons>::list_campaigns(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Coupons/UpdateCampaign" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Coupons>::update_campaign(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Coupons/EndCampaign" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Coupons>::end_campaign(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Coupons/IssueCoupon" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Coupons>::issue_coupon(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Coupons/IssueCoupons" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Coupons>::issue_coupons(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Coupons/ClaimCoupon" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Coupons>::claim_coupon(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Coupons/RevokeCoupon" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Coupons>::revoke_coupon(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Coupons/GetCoupon" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Coupons>::get_coupon(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Coupons/ListCoupons" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Coupons>::list_coupons(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Coupons/QuotePrice" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Coupons>::quote_price(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Coupons/ValidateCampaign" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Coupons>::validate_campaign(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Coupons/FindPromoCode" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Coupons>::find_promo_code(inner, request).await)
-                    }))
-                }
-                _ => {
-                    Box::pin(async move {
-                        let mut response = http::Response::new(
-                            tonic::body::Body::default(),
-                        );
-                        let headers = response.headers_mut();
-                        headers
-                            .insert(
-                                tonic::Status::GRPC_STATUS,
-                                (tonic::Code::Unimplemented as i32).into(),
-                            );
-                        headers
-                            .insert(
-                                http::header::CONTENT_TYPE,
-                                tonic::metadata::GRPC_CONTENT_TYPE,
-                            );
-                        Ok(response)
-                    })
-                }
-            }
-        }
-    }
-    impl<T> Clone for CouponsServer<T> {
-        fn clone(&self) -> Self {
-            let inner = self.inner.clone();
-            Self {
-                inner,
-                accept_compression_encodings: self.accept_compression_encodings,
-                send_compression_encodings: self.send_compression_encodings,
-                max_decoding_message_size: self.max_decoding_message_size,
-                max_encoding_message_size: self.max_encoding_message_size,
-            }
-        }
-    }
-    /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "earlybird.v1.Coupons";
-    impl<T> tonic::server::NamedService for CouponsServer<T> {
-        const NAME: &'static str = SERVICE_NAME;
-    }
-}
-/// Generated server implementations.
 pub mod payments_server {
     #![allow(
         unused_variables,
@@ -2676,7 +3648,7 @@ pub mod payments_server {
             tonic::Response<crate::v1::PaymentDifference>,
             tonic::Status,
         >> + Send;
-        /// Returns the settlement of a show or of one performance, with its totals. `NOT_FOUND` (`SHOW_NOT_FOUND`).
+        /// Returns the settlement of a show, a month or one performance, with its totals. `NOT_FOUND` (`SHOW_NOT_FOUND`).
         fn get_settlement_sheet(
             &self,
             request: tonic::Request<crate::v1::GetSettlementSheetRequest>,
@@ -4575,229 +5547,6 @@ pub mod allotments_server {
     }
 }
 /// Generated server implementations.
-pub mod access_codes_server {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-        clippy::double_must_use,
-    )]
-    use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with AccessCodesServer.
-    pub trait AccessCodes: std::marker::Send + std::marker::Sync + 'static {
-        /// Adds codes to a set, all or none. The set exists from its first codes on.
-        ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`); `ALREADY_EXISTS` (`CODE_EXISTS`): another set of the organiser has
-        /// one of the codes. A code that this set already has stays as it is.
-        fn create_access_codes(
-            &self,
-            request: tonic::Request<crate::v1::CreateAccessCodesRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::CreateAccessCodesResponse>,
-            tonic::Status,
-        >> + Send;
-        /// Lists the codes of a set.
-        fn list_access_codes(
-            &self,
-            request: tonic::Request<crate::v1::ListAccessCodesRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::ListAccessCodesResponse>,
-            tonic::Status,
-        >> + Send;
-        /// Binds a code to a buyer, and returns its grade. Repeating it changes nothing until the code is freed. A request with an
-        /// `access_code` does the same, so a shop needs this method only to check a code before the buyer chooses seats. A code with
-        /// `frees_when_unused` is only checked.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`ACCESS_CODE_INVALID`, `ACCESS_CODE_USED`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`) after many wrong codes.
-        fn redeem_access_code(
-            &self,
-            request: tonic::Request<crate::v1::RedeemAccessCodeRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::RedeemAccessCodeResponse>,
-            tonic::Status,
-        >> + Send;
-        /// Revokes a code, also for the buyers who have redeemed it. Their holds and orders stay. Every node refuses it within five seconds.
-        ///
-        /// Errors: `NOT_FOUND` (`ACCESS_CODE_NOT_FOUND`).
-        fn revoke_access_code(
-            &self,
-            request: tonic::Request<crate::v1::RevokeAccessCodeRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::AccessCode>, tonic::Status>> + Send;
-        /// Frees a code from all its buyers, so that it has room for `buyers_max` new ones. Their holds and orders stay, and still count towards
-        /// `tickets_max`. Every node follows within five seconds.
-        ///
-        /// Errors: `NOT_FOUND` (`ACCESS_CODE_NOT_FOUND`); `FAILED_PRECONDITION` (`ACCESS_CODE_INVALID`): the code is revoked.
-        fn free_access_code(
-            &self,
-            request: tonic::Request<crate::v1::FreeAccessCodeRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::AccessCode>, tonic::Status>> + Send;
-        /// Checks codes as `CreateAccessCodes` does, with its errors, and stores nothing. Their performances do not have to exist yet.
-        fn validate_access_codes(
-            &self,
-            request: tonic::Request<crate::v1::ValidateAccessCodesRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::ValidateAccessCodesResponse>,
-            tonic::Status,
-        >> + Send;
-    }
-    /// Access codes. A code stands for a member grade, so it opens the presales, allotments and ticket types of that grade. Codes are compared
-    /// without letter case, spaces and hyphens, and are unique within an organiser. They are grouped in sets, `accessCodeSets/{set}`, whose ids
-    /// are chosen like those of campaigns.
-    #[derive(Debug)]
-    pub struct AccessCodesServer<T> {
-        inner: Arc<T>,
-        accept_compression_encodings: EnabledCompressionEncodings,
-        send_compression_encodings: EnabledCompressionEncodings,
-        max_decoding_message_size: Option<usize>,
-        max_encoding_message_size: Option<usize>,
-    }
-    impl<T> AccessCodesServer<T> {
-        pub fn new(inner: T) -> Self {
-            Self::from_arc(Arc::new(inner))
-        }
-        pub fn from_arc(inner: Arc<T>) -> Self {
-            Self {
-                inner,
-                accept_compression_encodings: Default::default(),
-                send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
-            }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> InterceptedService<Self, F>
-        where
-            F: tonic::service::Interceptor,
-        {
-            InterceptedService::new(Self::new(inner), interceptor)
-        }
-        /// Enable decompressing requests with the given encoding.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.accept_compression_encodings.enable(encoding);
-            self
-        }
-        /// Compress responses with the given encoding, if the client supports it.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.send_compression_encodings.enable(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.max_decoding_message_size = Some(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.max_encoding_message_size = Some(limit);
-            self
-        }
-    }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for AccessCodesServer<T>
-    where
-        T: AccessCodes,
-        B: Body<Data = Bytes> + std::marker::Send + 'static,
-        B::Error: Into<StdError> + std::marker::Send + 'static,
-    {
-        type Response = http::Response<tonic::body::Body>;
-        type Error = std::convert::Infallible;
-        type Future = BoxFuture<Self::Response, Self::Error>;
-        fn poll_ready(
-            &mut self,
-            _cx: &mut Context<'_>,
-        ) -> Poll<std::result::Result<(), Self::Error>> {
-            Poll::Ready(Ok(()))
-        }
-        fn call(&mut self, req: http::Request<B>) -> Self::Future {
-            match req.uri().path() {
-                "/earlybird.v1.AccessCodes/CreateAccessCodes" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as AccessCodes>::create_access_codes(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.AccessCodes/ListAccessCodes" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as AccessCodes>::list_access_codes(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.AccessCodes/RedeemAccessCode" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as AccessCodes>::redeem_access_code(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.AccessCodes/RevokeAccessCode" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as AccessCodes>::revoke_access_code(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.AccessCodes/FreeAccessCode" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as AccessCodes>::free_access_code(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.AccessCodes/ValidateAccessCodes" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as AccessCodes>::validate_access_codes(inner, request).await)
-                    }))
-                }
-                _ => {
-                    Box::pin(async move {
-                        let mut response = http::Response::new(
-                            tonic::body::Body::default(),
-                        );
-                        let headers = response.headers_mut();
-                        headers
-                            .insert(
-                                tonic::Status::GRPC_STATUS,
-                                (tonic::Code::Unimplemented as i32).into(),
-                            );
-                        headers
-                            .insert(
-                                http::header::CONTENT_TYPE,
-                                tonic::metadata::GRPC_CONTENT_TYPE,
-                            );
-                        Ok(response)
-                    })
-                }
-            }
-        }
-    }
-    impl<T> Clone for AccessCodesServer<T> {
-        fn clone(&self) -> Self {
-            let inner = self.inner.clone();
-            Self {
-                inner,
-                accept_compression_encodings: self.accept_compression_encodings,
-                send_compression_encodings: self.send_compression_encodings,
-                max_decoding_message_size: self.max_decoding_message_size,
-                max_encoding_message_size: self.max_encoding_message_size,
-            }
-        }
-    }
-    /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "earlybird.v1.AccessCodes";
-    impl<T> tonic::server::NamedService for AccessCodesServer<T> {
-        const NAME: &'static str = SERVICE_NAME;
-    }
-}
-/// Generated server implementations.
 pub mod box_office_server {
     #![allow(
         unused_variables,
@@ -4993,572 +5742,6 @@ pub mod box_office_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "earlybird.v1.BoxOffice";
     impl<T> tonic::server::NamedService for BoxOfficeServer<T> {
-        const NAME: &'static str = SERVICE_NAME;
-    }
-}
-/// Generated server implementations.
-pub mod waiting_rooms_server {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-        clippy::double_must_use,
-    )]
-    use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with WaitingRoomsServer.
-    pub trait WaitingRooms: std::marker::Send + std::marker::Sync + 'static {
-        /// Creates a room. Repeating the call with the same values returns the room.
-        ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a `draw_time` if the node's beacon relay does not serve the
-        /// configured chain; `ALREADY_EXISTS` (`WAITING_ROOM_EXISTS`).
-        fn create_waiting_room(
-            &self,
-            request: tonic::Request<crate::v1::CreateWaitingRoomRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::WaitingRoom>, tonic::Status>> + Send;
-        /// Returns the settings of a room.
-        fn get_waiting_room(
-            &self,
-            request: tonic::Request<crate::v1::GetWaitingRoomRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::WaitingRoom>, tonic::Status>> + Send;
-        /// Lists the rooms by name.
-        fn list_waiting_rooms(
-            &self,
-            request: tonic::Request<crate::v1::ListWaitingRoomsRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::ListWaitingRoomsResponse>,
-            tonic::Status,
-        >> + Send;
-        /// Changes the settings of a room. This also pauses and resumes admissions.
-        ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`), also for a new `open_time` or `draw_time` once the draw is announced; `ABORTED`
-        /// (`ETAG_MISMATCH`).
-        fn update_waiting_room(
-            &self,
-            request: tonic::Request<crate::v1::UpdateWaitingRoomRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::WaitingRoom>, tonic::Status>> + Send;
-        /// Deletes a room with its queue. A room is deleted by itself a week after the last phase that names it has closed.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_IN_USE`): a phase that has not closed names the room.
-        fn delete_waiting_room(
-            &self,
-            request: tonic::Request<crate::v1::DeleteWaitingRoomRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::DeleteWaitingRoomResponse>,
-            tonic::Status,
-        >> + Send;
-        /// Returns the public status of a room. The port for browsers serves the same message as JSON, without a token, at
-        /// `GET /v1/waitingRooms/{room}`.
-        fn get_waiting_room_status(
-            &self,
-            request: tonic::Request<crate::v1::GetWaitingRoomStatusRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::WaitingRoomStatus>,
-            tonic::Status,
-        >> + Send;
-        /// Puts buyers into the queue. A buyer who is in it already keeps the same place, so a retry or a second device is harmless.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`WAITING_ROOM_NOT_OPEN`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`): the room is full, or the only buyer
-        /// has left and rejoined 10 times within 600 ticks. In a call with several buyers, such a buyer stays `OVER`.
-        fn enter_waiting_room(
-            &self,
-            request: tonic::Request<crate::v1::EnterWaitingRoomRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::EnterWaitingRoomResponse>,
-            tonic::Status,
-        >> + Send;
-        /// Says that a buyer is present and wants seats of a performance. Once the buyer's number is called, this puts the buyer into that
-        /// performance's ready line, from which the lowest number is admitted. Repeat the call every `tick` until the state is `ADMITTED`: five
-        /// ticks without a call remove the buyer from the line, but not from the queue. Before the number is called, the call changes nothing. The
-        /// state `ADMITTED` is durable.
-        ///
-        /// A performance without free seats admits buyers for its waitlists, if they are open. That turn does not cost the number: the buyer
-        /// can still take a turn for another performance, or for this one if seats are free after the admission has ended.
-        ///
-        /// Errors: `NOT_FOUND` (`ENTRANT_NOT_FOUND`); `INVALID_ARGUMENT` (`INVALID_FIELD`): the performance has not joined the room.
-        fn take_turn(
-            &self,
-            request: tonic::Request<crate::v1::TakeTurnRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Entrant>, tonic::Status>> + Send;
-        /// Gives up a buyer's number. An admission that the buyer has stays valid.
-        ///
-        /// Errors: `NOT_FOUND` (`ENTRANT_NOT_FOUND`).
-        fn leave_waiting_room(
-            &self,
-            request: tonic::Request<crate::v1::LeaveWaitingRoomRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Entrant>, tonic::Status>> + Send;
-        /// Admits a buyer at once for `admission_ttl`, with or without a number, for example after a call to support. A buyer without a number
-        /// gets one at the end of the queue.
-        ///
-        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`): the performance has not joined the room; `FAILED_PRECONDITION` if no phase with this room
-        /// is on sale.
-        fn admit_buyer(
-            &self,
-            request: tonic::Request<crate::v1::AdmitBuyerRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Entrant>, tonic::Status>> + Send;
-        /// Ends the wait for a beacon that is down, with a draw that cannot be verified. If the draw is complete, it changes nothing.
-        ///
-        /// Errors: `FAILED_PRECONDITION` (`DRAW_NOT_DUE`) before `draw_time`.
-        fn draw_locally(
-            &self,
-            request: tonic::Request<crate::v1::DrawLocallyRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::QueueDraw>, tonic::Status>> + Send;
-    }
-    /// Waiting rooms. A room gives each buyer a queue number, and admits buyers to a performance as fast as its free seats allow. A performance
-    /// joins a room by naming it in `SalePhase.waiting_room`. In that phase, only admitted buyers can hold seats or join waitlists.
-    ///
-    /// A browser session may call the buyers' methods of a room that its performance has joined, and takes turns for that performance only.
-    /// Every method that names a room fails with `NOT_FOUND` (`WAITING_ROOM_NOT_FOUND`) if there is none.
-    #[derive(Debug)]
-    pub struct WaitingRoomsServer<T> {
-        inner: Arc<T>,
-        accept_compression_encodings: EnabledCompressionEncodings,
-        send_compression_encodings: EnabledCompressionEncodings,
-        max_decoding_message_size: Option<usize>,
-        max_encoding_message_size: Option<usize>,
-    }
-    impl<T> WaitingRoomsServer<T> {
-        pub fn new(inner: T) -> Self {
-            Self::from_arc(Arc::new(inner))
-        }
-        pub fn from_arc(inner: Arc<T>) -> Self {
-            Self {
-                inner,
-                accept_compression_encodings: Default::default(),
-                send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
-            }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> InterceptedService<Self, F>
-        where
-            F: tonic::service::Interceptor,
-        {
-            InterceptedService::new(Self::new(inner), interceptor)
-        }
-        /// Enable decompressing requests with the given encoding.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.accept_compression_encodings.enable(encoding);
-            self
-        }
-        /// Compress responses with the given encoding, if the client supports it.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.send_compression_encodings.enable(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.max_decoding_message_size = Some(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.max_encoding_message_size = Some(limit);
-            self
-        }
-    }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for WaitingRoomsServer<T>
-    where
-        T: WaitingRooms,
-        B: Body<Data = Bytes> + std::marker::Send + 'static,
-        B::Error: Into<StdError> + std::marker::Send + 'static,
-    {
-        type Response = http::Response<tonic::body::Body>;
-        type Error = std::convert::Infallible;
-        type Future = BoxFuture<Self::Response, Self::Error>;
-        fn poll_ready(
-            &mut self,
-            _cx: &mut Context<'_>,
-        ) -> Poll<std::result::Result<(), Self::Error>> {
-            Poll::Ready(Ok(()))
-        }
-        fn call(&mut self, req: http::Request<B>) -> Self::Future {
-            match req.uri().path() {
-                "/earlybird.v1.WaitingRooms/CreateWaitingRoom" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as WaitingRooms>::create_waiting_room(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.WaitingRooms/GetWaitingRoom" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as WaitingRooms>::get_waiting_room(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.WaitingRooms/ListWaitingRooms" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as WaitingRooms>::list_waiting_rooms(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.WaitingRooms/UpdateWaitingRoom" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as WaitingRooms>::update_waiting_room(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.WaitingRooms/DeleteWaitingRoom" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as WaitingRooms>::delete_waiting_room(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.WaitingRooms/GetWaitingRoomStatus" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as WaitingRooms>::get_waiting_room_status(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.WaitingRooms/EnterWaitingRoom" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as WaitingRooms>::enter_waiting_room(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.WaitingRooms/TakeTurn" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as WaitingRooms>::take_turn(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.WaitingRooms/LeaveWaitingRoom" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as WaitingRooms>::leave_waiting_room(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.WaitingRooms/AdmitBuyer" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as WaitingRooms>::admit_buyer(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.WaitingRooms/DrawLocally" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as WaitingRooms>::draw_locally(inner, request).await)
-                    }))
-                }
-                _ => {
-                    Box::pin(async move {
-                        let mut response = http::Response::new(
-                            tonic::body::Body::default(),
-                        );
-                        let headers = response.headers_mut();
-                        headers
-                            .insert(
-                                tonic::Status::GRPC_STATUS,
-                                (tonic::Code::Unimplemented as i32).into(),
-                            );
-                        headers
-                            .insert(
-                                http::header::CONTENT_TYPE,
-                                tonic::metadata::GRPC_CONTENT_TYPE,
-                            );
-                        Ok(response)
-                    })
-                }
-            }
-        }
-    }
-    impl<T> Clone for WaitingRoomsServer<T> {
-        fn clone(&self) -> Self {
-            let inner = self.inner.clone();
-            Self {
-                inner,
-                accept_compression_encodings: self.accept_compression_encodings,
-                send_compression_encodings: self.send_compression_encodings,
-                max_decoding_message_size: self.max_decoding_message_size,
-                max_encoding_message_size: self.max_encoding_message_size,
-            }
-        }
-    }
-    /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "earlybird.v1.WaitingRooms";
-    impl<T> tonic::server::NamedService for WaitingRoomsServer<T> {
-        const NAME: &'static str = SERVICE_NAME;
-    }
-}
-/// Generated server implementations.
-pub mod ballots_server {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-        clippy::double_must_use,
-    )]
-    use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with BallotsServer.
-    pub trait Ballots: std::marker::Send + std::marker::Sync + 'static {
-        /// Creates a ballot. A repetition with the same settings returns it.
-        ///
-        /// Errors: `ALREADY_EXISTS` (`BALLOT_EXISTS`).
-        fn create_ballot(
-            &self,
-            request: tonic::Request<crate::v1::CreateBallotRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Ballot>, tonic::Status>> + Send;
-        /// Changes settings until the close. `performances` and `allotment` never change. `open_time`, `grades`, `seats_max` and `choices_max`
-        /// change only until the ballot opens.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
-        fn update_ballot(
-            &self,
-            request: tonic::Request<crate::v1::UpdateBallotRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Ballot>, tonic::Status>> + Send;
-        /// Calls a ballot off before its close, and mails its applicants. The allotment stays as it is. A repetition changes nothing.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
-        fn cancel_ballot(
-            &self,
-            request: tonic::Request<crate::v1::CancelBallotRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Ballot>, tonic::Status>> + Send;
-        /// Returns a ballot with the figures of its options.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`).
-        fn get_ballot(
-            &self,
-            request: tonic::Request<crate::v1::GetBallotRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Ballot>, tonic::Status>> + Send;
-        /// Lists ballots by name, without `status.options` and, before the close, without `status.applications`.
-        fn list_ballots(
-            &self,
-            request: tonic::Request<crate::v1::ListBallotsRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::ListBallotsResponse>,
-            tonic::Status,
-        >> + Send;
-        /// Creates or replaces the buyer's one application. Its receipt stays the same. An application that succeeds takes part in the draw. A
-        /// repetition of the stored application also succeeds after the close.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`, `PRESALE_ONLY`); `RESOURCE_EXHAUSTED` (`OVERLOADED`).
-        fn apply(
-            &self,
-            request: tonic::Request<crate::v1::ApplyRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Application>, tonic::Status>> + Send;
-        /// Withdraws an application until the close. A repetition changes nothing.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`, `APPLICATION_NOT_FOUND`); `FAILED_PRECONDITION` (`BALLOT_CLOSED`).
-        fn withdraw_application(
-            &self,
-            request: tonic::Request<crate::v1::WithdrawApplicationRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Application>, tonic::Status>> + Send;
-        /// Returns a buyer's application with its result.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`, `APPLICATION_NOT_FOUND`).
-        fn get_application(
-            &self,
-            request: tonic::Request<crate::v1::GetApplicationRequest>,
-        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Application>, tonic::Status>> + Send;
-        /// Lists the applications of a buyer by ballot, or for an administrator those of a ballot by receipt.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`).
-        fn list_applications(
-            &self,
-            request: tonic::Request<crate::v1::ListApplicationsRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::ListApplicationsResponse>,
-            tonic::Status,
-        >> + Send;
-        /// Returns a page of the published record. All pages together are the file that `earlybirdctl verify-ballot` checks. It names no buyer.
-        ///
-        /// Errors: `NOT_FOUND` (`BALLOT_NOT_FOUND`); `FAILED_PRECONDITION` (`DRAW_NOT_DUE`).
-        fn get_ballot_record(
-            &self,
-            request: tonic::Request<crate::v1::GetBallotRecordRequest>,
-        ) -> impl Future<Output = std::result::Result<
-            tonic::Response<crate::v1::GetBallotRecordResponse>,
-            tonic::Status,
-        >> + Send;
-    }
-    /// Sales by a draw. Buyers apply until a close, and winners get holds, which they pay as usual. `docs/api/ballots.md` is the guide.
-    #[derive(Debug)]
-    pub struct BallotsServer<T> {
-        inner: Arc<T>,
-        accept_compression_encodings: EnabledCompressionEncodings,
-        send_compression_encodings: EnabledCompressionEncodings,
-        max_decoding_message_size: Option<usize>,
-        max_encoding_message_size: Option<usize>,
-    }
-    impl<T> BallotsServer<T> {
-        pub fn new(inner: T) -> Self {
-            Self::from_arc(Arc::new(inner))
-        }
-        pub fn from_arc(inner: Arc<T>) -> Self {
-            Self {
-                inner,
-                accept_compression_encodings: Default::default(),
-                send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
-            }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> InterceptedService<Self, F>
-        where
-            F: tonic::service::Interceptor,
-        {
-            InterceptedService::new(Self::new(inner), interceptor)
-        }
-        /// Enable decompressing requests with the given encoding.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.accept_compression_encodings.enable(encoding);
-            self
-        }
-        /// Compress responses with the given encoding, if the client supports it.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.send_compression_encodings.enable(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.max_decoding_message_size = Some(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.max_encoding_message_size = Some(limit);
-            self
-        }
-    }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for BallotsServer<T>
-    where
-        T: Ballots,
-        B: Body<Data = Bytes> + std::marker::Send + 'static,
-        B::Error: Into<StdError> + std::marker::Send + 'static,
-    {
-        type Response = http::Response<tonic::body::Body>;
-        type Error = std::convert::Infallible;
-        type Future = BoxFuture<Self::Response, Self::Error>;
-        fn poll_ready(
-            &mut self,
-            _cx: &mut Context<'_>,
-        ) -> Poll<std::result::Result<(), Self::Error>> {
-            Poll::Ready(Ok(()))
-        }
-        fn call(&mut self, req: http::Request<B>) -> Self::Future {
-            match req.uri().path() {
-                "/earlybird.v1.Ballots/CreateBallot" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Ballots>::create_ballot(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Ballots/UpdateBallot" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Ballots>::update_ballot(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Ballots/CancelBallot" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Ballots>::cancel_ballot(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Ballots/GetBallot" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Ballots>::get_ballot(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Ballots/ListBallots" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Ballots>::list_ballots(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Ballots/Apply" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Ballots>::apply(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Ballots/WithdrawApplication" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Ballots>::withdraw_application(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Ballots/GetApplication" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Ballots>::get_application(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Ballots/ListApplications" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Ballots>::list_applications(inner, request).await)
-                    }))
-                }
-                "/earlybird.v1.Ballots/GetBallotRecord" => {
-                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
-                        let request = crate::unary::decode_request(request)?;
-                        crate::unary::encode_reply(<T as Ballots>::get_ballot_record(inner, request).await)
-                    }))
-                }
-                _ => {
-                    Box::pin(async move {
-                        let mut response = http::Response::new(
-                            tonic::body::Body::default(),
-                        );
-                        let headers = response.headers_mut();
-                        headers
-                            .insert(
-                                tonic::Status::GRPC_STATUS,
-                                (tonic::Code::Unimplemented as i32).into(),
-                            );
-                        headers
-                            .insert(
-                                http::header::CONTENT_TYPE,
-                                tonic::metadata::GRPC_CONTENT_TYPE,
-                            );
-                        Ok(response)
-                    })
-                }
-            }
-        }
-    }
-    impl<T> Clone for BallotsServer<T> {
-        fn clone(&self) -> Self {
-            let inner = self.inner.clone();
-            Self {
-                inner,
-                accept_compression_encodings: self.accept_compression_encodings,
-                send_compression_encodings: self.send_compression_encodings,
-                max_decoding_message_size: self.max_decoding_message_size,
-                max_encoding_message_size: self.max_encoding_message_size,
-            }
-        }
-    }
-    /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "earlybird.v1.Ballots";
-    impl<T> tonic::server::NamedService for BallotsServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

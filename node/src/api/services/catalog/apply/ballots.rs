@@ -14,7 +14,7 @@ use super::super::open_ballots::{find_guarded_field, is_before_close};
 use super::final_dates::{FinalDate, FinalState};
 use super::merge::{Versions, read_mask};
 use super::other_dates::{OtherDates, read_other_dates};
-use super::plan::{Place, Plan, pick};
+use super::plan::{Plan, RequestPlace, pick};
 use super::request::find_id;
 use super::scope::list_own_dates;
 use super::sign_in::{SIGN_IN, check_sign_in_is_decided, refuse_other_dates};
@@ -59,7 +59,7 @@ pub(super) fn plan_ballots(plan: &mut Plan, state: &FinalState<'_>, stored: &Sto
     let mut created = Vec::new();
     for (index, stated) in state.request.ballots.iter().enumerate() {
         let wanted = stated.ballot.clone().unwrap_or_default();
-        let place = Place { origin: format!("ballots[{index}]"), name: wanted.name.clone() };
+        let place = RequestPlace { origin: format!("ballots[{index}]"), name: wanted.name.clone() };
         // The request's check has refused a ballot that the real caller may not see.
         if plan.take_checked(&place, see_ballot(&Caller::default(), "name", &wanted.name)).is_none() {
             continue;
@@ -93,13 +93,13 @@ fn find_kind(rule: BallotRule) -> Kind {
 }
 
 /// Returns whether there were no faults.
-fn refuse_settings(plan: &mut Plan, place: &Place, faults: &[BallotFault]) -> bool {
+fn refuse_settings(plan: &mut Plan, place: &RequestPlace, faults: &[BallotFault]) -> bool {
     faults.iter().for_each(|fault| plan.refuse(place, &fault.field, fault.what.clone()));
     faults.is_empty()
 }
 
 /// Adds one violation for each rule, with the names of all dates that break it.
-fn refuse_dates(plan: &mut Plan, place: &Place, mut faults: Vec<(BallotFault, &String)>) {
+fn refuse_dates(plan: &mut Plan, place: &RequestPlace, mut faults: Vec<(BallotFault, &String)>) {
     while let Some((BallotFault { rule, field, what }, _)) = faults.first().cloned() {
         let dates = faults.extract_if(.., |(fault, _)| fault.rule == rule).map(|(_, date)| date.clone());
         plan.refuse_as(find_kind(rule), place, (&field, what), Vec::from_iter(dates));
@@ -123,7 +123,7 @@ impl BallotPlanner<'_> {
     fn plan_creation(
         &self,
         plan: &mut Plan,
-        place: &Place,
+        place: &RequestPlace,
         (wanted, paths): (&v1::Ballot, &[String]),
         created: &[v1::Ballot],
     ) -> v1::Ballot {
@@ -150,7 +150,13 @@ impl BallotPlanner<'_> {
         ballot
     }
 
-    fn check_new_dates(&self, plan: &mut Plan, place: &Place, ballot: &v1::Ballot, created: &[v1::Ballot]) {
+    fn check_new_dates(
+        &self,
+        plan: &mut Plan,
+        place: &RequestPlace,
+        ballot: &v1::Ballot,
+        created: &[v1::Ballot],
+    ) {
         let mut faults = Vec::new();
         for name in &ballot.performances {
             let missing = outline_missing_date(name);
@@ -177,7 +183,7 @@ impl BallotPlanner<'_> {
     fn plan_change(
         &self,
         plan: &mut Plan,
-        place: &Place,
+        place: &RequestPlace,
         (wanted, stated): (&v1::Ballot, &[String]),
         (shown, is_updated): &(v1::Ballot, bool),
     ) {
@@ -208,7 +214,7 @@ impl BallotPlanner<'_> {
     fn check_changed_dates(
         &self,
         plan: &mut Plan,
-        place: Option<&Place>,
+        place: Option<&RequestPlace>,
         (old, new): (&v1::Ballot, &v1::Ballot),
     ) {
         let mut ballot_faults = Vec::new();

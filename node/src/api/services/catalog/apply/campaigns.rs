@@ -8,13 +8,12 @@ use earlybird_persistence::{AccessCodeKey, CampaignRow, Fingerprint, NewCampaign
 use earlybird_proto::Masked as _;
 use earlybird_proto::v1::{self, campaign::Discount, finding::Kind};
 use earlybird_text::codes::{fold_code_key, folded_key};
-use earlybird_text::names::find_name;
 use prost_types::FieldMask;
 
 use super::code_sets::list_stated_codes;
 use super::final_dates::{FinalDate, FinalState};
-use super::merge::{Versions, read_mask};
-use super::plan::{Place, Plan, pick};
+use super::merge::{Versions, keep_same_names, read_mask};
+use super::plan::{Plan, RequestPlace, pick};
 use super::request::find_id;
 use super::scope::{
     PERFORMANCES, SHOW, Scope, StoredScopes, is_scope_stated, review_kept_scope, review_new_scope, sort_names,
@@ -85,7 +84,7 @@ pub(super) fn plan_campaigns(plan: &mut Plan, state: &FinalState<'_>, stored: &S
         v1::Campaign::PATHS.iter().copied().filter(|path| !SERVER_FIELDS.contains(path)).collect();
     for (index, stated) in state.request.campaigns.iter().enumerate() {
         let given = stated.campaign.clone().unwrap_or_default();
-        let place = Place { origin: format!("campaigns[{index}]"), name: given.name.clone() };
+        let place = RequestPlace { origin: format!("campaigns[{index}]"), name: given.name.clone() };
         if plan.take_checked(&place, names::campaign("name", &given.name)).is_none() {
             continue;
         }
@@ -126,7 +125,7 @@ fn sort_performances(campaign: v1::Campaign) -> v1::Campaign {
 }
 
 struct CampaignPlanner<'p> {
-    place: &'p Place,
+    place: &'p RequestPlace,
     state: &'p FinalState<'p>,
     stored: &'p StoredCampaigns,
     /// The stated ones.
@@ -283,11 +282,8 @@ impl CampaignPlanner<'_> {
 
 /// Spells names as the node does. Otherwise `vip` for `VIP` would be a difference in every request.
 fn respell(wanted: &mut v1::Campaign, present: &v1::Campaign) {
-    for category in &mut wanted.categories {
-        if let Some(index) = find_name(&present.categories, category) {
-            category.clone_from(&present.categories[index]);
-        }
-    }
+    keep_same_names(&mut wanted.categories, &present.categories);
+    keep_same_names(&mut wanted.claim_grades, &present.claim_grades);
     if folded_key(&wanted.promo_code) == folded_key(&present.promo_code) {
         wanted.promo_code.clone_from(&present.promo_code);
     }

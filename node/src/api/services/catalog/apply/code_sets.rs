@@ -10,7 +10,7 @@ use earlybird_text::names::find_name;
 
 use super::final_dates::{FinalDate, FinalState};
 use super::merge::read_mask;
-use super::plan::{Place, Plan, pick};
+use super::plan::{Plan, RequestPlace, pick};
 use super::request::find_id;
 use super::scope::{
     Scope, StoredScopes, is_scope_stated, review_kept_scope, review_new_scope, sort_names,
@@ -85,7 +85,7 @@ pub(super) fn plan_code_sets(plan: &mut Plan, state: &FinalState<'_>, stored: &S
     let mut planned = HashMap::new();
     for (index, stated) in state.request.code_sets.iter().enumerate() {
         let given = stated.code_set.clone().unwrap_or_default();
-        let place = Place { origin: format!("code_sets[{index}]"), name: given.parent.clone() };
+        let place = RequestPlace { origin: format!("code_sets[{index}]"), name: given.parent.clone() };
         let Some(id) = plan.take_checked(&place, names::access_code_set("parent", &given.parent)) else {
             continue;
         };
@@ -117,7 +117,7 @@ pub(super) fn plan_code_sets(plan: &mut Plan, state: &FinalState<'_>, stored: &S
 /// Returns the codes that the set gains, and those that it has, each of the latter with its position.
 fn sort_out_codes<'s>(
     plan: &mut Plan,
-    place: &Place,
+    place: &RequestPlace,
     wanted: &CodeSet,
     (stored, planned): (&'s StoredCodeSets, &mut HashMap<String, String>),
 ) -> (Vec<String>, Vec<(usize, &'s AccessCodeRow)>) {
@@ -166,7 +166,7 @@ fn follow_copies(state: &FinalState<'_>, wanted: &mut CodeSet, known: &[(usize, 
 /// Warns of existing codes that are not what the request states.
 fn review_known_codes(
     plan: &mut Plan,
-    place: &Place,
+    place: &RequestPlace,
     state: &FinalState<'_>,
     (wanted, paths): (&CodeSet, &[String]),
     known: &[(usize, &AccessCodeRow)],
@@ -210,7 +210,7 @@ fn review_known_codes(
     }
 }
 
-fn add_step(plan: &mut Plan, place: &Place, after: CodeSet, exists: bool) {
+fn add_step(plan: &mut Plan, place: &RequestPlace, after: CodeSet, exists: bool) {
     if !exists {
         return plan.add_creation(place, after);
     }

@@ -10,9 +10,9 @@ use earlybird_proto::time::unix_ms;
 use earlybird_proto::v1::{self, finding::Kind};
 
 use super::final_dates::{FinalDate, FinalState};
-use super::merge::{Versions, read_mask};
+use super::merge::{Versions, keep_same_names, read_mask};
 use super::other_dates::{OtherDates, read_other_dates};
-use super::plan::{Place, Plan, pick};
+use super::plan::{Plan, RequestPlace, pick};
 use super::request::find_id;
 use super::room_dates::{RoomDates, needs_room};
 use super::writer::{Writer, list_pending, read_versions};
@@ -106,7 +106,7 @@ pub(super) fn plan_rooms(plan: &mut Plan, state: &FinalState<'_>, stored: &Store
     };
     for (index, stated) in state.request.rooms.iter().enumerate() {
         let name = stated.waiting_room.as_ref().map_or("", |room| &room.name);
-        let place = Place { origin: format!("rooms[{index}]"), name: name.to_owned() };
+        let place = RequestPlace { origin: format!("rooms[{index}]"), name: name.to_owned() };
         if plan.take_checked(&place, names::waiting_room("name", name)).is_some() {
             let dates = list_dates(name, needed.remove(name).unwrap_or_default());
             let after = RoomPlanner { place: &place, state, stored, dates: &dates }.plan_room(plan, stated);
@@ -154,7 +154,7 @@ fn choose_draw_time(
 }
 
 struct RoomPlanner<'p> {
-    place: &'p Place,
+    place: &'p RequestPlace,
     state: &'p FinalState<'p>,
     stored: &'p StoredRooms,
     dates: &'p RoomDates<'p>,
@@ -177,12 +177,18 @@ impl RoomPlanner<'_> {
             let checked = check_room(pick(&wanted, std::slice::from_ref(path))).map_err(Problem::from);
             plan.take_checked(place, checked).map(|value| file.copy_field(&value, path)).is_some()
         });
-        let mut after = match known {
-            Some(known) => self.merge_fields(plan, &known.shown, (&file, &paths)),
-            None => file,
-        };
-        if !states_draw && known.is_none_or(|known| !known.has_numbers_without_draw) {
-            after.draw_time = choose_draw_time(after.draw_time, dates.find_openings(), state.now);
+        // The file's version becomes the base, so it must have the draw that follows its dates.
+        let follows_dates = !states_draw && known.is_none_or(|known| !known.has_numbers_without_draw);
+        if follows_dates {
+            file.draw_time = choose_draw_time(file.draw_time, dates.find_openings(), state.now);
+        }
+        let mut after = file.clone();
+        if let Some(known) = known {
+            keep_same_names(&mut file.grades, &known.shown.grades);
+            after = self.merge_fields(plan, &known.shown, (&file, &paths));
+        }
+        if follows_dates {
+            after.draw_time = file.draw_time;
         }
         self.check_draw(plan, known, &after, states_draw);
         if dates.own.is_empty() && after.performances.is_empty() {

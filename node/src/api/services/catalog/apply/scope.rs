@@ -8,7 +8,7 @@ use earlybird_proto::v1::finding::Kind;
 
 use super::final_dates::{FinalDate, FinalState};
 use super::other_dates::read_other_dates;
-use super::plan::{Place, Plan};
+use super::plan::{Plan, RequestPlace};
 use super::request::find_id;
 use crate::api::Api;
 use crate::api::auth::Caller;
@@ -67,7 +67,7 @@ impl StoredScopes {
     pub(super) fn choose_scope(
         &self,
         plan: &mut Plan,
-        place: &Place,
+        place: &RequestPlace,
         state: &FinalState<'_>,
         (mut scope, paths): (Scope, &[String]),
     ) -> Scope {
@@ -90,7 +90,7 @@ impl StoredScopes {
     }
 
     /// Refuses a mistyped performance, for which codes would be sent to buyers before anyone noticed.
-    pub(super) fn check_performances(&self, plan: &mut Plan, place: &Place, named: &[String]) {
+    pub(super) fn check_performances(&self, plan: &mut Plan, place: &RequestPlace, named: &[String]) {
         for (index, name) in named.iter().enumerate().take(SCOPE_PERFORMANCES_MAX) {
             // Such a name stands for all performances of an organiser.
             if !self.performances.contains(name) && !name.ends_with("--") {
@@ -103,7 +103,7 @@ impl StoredScopes {
     pub(super) fn add_show_dates(
         &self,
         plan: &mut Plan,
-        place: &Place,
+        place: &RequestPlace,
         state: &FinalState<'_>,
         scope: &mut Scope,
     ) {
@@ -128,7 +128,7 @@ pub(super) fn sort_names(mut names: Vec<String>) -> Vec<String> {
 
 /// The dates of the request that are not cancelled, and have the organiser of a resource.
 pub(super) fn list_own_dates<'s>(
-    place: &Place,
+    place: &RequestPlace,
     state: &FinalState<'s>,
 ) -> impl Iterator<Item = &'s FinalDate> {
     let organiser = organiser_of(find_id(&place.name));
@@ -137,14 +137,14 @@ pub(super) fn list_own_dates<'s>(
 }
 
 /// Warns if the request states that a new resource is valid for all performances.
-pub(super) fn review_new_scope(plan: &mut Plan, place: &Place, (scope, paths): (&Scope, &[String])) {
+pub(super) fn review_new_scope(plan: &mut Plan, place: &RequestPlace, (scope, paths): (&Scope, &[String])) {
     if scope.show.is_empty() && scope.performances.is_empty() && paths.iter().any(|path| path == PERFORMANCES)
     {
         warn_of_unlimited_scope(plan, place);
     }
 }
 
-fn warn_of_unlimited_scope(plan: &mut Plan, place: &Place) {
+fn warn_of_unlimited_scope(plan: &mut Plan, place: &RequestPlace) {
     let is_house_campaign =
         place.name.starts_with("campaigns/") && organiser_of(find_id(&place.name)).is_none();
     let message = match is_house_campaign {
@@ -155,7 +155,7 @@ fn warn_of_unlimited_scope(plan: &mut Plan, place: &Place) {
 }
 
 /// Warns if a stored scope, which the request leaves as it is, is unlimited or will lack new dates of the request.
-pub(super) fn review_kept_scope(plan: &mut Plan, place: &Place, state: &FinalState<'_>, kept: &Scope) {
+pub(super) fn review_kept_scope(plan: &mut Plan, place: &RequestPlace, state: &FinalState<'_>, kept: &Scope) {
     if kept.performances.is_empty() || kept.performances.iter().any(|name| name.ends_with("--")) {
         return warn_of_unlimited_scope(plan, place);
     }
@@ -165,7 +165,7 @@ pub(super) fn review_kept_scope(plan: &mut Plan, place: &Place, state: &FinalSta
     }
 }
 
-pub(super) fn warn_of_missing_dates(plan: &mut Plan, place: &Place, missing: Vec<String>) {
+pub(super) fn warn_of_missing_dates(plan: &mut Plan, place: &RequestPlace, missing: Vec<String>) {
     if let Some(first) = missing.first() {
         let message = format!("keeps its scope, which lacks {} of the dates, such as {first}", missing.len());
         plan.warn_as(Kind::Unspecified, place, (PERFORMANCES, message), missing);

@@ -7,7 +7,7 @@ use std::collections::HashSet;
 use earlybird_proto::v1::finding::Kind;
 
 use super::final_dates::FinalDate;
-use super::plan::{Place, Plan};
+use super::plan::{Plan, RequestPlace};
 
 pub(super) const SIGN_IN: &str = "sign_in_required";
 
@@ -33,7 +33,7 @@ pub(super) fn check_sign_in_is_decided(plan: &mut Plan, resource: &str, dates: &
 }
 
 /// Refuses a resource that these dates without sign-in would gain, although the request does not have them.
-pub(super) fn refuse_other_dates(plan: &mut Plan, place: &Place, undecided: Vec<String>) {
+pub(super) fn refuse_other_dates(plan: &mut Plan, place: &RequestPlace, undecided: Vec<String>) {
     if let Some(first) = undecided.first() {
         let message = format!(
             "{first} does not require a sign-in, so one person could enter several times; state {SIGN_IN} for it"
