@@ -9,6 +9,7 @@ use super::caller::{Client, Gone, Step};
 use super::{Crowd, Readers};
 use crate::methods::{Request, Rpc, message};
 use crate::sale::CODE_SET;
+use crate::season::SEASON_PREFIX;
 use crate::told::Call;
 
 const PAGES_MAX: usize = 500;
@@ -178,7 +179,8 @@ impl Client {
             read_pages!(self, message!(ListAccessCodesRequest { parent: CODE_SET.into() }), access_codes);
         }
         if !self.sale.campaigns.is_empty() {
-            let listed = self.obtain(message!(ListCampaignsRequest {})).await?.campaigns;
+            let mut listed = self.obtain(message!(ListCampaignsRequest {})).await?.campaigns;
+            listed.retain(|campaign| !campaign.name.contains(SEASON_PREFIX));
             self.expect(
                 listed.iter().map(|told| &told.name).eq(self.sale.campaigns.iter().map(|sent| &sent.name)),
                 || format!("I14: the campaigns are {listed:?}"),

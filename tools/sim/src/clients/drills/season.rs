@@ -7,15 +7,15 @@ use earlybird_proto::{names, v1};
 use super::Client;
 use crate::methods::message;
 use crate::model::last_segment;
-use crate::season::{BY_SCRIPT, SEASON_PREFIX, find_show_id};
+use crate::season::{BY_FILE, SEASON_PREFIX, find_show_id};
 
 impl Client {
     pub(super) async fn drill_season(&self) -> Result<()> {
         let Some(mut season) = self.told.lock().season.clone() else { return Ok(()) };
         let mut dates =
             self.demand(message!(ListPerformancesRequest { page_size: 1_000 })).await?.performances;
-        // The copy of a draft is a draft that no job has promised to publish.
-        let is_wanted_draft = |date: &v1::Performance| date.draft && date.name.contains(BY_SCRIPT);
+        // A date that is made from drafts is a draft too, and no job has promised to publish it.
+        let is_wanted_draft = |date: &v1::Performance| date.draft && !date.name.contains(BY_FILE);
         dates.retain(|date| {
             date.name.contains(SEASON_PREFIX) && date.cancellation.is_none() && !is_wanted_draft(date)
         });

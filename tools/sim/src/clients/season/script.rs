@@ -20,7 +20,7 @@ impl Client {
         use ScriptChore::*;
         let (id, request_id) = (self.recall_date()?, self.dice.uuid());
         let name = names::of_performance(&id);
-        let chores = [(UpdateDate, 60), (PostponeDate, 20), (CopyDate, 14), (CancelDate, 4)];
+        let chores = [(UpdateDate, 60), (PostponeDate, 20), (CopyDate, 10), (CancelDate, 4)];
         match self.dice.pick_habit(&chores).ok_or(Gone)? {
             UpdateDate => self.update_date(name).await,
             PostponeDate => {
