@@ -20,7 +20,7 @@ before(async () => {
   [folder, inbox] = [await mkdtemp(join(tmpdir(), "earlybird-venue-")), await openInbox()];
   await writeFile(join(folder, "secret"), "s".repeat(32));
   house = await openShopHouse({ config: `cache_ms = 0\nsign_in = "optional"\nsecret_file = "${folder}/secret"`, nodeSettings: inbox.nodeSettings });
-  const terms = { name: performance, transferPolicy: {}, resalePolicy: { feeBasisPoints: 500 } };
+  const terms = { name: performance, transferPolicy: {}, resalePolicy: { feeBasisPoints: 500 }, returnPolicy: {} };
   await house.api.admin.updatePerformance({ performance: terms, updateMask: { paths: ["transfer_policy", "resale_policy", "return_policy"] } });
 });
 after(async () => {

@@ -82,7 +82,7 @@ for (const [locale, first, second] of [["en", /21 March 2099(,| at) 19:30/, /4 A
     for (const entry of [findFile(news, ".ics"), await download("calendar")].map(readEntry)) {
       assert.deepEqual([entry.uid, entry.sequence > saved.sequence, `${entry.startDate} ${entry.endDate}`], [saved.uid, true, "2099-04-04T18:30:00Z 2099-04-04T20:30:00Z"]);
       const text = `${entry.location} ${entry.description}`;
-      checkFacts("calendar", text, `Main House, ${SELLER}, 1 Quay`, "one interval", ...ticket);
+      checkFacts("calendar", text, "^Main House", `${SELLER}, 1 Quay`, "one interval", ...ticket);
     }
     for (const [what, mail, facts] of [["mail", confirmation, [first, ...receipt]], ["news", news, [second]]]) {
       checkFacts(what, mail.text, SELLER, ...ticket, ...facts);
@@ -235,7 +235,10 @@ test("an organiser has its own profile, the venue's files win, and its texts rea
   const page = await browser.newPage({ locale: "pl", reducedMotion: "reduce" });
   await page.goto(`${house.url}/${date}`);
   await page.getByRole("button", { name: "2 <miejsca>" }).waitFor();
-  await house.stage("crowd", { terms: 'waiting_room = "crowd"', more: '[[waiting_rooms]]\nid = "crowd"\nopen_time = 2099-01-01 10:00\ndraw_time = "none"' });
+  await house.stage("crowd", {
+    terms: 'waiting_room = "crowd"\nsign_in_required = false',
+    more: '[[waiting_rooms]]\nid = "crowd"\nopen_time = 2099-01-01 10:00\ndraw_time = "none"',
+  });
   await page.goto(`${house.url}/performances/crowd-1`);
   await page.getByRole("heading", { name: "Jeszcze nie" }).waitFor();
 });
