@@ -101,6 +101,12 @@ impl SaidValues {
                 (kind, (1, Value::Bytes(name))) if NAMED_MESSAGES.contains(&kind) => {
                     self.set_value("name", shorten_text(name))
                 }
+                // In `ApplyShow`, the name of each resource and the id of each date is the first field of its message.
+                (kind, (number, Value::Bytes(inner)))
+                    if (kind, number) == ("DateGroup", 3) || (kind.starts_with("Stated") && number == 1) =>
+                {
+                    self.add_text(Fields(inner).bytes(1).unwrap_or_default());
+                }
                 _ => {}
             }
         }
@@ -238,6 +244,24 @@ mod tests {
             ..Default::default()
         };
         check("Catalog/UpdateVenue", &rename, "venue: venues/club, update_mask: display_name");
+    }
+
+    #[test]
+    fn applied_show_is_told_by_its_resources_without_their_codes() {
+        let date = |id: &str| v1::StatedDate { id: id.into(), ..Default::default() };
+        let (parent, codes) = ("accessCodeSets/fans".into(), vec!["a secret".into()]);
+        let code_set = Some(v1::CreateAccessCodesRequest { parent, codes, ..Default::default() });
+        let show = Some(v1::Show { name: "shows/aida".into(), ..Default::default() });
+        let request = v1::ApplyShowRequest {
+            show: Some(v1::StatedShow { show, stated: None }),
+            groups: vec![v1::DateGroup { dates: vec![date("gala"), date("aida")], ..Default::default() }],
+            code_sets: vec![v1::StatedCodeSet { code_set, stated: None }],
+            correction: true,
+            ..Default::default()
+        };
+        let expected =
+            "show: shows/aida, groups: gala aida, code_sets: accessCodeSets/fans, correction: true";
+        check("Productions/ApplyShow", &request, expected);
     }
 
     #[test]
