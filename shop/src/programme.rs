@@ -37,7 +37,7 @@ pub(crate) struct ListedDate {
     search_text: OnceLock<String>,
 }
 
-/// The feed publishes these names.
+/// The feed publishes these names, as in `few_left`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 pub(crate) enum SaleState {

@@ -198,18 +198,20 @@ test("a cancelled performance has no tickets, and the page says why", async () =
 });
 
 test("a moved date is on the ticket and the order, with the date that they were bought for", async () => {
-  const { performance, order, buyer } = await buy([0]);
+  // A date cannot move back to a start that the hall's other dates have.
+  const seconds = START.seconds + 7n * 86_400n;
+  const { performance, order, buyer } = await buy([0], { terms: { startTime: { seconds } } });
   const moveBy = days => house.api.admin.updatePerformance({
-    performance: { name: performance, startTime: { seconds: START.seconds + days * 86_400n } },
+    performance: { name: performance, startTime: { seconds: seconds + days * 86_400n } },
     updateMask: { paths: ["start_time"] },
     correction: true,
   });
   await moveBy(1n);
   await moveBy(2n);
   await house.api.admin.updatePerformance({ performance: { name: performance, displayName: "Renamed" }, updateMask: { paths: ["display_name"] } });
-  const notice = /It was Wednesday, 14 November 2046 at 19:30\. It is now Friday, 16 November 2046 at 19:30\./;
+  const notice = /It was Wednesday, 21 November 2046 at 19:30\. It is now Friday, 23 November 2046 at 19:30\./;
   for (const path of [`tickets/${order}`, order, "orders"]) assert.match((await buyer.open(path)).words, notice);
-  assert.match((await buyer.open(`${order}?language=ko`)).words, /변경 전: 2046년 11월 14일 수요일 오후 7:30/);
+  assert.match((await buyer.open(`${order}?language=ko`)).words, /변경 전: 2046년 11월 21일 수요일 오후 7:30/);
   await moveBy(0n);
   assert.deepEqual((await buyer.open(order)).listWords("p", "status"), []);
 });
