@@ -146,14 +146,22 @@ test("only the first account of a mailbox accepts a transfer in a sale that requ
   assert.deepEqual([await accept(arrive()), await accept(second), await accept(first)], ["sign-in", "account/duplicate", `received/${order}`]);
 });
 
-test("apply warns of a room without sign-in, and changes all of its dates or none", async () => {
+test("apply refuses a room without a word on sign-in, and changes all of its dates or none", async () => {
   const file = join(house.folder, "live/sale.toml");
-  const sample = (await readFile(file, "utf8")).replace(/^# (waiting_room =|\[\[waiting_rooms|id = "on-sale")/gm, "$1");
-  const addDate = (text, keys) => text.replace(/\[\[performances\]\]\n.*\n(.*)/, `[[performances]]\nid = "preview"\n$1\n${keys}\n$&`);
+  const commented = /^# (time_zone =|waiting_room =|\[\[waiting_rooms|id = "on-sale")/gm;
+  const sample = (await readFile(file, "utf8")).replace(commented, "$1");
+  const addDate = (text, keys) => {
+    const writeDate = (first, start) =>
+      `[[performances]]\nid = "preview"\n${start.replace("19:30", "14:00")}\n${keys}\n${first}`;
+    return text.replace(/\[\[performances\]\]\n.*\n(.*)/, writeDate);
+  };
   const apply = text => writeFile(file, text).then(() => runCtl("apply", file));
-  assert.match((await apply(sample)).stderr, /one person can enter waitingRooms.on-sale several times/);
-  await assert.rejects(apply(addDate(sample, "sign_in_required = true")), /all dates of waitingRooms.on-sale must agree/);
-  assert.match((await apply(addDate(sample.replace("# sign_in_required", "sign_in_required"), ""))).stderr, /^warning: .* lose their numbers\n(?!warning)/);
+  await assert.rejects(apply(sample), /sign_in_required: must be stated/);
+  const open = sample.replace("# sign_in_required = true", "sign_in_required = false");
+  await apply(open);
+  await assert.rejects(apply(addDate(open, "sign_in_required = true")), /all dates of waitingRooms.on-sale must agree/);
+  const closed = addDate(sample.replace("# sign_in_required", "sign_in_required"), "");
+  assert.match((await apply(closed)).stderr, /^warning: .* lose their numbers/m);
   for (const id of ["preview", "opening-night"]) assert.equal((await arrive().open(`performances/${id}`)).path, "sign-in");
 });
 

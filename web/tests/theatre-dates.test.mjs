@@ -62,7 +62,7 @@ test("a copy joins its show, and only the codes for the whole show", async () =>
   assert.deepEqual((await api.coupons.getCampaign({ name: "campaigns/premiere" })).performances, [date]);
   assert.doesNotMatch((await house.apply(writeSale("run").replace('"run-friend"', '"run-friend", "run-late"'))).stderr, /other terms/);
   assert.equal((await api.accessCodes.redeemAccessCode({ performance: "performances/run-4", buyerId: "bob", code: "run-late" })).grade, "friend");
-  await assert.rejects(house.ctl("copy", date, "--to", "2099-04-01 19:30"), /run-2 already sells/);
+  await assert.rejects(house.ctl("copy", date, "--to", "2099-04-01 19:30"), /run-2 has this hall and start/);
 });
 
 test("a copy passes over the id of a date that has moved, and a list from a time follows the move", async () => {
@@ -83,7 +83,8 @@ test("a file with a taken code or a wrong poster creates nothing", async () => {
   for (const [options, cause] of [
     [{ code: "FIRST 10" }, /campaigns\/first already has this promo code/],
     [{ more: '[[campaigns]]\nid = "twin"\npromo_code = "SECOND10"\nvalid_days = 1\nwaives_booking_fee = true' }, /campaigns\/second already has/],
-    [codes("FIRST-FRIEND"), /already in accessCodeSets\/first/], [codes("second friend"), /already in another new set/],
+    [codes("FIRST-FRIEND"), /already in accessCodeSets\/first/],
+    [codes("second friend"), /already in accessCodeSets\/second/],
     [{ poster: "hall.csv" }, /not a JPEG, PNG or WebP/], [{ poster: "large.png" }, /at most 10 MiB/],
   ]) {
     await assert.rejects(house.stage("second", options), cause);

@@ -4,7 +4,7 @@ use earlybird_proto::v1::{self, ApplyShowRequest, ApplyShowResponse, UploadPictu
 use tonic::Code;
 
 use super::call::call_apply_show;
-use super::findings::{add_findings, note_moved_buyers};
+use super::findings::{add_findings, note_moved_dates};
 use super::moves::{Moves, offer_moves, put_moves};
 use super::request::{POSTER, write_request};
 use super::review::Review;
@@ -131,6 +131,6 @@ impl Checker<'_> {
 impl CheckedFile<'_> {
     fn add_remarks(&self, review: &mut Review) {
         add_findings(self.file, (&self.request, &self.plan), self.seats.is_complete(), review);
-        note_moved_buyers(&self.plan.changes, review);
+        note_moved_dates(&self.plan.changes, review);
     }
 }

@@ -54,8 +54,9 @@ pub(super) fn refuse_collisions(files: &[CheckedFile<'_>], review: &mut Review) 
                         let cause = format!("{} in {} has this hall and start", first.id, first.file_name());
                         refuse(section, "start_time", cause);
                     }
-                    let run = name_run(file.show.as_ref(), section);
-                    let first = run.and_then(|run| runs.claim((run, &date.venue), index, section));
+                    let families = [file.show.as_ref().map(|show| ("show", &*show.id)), name_run(section)];
+                    let claim = |family| runs.claim((family, &date.venue), index, section);
+                    let first = families.into_iter().flatten().map(claim).fold(None, Option::or);
                     if let Some(first) =
                         first.filter(|_| change.before.is_none() && !checked.request.keep_omitted_dates)
                     {
@@ -86,8 +87,7 @@ pub(super) fn refuse_collisions(files: &[CheckedFile<'_>], review: &mut Review) 
     }
 }
 
-/// What the dates have in common that one file would miss in the other: their show, or the id of their table.
-fn name_run<'f>(show: Option<&'f Section>, date: &'f Section) -> Option<&'f str> {
-    let run = || date.id.rsplitn(3, '-').nth(2).filter(|_| date.is_id_derived);
-    show.map(|show| show.id.as_str()).or_else(run)
+/// The id of the table with `dates` that a date comes from, if its id shows it.
+fn name_run(date: &Section) -> Option<(&'static str, &str)> {
+    Some(("run", date.id.rsplitn(3, '-').nth(2).filter(|_| date.is_id_derived)?))
 }

@@ -1,6 +1,7 @@
 //! Puts the node's violations and warnings on the lines of a file, each with the flag or the key that helps.
 
 use earlybird_proto::v1::finding::Kind;
+use earlybird_proto::v1::planned_resource::Resource;
 use earlybird_proto::v1::{ApplyShowRequest, ApplyShowResponse, Finding, PlannedChange};
 
 use super::moves::write_move;
@@ -21,7 +22,11 @@ pub(super) fn add_findings(
     review: &mut Review,
 ) {
     let origins = Origins::new(file);
-    for finding in plan.violations.iter().filter(|it| has_all_seats || it.kind() != Kind::BallotAllotment) {
+    let follows_from_known_error = |finding: &Finding| {
+        (!has_all_seats && finding.kind() == Kind::BallotAllotment)
+            || (finding.field == "venue" && file.venue.is_wrong("time_zone"))
+    };
+    for finding in plan.violations.iter().filter(|finding| !follows_from_known_error(finding)) {
         let sections = origins.find(&finding.origin);
         for section in sections {
             let key = find_key(request, section, finding);
@@ -91,7 +96,9 @@ fn advise_on_violation(
                 )
             });
         }
-        Kind::ChangedElsewhere => "Write the node's value into the file, or pass --overwrite",
+        Kind::ChangedElsewhere => {
+            "Write the node's value into the file, or pass --overwrite; with --dry-run, that shows both values"
+        }
         Kind::SignInNotStated => {
             "Add sign_in_required = true to [defaults], or false if the shop has no sign-in"
         }
@@ -123,8 +130,14 @@ fn advise_on_warning(finding: &Finding) -> Option<String> {
     }
 }
 
-/// Says which dates are postponed, and whose buyers get a mail.
-pub(super) fn note_moved_buyers(changes: &[PlannedChange], review: &mut Review) {
+/// Says which dates are postponed, whose buyers get a mail, and whose sale does not move with them.
+pub(super) fn note_moved_dates(changes: &[PlannedChange], review: &mut Review) {
+    if let Some(dates) = name_dates(changes.iter().filter(|change| closes_at_former_start(change))) {
+        review.notes.push(format!(
+            "warning: the start of {dates} moves, but a phase in the file still closes at the former one. To move it \
+             with the start, write close_time = \"start\""
+        ));
+    }
     if let Some(dates) = name_dates(changes.iter().filter(|change| change.is_postponement)) {
         review.notes.push(format!(
             "warning: this postpones {dates}, whose buyers can then get a full refund. If the new start only \
@@ -138,6 +151,16 @@ pub(super) fn note_moved_buyers(changes: &[PlannedChange], review: &mut Review) 
             "warning: the buyers of {seats} {noun} of {dates} get a mail. If the node sends no mail, tell them yourself"
         ));
     }
+}
+
+fn closes_at_former_start(change: &PlannedChange) -> bool {
+    let versions = [&change.before, &change.after].map(|version| version.as_ref()?.resource.as_ref());
+    let [Some(Resource::Performance(before)), Some(Resource::Performance(after))] = versions else {
+        return false;
+    };
+    before.start_time != after.start_time
+        && after.phases.iter().any(|phase| phase.close_time == before.start_time)
+        && before.phases == after.phases
 }
 
 fn name_dates<'c>(mut changes: impl Iterator<Item = &'c PlannedChange>) -> Option<String> {

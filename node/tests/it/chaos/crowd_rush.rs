@@ -82,7 +82,8 @@ async fn a_rehearsal_plays_the_hall_and_limits_of_a_future_sale() {
 async fn a_rehearsal_keeps_the_cap_of_the_files_room() {
     let folder = TempDir::new().expect("a folder");
     let sale = format!(
-        "{SALE}waiting_room = \"gala\"\n[[waiting_rooms]]\nid = \"gala\"\nadmissions_per_minute_max = 4\n"
+        "{SALE}waiting_room = \"gala\"\nsign_in_required = false\n\
+         [[waiting_rooms]]\nid = \"gala\"\nadmissions_per_minute_max = 4\n"
     );
     let (shown, figures) = read_results(&folder, &rehearse(&folder, &sale, &["--buyers", "300"]).await);
     assert!(!shown.contains("has no waiting room"), "{shown}");

@@ -1,106 +1,11 @@
 //! `earlybirdctl apply` validates a whole sale file, with a real node, before it changes anything.
 
-use std::path::Path;
-use std::process::Output;
-
 use earlybird_proto::v1;
 use earlybird_proto::v1::admin_client::AdminClient;
-use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::shows_client::ShowsClient;
 use uuid::Uuid;
 
-use super::ctl::{run, told};
-use crate::support::Server;
-
-const PAGE: &str = include_str!("../../../../docs/operations/sale-files.md");
-const CLUB: &str = include_str!("../../../../venues/club.json");
-const REFUNDS: &str = include_str!("../../../../venues/refunds-korea.json");
-
-/// A node, and a folder with the files that the manual's example names.
-struct Office {
-    server: Server,
-    folder: tempfile::TempDir,
-}
-
-impl Office {
-    async fn open() -> Self {
-        let office = Self { server: Server::start().await, folder: tempfile::tempdir().expect("a folder") };
-        office.write("club.json", CLUB);
-        office.write("refunds-korea.json", REFUNDS);
-        office
-    }
-
-    fn write(&self, name: impl AsRef<Path>, text: &str) {
-        std::fs::write(self.folder.path().join(name), text).expect("the file is written");
-    }
-
-    /// Applies the manual's example with these replacements.
-    async fn run_apply(&self, edits: &[(&str, &str)], flag: &str) -> Output {
-        let mut text = example().to_owned();
-        for (from, to) in edits {
-            assert!(text.contains(from), "{from}");
-            text = text.replacen(from, to, 1);
-        }
-        self.write("sale.toml", &text);
-        let file = self.folder.path().join("sale.toml");
-        let arguments = ["apply", file.to_str().expect("a path"), flag];
-        run(&format!("http://{}", self.server.grpc()), &arguments).await
-    }
-
-    /// Returns the exit code and the error stream.
-    async fn apply(&self, edits: &[(&str, &str)], flag: &str) -> (i32, String) {
-        let output = self.run_apply(edits, flag).await;
-        (output.status.code().expect("it ends"), String::from_utf8(output.stderr).expect("text"))
-    }
-
-    async fn succeed(&self, edits: &[(&str, &str)], flag: &str, summary: &str) -> String {
-        let (code, said) = self.apply(edits, flag).await;
-        assert_eq!((code, said.lines().last()), (0, Some(summary)), "{said}");
-        said
-    }
-
-    /// Both a dry run and a real run list each cause on the line of the example that has its marker.
-    async fn refuse(&self, edits: &[(&str, &str)], code: i32, causes: &[(&str, &str)]) {
-        for flag in ["--dry-run", "--yes"] {
-            let (ended, said) = self.apply(edits, flag).await;
-            assert_eq!(ended, code, "{said}");
-            for (marker, cause) in causes {
-                let line = example().lines().position(|line| line.contains(marker)).expect("a line") + 1;
-                let place = format!("sale.toml:{line}: ");
-                assert!(
-                    said.lines().any(|told| told.contains(&place) && told.contains(cause)),
-                    "{cause}: {said}"
-                );
-            }
-            assert!(said.contains(&format!("\n{} error", causes.len())), "{said}");
-        }
-    }
-
-    async fn command(&self, line: &str) {
-        told(&format!("http://{}", self.server.grpc()), &line.split(' ').collect::<Vec<_>>()).await;
-    }
-
-    /// The output of a dry run: each row of the table with its cells joined by `|`, and the lines below it.
-    async fn read_table(&self, edits: &[(&str, &str)]) -> Vec<String> {
-        let output = self.run_apply(edits, "--dry-run").await;
-        let text = String::from_utf8(output.stdout).expect("text");
-        let rows = text.lines().filter(|line| !line.starts_with(['┌', '╞', '└'])).skip(1);
-        rows.map(|row| row.trim_matches('│').split('┆').map(str::trim).collect::<Vec<_>>().join("|"))
-            .collect()
-    }
-
-    async fn performance(&self, id: &str) -> v1::Performance {
-        let get = v1::GetPerformanceRequest { name: format!("performances/{id}") };
-        CatalogClient::new(self.server.channel()).get_performance(get).await.expect("it exists").into_inner()
-    }
-}
-
-fn example() -> &'static str {
-    PAGE.split("```toml\n").nth(1).and_then(|rest| rest.split("```").next()).expect("an example")
-}
-
-const CREATED: &str = "Applied; created 1 venue, 3 performances, 1 show.";
-const UNCHANGED: &str = "Nothing to change; unchanged: 1 venue, 3 performances, 1 show.";
+use super::ctl_office::{CLUB, CREATED, Office, UNCHANGED};
 
 #[tokio::test]
 async fn example_of_the_manual_is_applied_once() {
@@ -147,7 +52,7 @@ async fn all_errors_are_listed_and_nothing_is_changed() {
         ("KRW", "ISO 4217"),
         ("\"R\"", "unknown category \"Q\""),
         ("prices = [", "no price for category \"R\""),
-        ("title", "show.title"),
+        ("title", "title: "),
         ("phases", "must be after open_time (in carmen-20270302-1400)"),
         ("2_000", "a whole number of minor units"),
     ];
@@ -156,14 +61,12 @@ async fn all_errors_are_listed_and_nothing_is_changed() {
     let (_, said) = office.apply(&edits[3..4], "--dry-run").await;
     assert!(said.contains("sale.toml:5: front: no area has the text \"Moon\""), "{said}");
     office
-        .refuse(&[("time_zone", "display_name = \"\"\ntime_zone")], 1, &[("time_zone", "venue.display_name")])
+        .refuse(&[("time_zone", "display_name = \"\"\ntime_zone")], 1, &[("time_zone", "display_name: ")])
         .await;
     // A plan that cannot be imported does not hide the other errors.
     office.write("club.json", "{");
     office.refuse(&edits[..1], 1, &[causes[0], ("seating_plan", "not JSON")]).await;
-    let venues =
-        CatalogClient::new(office.server.channel()).list_venues(v1::ListVenuesRequest::default()).await;
-    assert_eq!(venues.expect("a page").into_inner().venues, []);
+    assert_eq!(office.list_venues().await, []);
 }
 
 #[tokio::test]
@@ -180,8 +83,8 @@ async fn changes_that_a_node_would_refuse_are_refused_first() {
     AdminClient::new(channel).delete_performance(delete).await.expect("it is deleted");
 
     let causes = [
-        ("id = \"carmen\"", "SHOW_EXISTS"),
-        ("carmen-gala", "PERFORMANCE_EXISTS"),
+        ("id = \"carmen\"", "a deleted show"),
+        ("carmen-gala", "a deleted performance"),
         ("seating_plan", "no area has the text"),
     ];
     let edits = [
@@ -222,10 +125,6 @@ async fn edited_seating_plan_is_refused() {
     assert!(office.succeed(&[], "--yes", UNCHANGED).await.contains("was not compared"));
 }
 
-/// Keeps the example on sale, whenever the test runs.
-const FAR_DATES: [(&str, &str); 3] =
-    [("2027-05-01", "2099-05-01"), ("2027-05-02", "2099-05-02"), ("2027-05-02", "2099-05-02")];
-
 #[tokio::test]
 async fn cancelled_date_is_skipped() {
     let office = Office::open().await;
@@ -237,54 +136,12 @@ async fn cancelled_date_is_skipped() {
     for summary in [updated, UNCHANGED] {
         let said = office.succeed(&dearer, "--yes", summary).await;
         assert!(
-            said.contains("performances/carmen-gala is cancelled and cannot change, so it is skipped"),
+            said.contains("performances/carmen-gala: is cancelled and cannot change, so it is skipped"),
             "{said}"
         );
     }
     assert_eq!(office.performance("carmen-gala").await.prices[0].amount_minor, 90_000);
     assert_eq!(office.performance("carmen-20270502-1400").await.prices[0].amount_minor, 95_000);
-}
-
-#[tokio::test]
-async fn date_that_leaves_the_file_is_named_until_it_is_cancelled() {
-    let office = Office::open().await;
-    let campaign = "[[campaigns]]\nid = 'spring'\npercent_basis_points = 1\nvalid_days = 9\nperformances = ['carmen']\n[show]";
-    let first = [&FAR_DATES[..], &[("[show]", campaign)]].concat();
-    let dropped = async |edits: &[(&str, &str)]| -> Vec<String> {
-        let (code, said) = office.apply(&[&first, edits].concat(), "--yes").await;
-        assert_eq!(code, 0, "{said}");
-        let names = said.lines().filter_map(|line| {
-            line.strip_prefix("warning: performances/")?.split_once(" is not in the file")
-        });
-        names.map(|(id, _)| id.to_owned()).collect()
-    };
-    assert_eq!(dropped(&[]).await, [""; 0]);
-    let edits = [("14:00", "15:00"), ("carmen-gala", "carmen-finale")];
-    assert_eq!(dropped(&edits).await, ["carmen-20990502-1400", "carmen-gala"]);
-    assert_eq!(dropped(&edits).await, ["carmen-20990502-1400", "carmen-gala"], "also without a new date");
-    office.command("cancel carmen-20990502-1400 --reason moved --yes").await;
-    assert_eq!(dropped(&edits).await, ["carmen-gala"]);
-}
-
-#[tokio::test]
-async fn move_of_a_date_with_orders_is_announced() {
-    let office = Office::open().await;
-    office.succeed(&FAR_DATES, "--yes", CREATED).await;
-    let moved = [&FAR_DATES[..], &[("2099-05-02 19:30", "2099-05-09 19:30")]].concat();
-    let summary = "Dry run; would update 1 performance; unchanged: 1 venue, 2 performances, 1 show.";
-    assert!(!office.succeed(&moved, "--dry-run", summary).await.contains("warning"));
-    office.command("sell carmen-gala --count 2 --cash --yes").await;
-    // The warning counts the seats of the seat map, which shows a sale a moment later.
-    super::eventually("the dry run warns of the orders", async || {
-        let said = office.succeed(&moved, "--dry-run", summary).await;
-        said.contains("performances/carmen-gala gets a new start_time, but has orders for 2 of its seats")
-            .then_some(())
-    })
-    .await;
-    assert_eq!(
-        office.read_table(&moved).await,
-        ["performances/carmen-gala|start_time|2099-05-02 19:30|2099-05-09 19:30"]
-    );
 }
 
 #[tokio::test]

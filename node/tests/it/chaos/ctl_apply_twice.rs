@@ -98,6 +98,8 @@ struct Author<'r> {
     id: String,
     /// Whether the campaign is for all performances, and not only for those of the file.
     is_for_all: bool,
+    /// Whether a scope names the show, and not its dates.
+    names_the_show: bool,
 }
 
 impl Author<'_> {
@@ -220,6 +222,7 @@ impl Author<'_> {
             ("booking_fee_minor", exact(booking_fee_minor)),
             ("prices", self.prices(&CATEGORIES)),
             ("phases", self.phases()),
+            ("sign_in_required", exact(false)),
             ("ticket_types", Term::Set(vec![self.table(2, member), self.table(2, child)])),
             ("seat_prices", self.seat_prices()),
             ("allotments", Term::Set(vec![self.table(2, club), house])),
@@ -232,7 +235,7 @@ impl Author<'_> {
             ("companion_release_time", self.closing_time()),
             ("exchanges_max", self.number(2)),
         ];
-        self.table(5, entries)
+        self.table(6, entries)
     }
 
     fn venue(&mut self) -> Term {
@@ -274,10 +277,11 @@ impl Author<'_> {
             texts(&[&plain, &plain.to_uppercase(), &format!(" {} ", plain.replace('-', " "))])
         };
         let dated = [format!("{own}-gala"), format!("performances/{own}-20990509-1400")];
-        let scope = Term::Either(vec![
-            Term::Set(vec![texts(&[&own, &format!("shows/{own}")])]),
-            Term::Set(dated.iter().map(|id| texts(&[id])).collect()),
-        ]);
+        let scope = if self.names_the_show {
+            Term::Set(vec![texts(&[&own, &format!("shows/{own}")])])
+        } else {
+            Term::Set(dated.iter().map(|id| texts(&[id])).collect())
+        };
         let codes = Term::Set(vec![code("radio"), code("radio"), code(&format!("press{edition}"))]);
         let set = table([
             ("id", id.clone()),
@@ -293,6 +297,7 @@ impl Author<'_> {
             ("categories", Term::Set(vec![name("VIP"), name("R")])),
             ("performances", if self.is_for_all { exact("[]") } else { scope }),
             validity.choose(self.rng).expect("a validity").clone(),
+            ("orders_max", exact(5)),
             ("claim_grades", self.names(&GRADES)),
             ("stock", self.number(5)),
             ("end_time", april(19)),
@@ -304,7 +309,7 @@ impl Author<'_> {
             ("performances", Term::Set(vec![table([("id", id), ("dates", dates)])])),
             ("waiting_rooms", Term::Set(vec![self.table(1, room)])),
             ("access_codes", Term::Set(vec![set])),
-            ("campaigns", Term::Set(vec![self.table(6, campaign)])),
+            ("campaigns", Term::Set(vec![self.table(7, campaign)])),
         ]
     }
 }
@@ -331,7 +336,8 @@ async fn applied_sale_is_unchanged_in_any_order_and_spelling() {
         // Every other sale is an organiser's.
         let id = format!("{}sale{number}", ["", "blue--"][number % 2]);
         for edition in 0..EDITIONS {
-            let mut sale = Author { rng: &mut rng, id: id.clone(), is_for_all: number % 4 < 2 }.sale(edition);
+            let (is_for_all, names_the_show) = (number % 4 < 2, number % 3 == 0);
+            let mut sale = Author { rng: &mut rng, id: id.clone(), is_for_all, names_the_show }.sale(edition);
             let text = write_file(&mut sale, &mut rng);
             apply(&server, &text).await;
             let get = v1::GetPerformanceRequest { name: format!("performances/{id}-gala") };

@@ -201,7 +201,11 @@ async fn cancelling_a_show_spares_the_dates_that_were_played() {
 
 #[tokio::test]
 async fn a_performance_wins_over_a_show_with_its_id() {
-    let nights = ["carmen", "carmen-premiere", "carmen-second"].map(|id| (id, "2099-05-01T19:30:00"));
+    let nights = [
+        ("carmen", "2099-05-01T19:30:00"),
+        ("carmen-premiere", "2099-05-02T19:30:00"),
+        ("carmen-second", "2099-05-03T19:30:00"),
+    ];
     let office = BoxOffice::with_nights(&nights).await;
     assert_eq!(office.json("pause carmen --reason x --yes").await["performance"], "carmen");
     assert_eq!(office.column("list shows/carmen", "sale").await, json!(["PAUSED", "ON_SALE", "ON_SALE"]));

@@ -150,9 +150,9 @@ async fn an_edited_sale_file_changes_only_what_can_change() {
         ),
         ("\"Stalls/A/6\"", "\"Floor/50\"", "Floor/50 is in the allotment fan-club already"),
         ("capacity = 200", "capacity = 300", "Floor has 200 places of the category Standing"),
-        ("points = 1000", "points = 2000", "percent_basis_points cannot change from 1000"),
-        ("[\"carmen\"]", "[\"tosca\"]", "there is no performance \"tosca\""),
-        ("PARTNER-1", "P", "must have 3 to 64 characters"),
+        ("points = 1000", "points = 2000", "percent_basis_points: cannot change"),
+        ("[\"carmen\"]", "[\"tosca\"]", "there is no performances/tosca"),
+        ("PARTNER-1", "P", "must have at least 3 characters"),
     ] {
         counter.assert_says(&counter.apply(&SALE.replace(old, new)), 1, expected).await;
     }

@@ -102,7 +102,6 @@ async fn a_file_says_what_is_on_sale() {
     assert_eq!(same, created, "and nothing else");
 }
 
-/// `earlybirdctl` tells them from limits that somebody has set by the defaults, which it has to know as the node does.
 #[tokio::test]
 async fn limits_that_no_file_has_set_follow_the_others() {
     let folder = tempfile::tempdir().expect("a folder");
@@ -126,9 +125,12 @@ async fn a_file_says_what_show_its_performances_belong_to() {
         ["premiere", "second-night", "third-night"].map(|night| format!("performances/carmen-{night}"));
     assert_eq!(show(&server).await, ("Carmen".to_owned(), vec![premiere.clone(), second.clone()]));
 
-    let changes =
-        [("title = \"Carmen\"", "title = \"카르멘\""), ("carmen-second-night", "carmen-third-night")];
-    let applied = apply(&server, &write(folder.path(), &changes), &[]).await;
+    let changes = [
+        ("title = \"Carmen\"", "title = \"카르멘\""),
+        ("carmen-second-night", "carmen-third-night"),
+        ("start_time = 2027-05-02", "start_time = 2027-05-03"),
+    ];
+    let applied = apply(&server, &write(folder.path(), &changes), &["--keep-omitted-dates"]).await;
     let applied = applied.as_array().expect("changes");
     let of_show = applied.iter().filter(|change| change["name"] == "shows/carmen").collect::<Vec<_>>();
     assert_eq!(
@@ -151,7 +153,7 @@ async fn a_wrong_file_is_refused_with_its_line() {
         ("\"7m\"", "\"seven minutes\"", "a time such as \"10m\""),
         ("\"club.json\"", "\"barn.json\"", "barn.json: No such file"),
         // This one the node finds out.
-        ("\"R\"", "\"Q\"", "performance.prices[1].category: unknown category \"Q\""),
+        ("\"R\"", "\"Q\"", "prices[1].category: unknown category \"Q\""),
     ] {
         let file = write(folder.path(), &[(from, to)]);
         let told = fault(&server, &file).await;
@@ -163,7 +165,7 @@ async fn a_wrong_file_is_refused_with_its_line() {
     apply(&server, &file, &[]).await;
     let file = write(folder.path(), &[("currency_code = \"KRW\"", "currency_code = \"USD\"")]);
     let told = fault(&server, &file).await;
-    let place = format!("carmen.toml:{}: currency_code is KRW and cannot change", line("currency_code = "));
+    let place = format!("carmen.toml:{}: currency_code: is KRW and cannot change", line("currency_code = "));
     assert!(told.contains(&place), "{told}");
 }
 

@@ -23,6 +23,7 @@ currency_code = "KRW"
 prices = [{ category = "Standing", amount_minor = 20000 }]
 waiting_room = "on-sale"
 phases = [{ kind = "GENERAL", open_time = 2098-01-01 10:00, close_time = "start" }]
+sign_in_required = false
 
 [[performances]]
 id = "carmen"
@@ -93,20 +94,17 @@ async fn room_is_applied_once_and_keeps_the_operators_pause_and_cap() {
 async fn errors_about_rooms_have_their_lines() {
     let operator = Operator::start().await;
     for (edit, code, expected) in [
-        (
-            ("room = \"on-sale\"", "room = \"onsale\""),
-            1,
-            ":14: there is no waiting room \"onsale\"; did you mean on-sale?",
-        ),
+        (("room = \"on-sale\"", "room = \"onsale\""), 1, ":14: phases[0].waiting_room: there is no"),
+        (("room = \"on-sale\"", "room = \"onsale\""), 1, "did you mean on-sale?"),
         (("room = \"on-sale\"", "room = true"), 2, ":14: the id of a [[waiting_rooms]] table is needed"),
         (
             ("\"start\"", "\"start\", waiting_room = \"fans\""),
             1,
-            ":15: there is no waiting room \"fans\"; add a",
+            ":15: phases[0].waiting_room: there is no waitingRooms/fans",
         ),
         ((TICK, "paused = false"), 2, ":8: there is no field `paused` here"),
-        ((TICK, "admission_ttl = \"2days\""), 1, ":8: admission_ttl must be from 1s to 24h"),
-        ((TICK, "open_time = 2098-06-01 10:00"), 1, ":8: open_time is after the draw"),
+        ((TICK, "admission_ttl = \"2days\""), 1, ":8: admission_ttl: must be"),
+        ((TICK, "open_time = 2098-06-01 10:00"), 1, ":8: open_time: is after the draw"),
     ] {
         operator.assert_says(&operator.write_sale(&[edit]), code, expected).await;
     }
@@ -132,7 +130,7 @@ async fn draw_stays_when_the_sale_is_postponed_after_it() {
     operator.json(&operator.write_sale(&[])).await;
     assert_eq!(operator.room().await["draw_time"], "2020-01-01T10:00:00Z");
     let redrawn = operator.write_sale(&[(TICK, "draw_time = 2098-01-01 10:00")]);
-    operator.assert_says(&redrawn, 1, ":8: draw_time cannot change after the draw").await;
+    operator.assert_says(&redrawn, 1, ":8: draw_time: cannot change after the draw").await;
 }
 
 #[tokio::test]
@@ -161,7 +159,7 @@ async fn examples_of_the_page_work_and_an_unused_room_is_deleted() {
     };
     eventually("the status counts the buyers", has_entrants).await;
     let late_draw = operator.write_sale(&[OPEN_NOW, (TICK, "draw_time = 2098-01-01 10:00")]);
-    operator.assert_says(&late_draw, 1, ":8: draw_time cannot be set once buyers have numbers").await;
+    operator.assert_says(&late_draw, 1, ":8: draw_time: cannot be set once buyers have numbers").await;
     operator.assert_says("waiting-rooms admit on-sale cem", 2, "--for").await;
     operator.assert_says("waiting-rooms status onsale", 1, "did you mean on-sale?").await;
     operator.assert_says("waiting-rooms delete on-sale", 1, "WAITING_ROOM_IN_USE").await;
