@@ -130,7 +130,7 @@ test("a ballot goes from the console through the shop to a paid booking and a ch
   assert.match((await cat.open(name, { withdraw: "yes" })).text, /Application withdrawn/);
   const ann = await applyWithoutScripts("ann@example.com", "2");
   const phone = await openPage(browser, house.url, PHONE);
-  for (const link of [/Late set/, "Go to the ballot", "Sign in to apply"]) await follow(phone, link);
+  for (const link of [/^Late set/, "Go to the ballot", "Sign in to apply"]) await follow(phone, link);
   await inbox.signIn(phone, "bob@example.com");
   await phone.getByLabel("Choice 1").selectOption({ index: 1 });
   await phone.getByLabel("Name", { exact: true }).fill("bob");

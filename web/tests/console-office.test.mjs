@@ -373,13 +373,15 @@ test("cash-up, settlement and tax show the node's sums with aligned decimals", a
     "Date,Capacity,Paid tickets,Complimentary,Attendance,Blocked,Sellable,Currency", "Total,16,6,0,1,1,15,", "",
     "Category,Ticket type,Price,Sold,Returned,Face value,Booking fees,Discounts,Refunded,Kept on refunds,Net,Currency",
     "Stalls,Standard,13.50,7,1,94.50,10.50,0.00,15.00,0.00,90.00,GBP", "Total,,,7,1,94.50,10.50,0.00,15.00,0.00,90.00,GBP", "",
-    "Rate,Sales after refunds, with tax,Tax included,Currency", "VAT (20%),90.00,15.00,GBP", "Total,90.00,15.00,GBP", "",
+    "Rate,Sales after refunds, with tax,Tax included,Currency", "VAT (20%),90.00,15.00,GBP",
+    "Total,90.00,15.00,GBP", "",
   ]);
   const orders = (await readCsv(await download(page, "Download orders"))).slice(1, -1);
   assert.deepEqual(orders.map(row => [row[4], row[7], row[10]].join()), ["online,paid,15.00", "card,paid,30.00", "'=cash,partially refunded,45.00", "late,paid,15.00"]);
   if (!process.env.SCREENSHOTS) return;
   await page.pdf({ path: join(process.env.SCREENSHOTS, "settlement.pdf"), format: "A4", margin: { left: "1cm", right: "1cm" } });
-  for (const address of ["cash-up", "sales", "tax", "shows/the-tempest/settlement", "settings", "staff", "keys", "halls", "new-hall"]) {
+  const reports = ["cash-up", "sales", "tax", "shows/the-tempest/settlement"];
+  for (const address of [...reports, "settings", "staff", "keys", "halls", "new-hall"]) {
     await page.goto(`${house.url}/?language=ko#/${address}`);
     await page.locator("main h1").waitFor();
     await review(page, `${address.split("/").at(-1)}-ko`);

@@ -177,7 +177,8 @@ test("a promo code follows a run to its added date, and every page fits the run 
   const order = await sell(dates[0].performance, 100, "김민준", "minjun@example.com");
   await api.waitingRooms.createWaitingRoom({ name: "waitingRooms/rush", waitingRoom: { displayName: "Rush" } });
   const addresses = [
-    "", "shows", "new-show", "customers?text=minjun", `customers/${order.buyerId}`, order.name, "box-office", "door", "cash-up", "sales", "settlement", "tax", "on-sale", "waitingRooms", "ballots", "nodes", "activity",
+    "", "shows", "new-show", "customers?text=minjun", `customers/${order.buyerId}`, order.name, "box-office", "door",
+    "cash-up", "sales", "settlement", "tax", "on-sale", "waitingRooms", "ballots", "nodes", "activity",
     "settings", "halls", "new-hall", "staff", "keys", ...["", "/edit", "/settlement"].map(page => `shows/earnest${page}`),
     ...["", "/box-office", "/door", "/manage", "/edit", "/settlement"].map(page => dates[0].performance + page),
     "waitingRooms/rush",

@@ -3,12 +3,14 @@
 import type { JSX } from "preact";
 import { type ReportGroup, ReportGrouping } from "../../../api/earlybird/v1/payments_pb.js";
 import { toMs } from "../../time";
+import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { listPerformances } from "../api/queries";
 import { day, joinFacts, shorten } from "../text/format";
 import { Choice, type Option } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
+import { Page } from "../ui/page";
 import { type Cell, NO_SUMS, type SheetRow, type SheetTable } from "./cells";
 import { type Period, PeriodReport } from "./period-report";
 import { type Days, findMonths, showDay, showMonth } from "./periods";
@@ -92,17 +94,24 @@ const listPeriods = (today: string): [string, Days][] => [
 ];
 
 export function SalesPage(): JSX.Element {
-  const form = useForm("sales-choices", { by: "day", show: "" }, "page");
-  const { by, show } = form.values;
   const shows = useShowOptions();
+  // The node gives an organiser the report of one show, and none of all.
+  const everyShow: Option[] = caller.organiser ? [] : [["", words.everyShow]];
+  const [[first] = []] = [...everyShow, ...(shows.data ?? [])];
+  const form = useForm("sales-choices", { by: "day", show: first ?? "" }, "page");
+  const { by, show } = form.values;
+  if (first === undefined)
+    return (
+      <Page title={words.salesReport}>
+        <Loaded query={shows}>{() => <p class="empty">{words.noDates}</p>}</Loaded>
+      </Page>
+    );
   const keys = Object.entries(GROUPINGS).map(([name, { head }]): Option => [name, head]);
   const fields = (
     <>
       <Choice form={form} name="by" label={words.groupBy} options={keys} />
       <Loaded query={shows}>
-        {options => (
-          <Choice form={form} name="show" label={words.ofShow} options={[["", words.everyShow], ...options]} />
-        )}
+        {options => <Choice form={form} name="show" label={words.ofShow} options={[...everyShow, ...options]} />}
       </Loaded>
     </>
   );
