@@ -191,7 +191,7 @@ impl Planning<'_> {
         let group = Group::following_zone();
         for (present, start) in shifted {
             if own.contains(find_id(&present.name)) || !is_seen(present) {
-                let cause = "cannot keep the local time of another organiser's date, or of one in groups without its start";
+                let cause = "cannot keep the local time of a foreign date, or of one in groups without a start";
                 plan.refuse(&place, "time_zone", cause);
                 break;
             }
