@@ -212,6 +212,7 @@ impl Production {
             }),
             update_mask: Some(FieldMask { paths: vec!["phases".into()] }),
             request_id: uuid::Uuid::new_v4().to_string(),
+            correction: false,
         };
         admin(wire).update_performance(request).await.context("the sale was not opened")?;
         Ok(())

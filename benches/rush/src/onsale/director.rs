@@ -372,6 +372,7 @@ async fn raise_prices_in_sale(shared: &Shared, wire: &Wire) -> anyhow::Result<()
             paths: ["prices", "ticket_types", "seat_prices"].map(Into::into).into(),
         }),
         request_id: uuid::Uuid::new_v4().to_string(),
+        correction: false,
     };
     let update = || async { admin(wire).update_performance(request.clone()).await };
     house::until_reachable(shared.options.patience, update)

@@ -168,6 +168,7 @@ async fn set_opening(wire: &Wire, performance: &str, open_ms: u64) -> anyhow::Re
         performance: Some(performance),
         update_mask: Some(FieldMask { paths: vec!["phases".to_owned()] }),
         request_id: uuid::Uuid::new_v4().to_string(),
+        correction: false,
     };
     admin(wire).update_performance(request).await.context("the opening cannot be changed")?;
     Ok(())

@@ -171,6 +171,7 @@ impl ShopSale {
             performance: Some(performance),
             update_mask: Some(FieldMask { paths: vec!["phases".into()] }),
             request_id: self.names.request_id(self.next_serial()),
+            correction: false,
         };
         admin(&self.wire).update_performance(request).await.map(drop)
     }

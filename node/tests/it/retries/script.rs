@@ -9,6 +9,7 @@ use tonic_types::StatusExt as _;
 use toss_sim::Simulator;
 use uuid::Uuid;
 
+use crate::chaos::eventually;
 use crate::ports::reserve_port;
 use crate::released::calls::{API, try_call};
 use crate::support::{Options, Server, provider};
@@ -112,7 +113,17 @@ impl<'c> Script<'c> {
         let answer = try_call(&self.server, method, request.clone()).await;
         let answer = answer.unwrap_or_else(|status| panic!("{method} {request}: {}", status.message()));
         self.answers[method.split_once('/').expect("a service and a method").1] = answer.clone();
+        if let Some(job) = answer.pointer("/job/name") {
+            self.await_job(job).await;
+        }
         answer
+    }
+
+    /// The watched reads must not change while a call is repeated.
+    async fn await_job(&self, name: &Value) {
+        let get_job = ("Jobs/GetJob".to_owned(), json!({"name": name}));
+        let has_succeeded = async || (self.send(&get_job).await.ok()?["state"] == "SUCCEEDED").then_some(());
+        eventually("the job succeeds", has_succeeded).await;
     }
 }
 
