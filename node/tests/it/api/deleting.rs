@@ -46,7 +46,7 @@ async fn deleted_date_leaves_settlements_at_once() {
     let create = v1::CreateShowRequest { show_id: "run".into(), show, request_id: request_id() };
     ShowsClient::new(house.server.channel()).create_show(create).await.expect("a good show");
     let settle = async |name: &str| {
-        let request = v1::GetSettlementSheetRequest { name: name.into() };
+        let request = v1::GetSettlementSheetRequest { name: name.into(), ..Default::default() };
         PaymentsClient::new(house.server.channel()).get_settlement_sheet(request).await
     };
     assert_eq!(settle("shows/run").await.expect("a sheet").into_inner().dates.len(), 1);

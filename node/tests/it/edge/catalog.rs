@@ -97,18 +97,18 @@ async fn performances_are_created_once_and_listed_in_pages() {
     for id in ["a", "b", "c"] {
         client.create_performance(performance(id)).await.expect("all is well");
     }
-    let first = v1::ListPerformancesRequest { page_size: 3, page_token: String::new(), from_time: None };
+    let first = v1::ListPerformancesRequest { page_size: 3, page_token: String::new(), ..Default::default() };
     let page = client.list_performances(first).await.expect("a page").into_inner();
     let names = |page: &v1::ListPerformancesResponse| {
         page.performances.iter().map(|performance| performance.name.clone()).collect::<Vec<_>>()
     };
     assert_eq!(names(&page), ["performances/a", "performances/b", "performances/c"]);
     let next =
-        v1::ListPerformancesRequest { page_size: 3, page_token: page.next_page_token, from_time: None };
+        v1::ListPerformancesRequest { page_size: 3, page_token: page.next_page_token, ..Default::default() };
     let page = client.list_performances(next).await.expect("a page").into_inner();
     assert_eq!((names(&page), page.next_page_token), (vec!["performances/night".to_owned()], String::new()));
 
-    let bad = v1::ListPerformancesRequest { page_size: -1, page_token: String::new(), from_time: None };
+    let bad = v1::ListPerformancesRequest { page_size: -1, page_token: String::new(), ..Default::default() };
     let status = client.list_performances(bad).await.expect_err("a negative size");
     assert_eq!(reason(&status), (Code::InvalidArgument, Reason::InvalidField));
     let bad = v1::ListVenuesRequest { page_size: 1, page_token: "x".into() };
