@@ -4,12 +4,14 @@ import type { JSX } from "preact";
 import { type ReportGroup, ReportGrouping } from "../../../api/earlybird/v1/payments_pb.js";
 import { toMs } from "../../time";
 import { caller } from "../api/caller";
+import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { listPerformances } from "../api/queries";
 import { day, joinFacts, shorten } from "../text/format";
 import { Choice, type Option } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
+import { Page } from "../ui/page";
 import { Page } from "../ui/page";
 import { type Cell, NO_SUMS, type SheetRow, type SheetTable } from "./cells";
 import { type Period, PeriodReport } from "./period-report";
@@ -93,29 +95,17 @@ const listPeriods = (today: string): [string, Days][] => [
   [words.lastYear, findMonths(today, 12, 1)],
 ];
 
-export function SalesPage(): JSX.Element {
-  const shows = useShowOptions();
-  // The node gives an organiser the report of one show, and none of all.
-  const everyShow: Option[] = caller.organiser ? [] : [["", words.everyShow]];
-  const [[first] = []] = [...everyShow, ...(shows.data ?? [])];
-  const form = useForm("sales-choices", { by: "day", show: first ?? "" }, "page");
+function ChosenSales({ shows }: { shows: Option[] }): JSX.Element {
+  const form = useForm("sales-choices", { by: "day", show: shows[0][0] }, "page");
   const { by, show } = form.values;
-  if (first === undefined)
-    return (
-      <Page title={words.salesReport}>
-        <Loaded query={shows}>{() => <p class="empty">{words.noDates}</p>}</Loaded>
-      </Page>
-    );
   const keys = Object.entries(GROUPINGS).map(([name, { head }]): Option => [name, head]);
   const fields = (
     <>
       <Choice form={form} name="by" label={words.groupBy} options={keys} />
-      <Loaded query={shows}>
-        {options => <Choice form={form} name="show" label={words.ofShow} options={[...everyShow, ...options]} />}
-      </Loaded>
+      <Choice form={form} name="show" label={words.ofShow} options={shows} />
     </>
   );
-  const title = shows.data?.find(([name]) => name === show)?.[1];
+  const title = show && shows.find(([name]) => name === show)?.[1];
   return (
     <PeriodReport
       title={joinFacts([words.salesReport, title])}
@@ -125,5 +115,19 @@ export function SalesPage(): JSX.Element {
       read={period => readSales(period, show, GROUPINGS[by])}
       choices={{ fields, key: `${by} ${show}` }}
     />
+  );
+}
+
+export function SalesPage(): JSX.Element {
+  const query = useShowOptions();
+  // The node gives an organiser the report of one show at a time.
+  const all: Option[] = caller.organiser ? [] : [["", words.everyShow]];
+  const shows = query.data ? [...all, ...query.data] : [];
+  return shows.length ? (
+    <ChosenSales shows={shows} />
+  ) : (
+    <Page title={words.salesReport}>
+      <Loaded query={query}>{() => <p class="empty">{words.nothingSold}</p>}</Loaded>
+    </Page>
   );
 }
