@@ -213,9 +213,17 @@ impl Api {
         match purpose {
             // Without the grade, the request cannot get uncounted seats if a presale opens before it is decided.
             CodePurpose::Nothing => Ok(FoundGrade::default()),
+            CodePurpose::Waitlist if terms.tickets_max == 0 => {
+                let wanted = describe_use(&shard.performance().id, &buyer.0, &key, true);
+                self.node
+                    .access_codes
+                    .use_stored_code(AccessCodeUse { is_for_queue: true, ..wanted })
+                    .await?;
+                Ok(FoundGrade { grade, reservation: None })
+            }
             CodePurpose::Waitlist => Err(Problem::new(
                 Reason::AccessCodeInvalid,
-                "an access code with tickets_max or frees_when_unused does not open the waitlists of a presale",
+                "an access code with tickets_max does not open the waitlists of a presale",
             )),
             CodePurpose::Seats(_) | CodePurpose::Exchange => {
                 let reservation =

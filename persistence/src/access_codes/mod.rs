@@ -33,7 +33,7 @@ pub struct AccessCodeTerms {
     pub created_at: UnixMillis,
     /// The most tickets in the reservations of each code; 0 for no limit.
     pub tickets_max: u32,
-    /// Whether a code is bound only to the buyers of its reservations.
+    /// Whether only a reservation, or a place in a queue, binds a code to a buyer.
     pub frees_when_unused: bool,
 }
 
@@ -121,6 +121,9 @@ pub struct AccessCodeUse {
     pub performance: PerformanceId,
     /// False to check the code without binding it to the buyer, or making the reservation.
     pub redeems: bool,
+    /// Whether the buyer gains a place in a queue or waitlist. No reservation records that, so such a use binds also a
+    /// code with `frees_when_unused`, until staff free it.
+    pub is_for_queue: bool,
     /// Ignored unless the code's terms [count tickets](AccessCodeTerms::count_tickets).
     pub reservation: Option<CodeReservation>,
 }

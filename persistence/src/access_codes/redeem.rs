@@ -38,6 +38,8 @@ struct CodeTally<'u> {
     /// Buyers and tickets by key.
     totals: HashMap<&'u str, (u32, u32)>,
     bound: HashSet<KeyAndBuyer<'u>>,
+    /// Those of `bound` that stay so without a reservation.
+    redeemed: HashSet<KeyAndBuyer<'u>>,
     own: HashMap<KeyAndBuyer<'u>, Vec<OwnReservation>>,
     decided: Redemptions<'u>,
 }
@@ -52,7 +54,8 @@ pub(crate) fn decide_uses<'u>(
 ) -> Redemptions<'u> {
     let codes: HashMap<&str, _> = codes.iter().map(|code| (&*code.key.0, code)).collect();
     let mut tally = CodeTally::default();
-    tally.bound.extend(stored.iter().map(|(key, buyer)| (&**key, &**buyer)));
+    tally.redeemed.extend(stored.iter().map(|(key, buyer)| (&**key, &**buyer)));
+    tally.bound.clone_from(&tally.redeemed);
     for (key, buyer, id, request, tickets, is_pending, is_freed) in reservations {
         let (pair, tickets) = ((&**key, &**buyer), u32::try_from(*tickets).unwrap_or(u32::MAX));
         let pending_request = is_pending.then(|| request.clone());
@@ -124,14 +127,17 @@ impl<'u> CodeTally<'u> {
         } else if terms.tickets_max > 0 && *tickets >= max && own.is_empty() {
             return AccessCodeVerdict::Used;
         }
+        let is_lasting = wanted.redeems && (wanted.is_for_queue || !terms.frees_when_unused);
         if !is_bound {
-            let binds = if terms.frees_when_unused { new.is_some() } else { wanted.redeems };
-            if !binds {
+            if !is_lasting && new.is_none() {
                 return AccessCodeVerdict::Redeemable(Arc::clone(terms));
             }
             *buyers += 1;
             self.bound.insert(pair);
-            self.decided.pairs.extend((!terms.frees_when_unused).then_some(pair));
+        }
+        // A late confirmation can leave a code with more buyers than it may store.
+        if is_lasting && *buyers <= code.buyers_max && self.redeemed.insert(pair) {
+            self.decided.pairs.push(pair);
         }
         AccessCodeVerdict::Redeemed(Arc::clone(terms), code.times_freed)
     }

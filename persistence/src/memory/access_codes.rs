@@ -72,7 +72,7 @@ impl CodeTables {
         }
         let (codes, terms) = (resolve_codes(new, self.list_spellings()), Arc::new(new.terms.clone()));
         let read_or_make = |(key, code): &(AccessCodeKey, &str)| match self.rows.get(key) {
-            Some(known) => self.reservations.add_figures(known, None),
+            Some(known) => self.reservations.add_figures(known, &self.buyers, None),
             None => AccessCodeRow {
                 key: key.clone(),
                 set: new.set.clone(),
@@ -106,7 +106,7 @@ impl CodeTables {
         for stored in self.reservations.0.values_mut().filter(|stored| *stored.key == *row.key.0) {
             stored.is_freed = true;
         }
-        let row = self.reservations.add_figures(&row, None);
+        let row = self.reservations.add_figures(&row, &self.buyers, None);
         self.freed.insert(request.0, row.clone());
         FreeCodeOutcome::Freed(row)
     }
@@ -117,7 +117,8 @@ impl CodeTables {
             |one: &AccessCodeUse| AccessCodeUse { key: spellings.resolve_key(&one.key), ..one.clone() };
         let uses: Vec<_> = uses.iter().map(resolve).collect();
         let codes = uses.iter().filter_map(|one| self.rows.get(&one.key));
-        let codes: Vec<_> = codes.map(|row| self.reservations.add_figures(row, Some(now))).collect();
+        let codes: Vec<_> =
+            codes.map(|row| self.reservations.add_figures(row, &self.buyers, Some(now))).collect();
         let (stored, reservations) = (Vec::from_iter(self.buyers.clone()), self.reservations.to_columns(now));
         let decided = decide_uses(&uses, &codes, &stored, &reservations);
         for (id, key, buyer, request, tickets, pending_ms) in decided.reservations {
@@ -195,7 +196,9 @@ impl AccessCodeStore for MemoryStore {
         self.read("list_access_codes", |tables, _| {
             let rows = rows_after(&tables.codes.rows, after).filter(|row| row.set == *set);
             let page = rows.take(limit.min(PAGE_ROWS_MAX + 1));
-            Ok(page.map(|row| tables.codes.reservations.add_figures(row, None)).collect())
+            Ok(page
+                .map(|row| tables.codes.reservations.add_figures(row, &tables.codes.buyers, None))
+                .collect())
         })
         .await
     }
@@ -210,7 +213,7 @@ impl AccessCodeStore for MemoryStore {
             let Some(row) = tables.codes.find_in_set(set, key) else { return Ok(None) };
             row.revoked_at.get_or_insert(now);
             let row = row.clone();
-            Ok(Some(tables.codes.reservations.add_figures(&row, None)))
+            Ok(Some(tables.codes.reservations.add_figures(&row, &tables.codes.buyers, None)))
         })
         .await
     }

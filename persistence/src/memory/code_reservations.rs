@@ -31,15 +31,21 @@ impl Reservations {
         self.0.iter().filter(move |(_, stored)| stored.pending_until.is_none_or(is_pending))
     }
 
-    /// A code's row with the figures that follow from its reservations.
-    pub(super) fn add_figures(&self, row: &AccessCodeRow, pending_at: Option<UnixMillis>) -> AccessCodeRow {
+    /// A code's row with the figures that follow from its reservations. `bound` has the redeemed keys and buyers.
+    pub(super) fn add_figures(
+        &self,
+        row: &AccessCodeRow,
+        bound: &BTreeSet<(String, String)>,
+        pending_at: Option<UnixMillis>,
+    ) -> AccessCodeRow {
         let (mut row, mut buyers) = (row.clone(), BTreeSet::new());
         for (_, stored) in self.list_counting(pending_at).filter(|(_, stored)| *stored.key == *row.key.0) {
             row.tickets += stored.tickets;
-            buyers.extend((!stored.is_freed).then_some(&stored.buyer));
+            let is_counted = bound.contains(&(stored.key.clone(), stored.buyer.clone()));
+            buyers.extend((!stored.is_freed && !is_counted).then_some(&stored.buyer));
         }
         if row.terms.frees_when_unused {
-            row.buyers = buyers.len() as u32;
+            row.buyers += buyers.len() as u32;
         }
         row
     }

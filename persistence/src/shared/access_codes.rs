@@ -218,7 +218,7 @@ for_both_stores!(
             let Some(row) = rows.get_mut(&key) else { continue };
             row.tickets = tickets.try_into().unwrap_or(u32::MAX);
             if row.terms.frees_when_unused {
-                row.buyers = buyers.try_into().unwrap_or(u32::MAX);
+                row.buyers = row.buyers.saturating_add(buyers.try_into().unwrap_or(u32::MAX));
             }
         }
         Ok(())

@@ -39,6 +39,7 @@ pub(crate) fn redeem(code: &str, buyer: &str) -> AccessCodeUse {
         buyer: buyer.into(),
         performance: "carmen".into(),
         redeems: true,
+        is_for_queue: false,
         reservation: None,
     }
 }

@@ -103,6 +103,21 @@ pub(crate) async fn pending_reservation_lapses_and_can_be_confirmed_late(fixture
     assert_eq!(decide(fixture, redeem("abc", "ben")).await, Used);
 }
 
+pub(crate) async fn place_in_a_queue_binds_a_code_beyond_its_reservations(fixture: &Fixture) {
+    let writer = fixture.writer(5).await;
+    create_code(fixture, 2, 0, true).await;
+    let queue = |buyer| AccessCodeUse { is_for_queue: true, ..redeem("abc", buyer) };
+    decide(fixture, reserve("ann", 1, 2)).await;
+    append(fixture, writer, 1, &[(1, 2)]).await;
+    for buyer in ["ann", "ann", "ben"] {
+        assert!(matches!(decide(fixture, queue(buyer)).await, Redeemed(..)), "{buyer}");
+    }
+    assert_eq!(buyers_and_tickets(fixture).await, (2, 2));
+    append(fixture, writer, 2, &[(1, 0)]).await;
+    assert_eq!(decide(fixture, queue("cid")).await, Used);
+    assert_eq!(buyers_and_tickets(fixture).await, (2, 0));
+}
+
 pub(crate) async fn racing_reservations_keep_to_tickets_max(fixture: &Fixture) {
     create_code(fixture, 100, 21, false).await;
     let batches: JoinSet<_> = (0..8_u8)

@@ -199,6 +199,7 @@ conformance! {
         code_reservations::{
             reservations_follow_the_journal,
             pending_reservation_lapses_and_can_be_confirmed_late,
+            place_in_a_queue_binds_a_code_beyond_its_reservations,
             racing_reservations_keep_to_tickets_max,
             code_that_binds_for_good_is_freed_once_for_a_request,
             code_that_orders_bind_is_freed_once_for_a_request,

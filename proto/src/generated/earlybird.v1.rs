@@ -1933,7 +1933,7 @@ pub struct AccessCode {
     /// The most tickets that its buyers may have together, over all performances; 0 for no limit.
     #[prost(uint32, tag = "8")]
     pub tickets_max: u32,
-    /// Whether only a hold or an order keeps it bound to a buyer.
+    /// Whether only a hold, an order or a place in a queue keeps it bound to a buyer.
     #[prost(bool, tag = "9")]
     pub frees_when_unused: bool,
     /// The number of seats in the holds and orders that it has opened. Counted only with `tickets_max` or `frees_when_unused`.
@@ -1971,8 +1971,8 @@ pub struct CreateAccessCodesRequest {
     /// request fails with `LIMIT_REACHED`. Seats that are released, expire or are refunded no longer count.
     #[prost(uint32, tag = "8")]
     pub tickets_max: u32,
-    /// Whether only a hold or an order keeps a code bound to a buyer. If false, its first use binds it until `FreeAccessCode`.
-    /// If it is not set, it is true for personal codes, whose `buyers_max` is 1.
+    /// Whether only a hold, an order or a place in a queue keeps a code bound to a buyer. If false, its first use binds it
+    /// until `FreeAccessCode`. If it is not set, it is true for personal codes, whose `buyers_max` is 1.
     #[prost(bool, optional, tag = "9")]
     pub frees_when_unused: ::core::option::Option<bool>,
     /// `shows/{show}`: the codes are valid for its dates, also for those that it gains later. The show must have a date.

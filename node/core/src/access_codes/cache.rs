@@ -105,6 +105,7 @@ mod tests {
             buyer: buyer.into(),
             performance: performance.into(),
             redeems: true,
+            is_for_queue: false,
             reservation: None,
         }
     }

@@ -77,6 +77,7 @@ pub fn describe_use(
         buyer: BuyerId::from(buyer),
         performance: performance.clone(),
         redeems,
+        is_for_queue: false,
         reservation: None,
     }
 }

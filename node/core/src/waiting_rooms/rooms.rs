@@ -371,7 +371,7 @@ impl WaitingRooms {
             // The code is checked first, so that one for another grade is not bound to the buyer.
             let check = AccessCodeUse { redeems: false, ..code.clone() };
             if settings.lists_grade(&self.access_codes.use_code(check).await?) {
-                self.access_codes.use_code(code).await?;
+                self.access_codes.use_code(AccessCodeUse { is_for_queue: true, ..code }).await?;
                 applicant.is_eligible = true;
             }
         }

@@ -206,6 +206,16 @@ async fn general_sale_counts_only_orders_whose_ticket_type_needs_the_code() {
 }
 
 #[tokio::test]
+async fn waitlist_binds_a_personal_code() {
+    let house = open_with_code(Plan::default(), 0).await;
+    let vip = v1::HoldSeatsRequest { grade: "vip".into(), ..hold_request("ben", &[0]) };
+    hold(&house, vip).await.expect("a free seat");
+    let join = |buyer| v1::JoinWaitlistRequest { access_code: CODE.into(), ..join_request(buyer, 0) };
+    house.waitlist.clone().join_waitlist(join("ann")).await.expect("her code");
+    assert_eq!(failure(house.waitlist.clone().join_waitlist(join("cid")).await).1, Reason::AccessCodeUsed);
+}
+
+#[tokio::test]
 async fn counting_code_does_not_open_the_waitlists_of_a_presale() {
     let house = open_with_code(Plan::default(), 1).await;
     let vip = v1::HoldSeatsRequest { grade: "vip".into(), ..hold_request("ben", &[0]) };

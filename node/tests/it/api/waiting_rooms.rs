@@ -261,7 +261,7 @@ async fn a_presale_room_takes_members_and_access_codes() {
             parent: format!("accessCodeSets/{grade}"),
             grade: grade.into(),
             buyers_max: 1,
-            frees_when_unused: Some(false),
+            frees_when_unused: None,
             codes: vec![format!("{grade}code")],
             request_id: request_id(),
             ..Default::default()

@@ -263,7 +263,7 @@ impl CodeJudge<'_> {
         let others = others + earlier().filter(|(other, _)| self.records.outside.is_erased(other)).count();
         match failure.reason {
             Reason::AccessCodeInvalid => {
-                let is_join = matches!(*call.request, Request::JoinWaitlist(_)) && self.counts_tickets();
+                let is_join = matches!(*call.request, Request::JoinWaitlist(_)) && self.code.tickets_max > 0;
                 is_elsewhere
                     || is_join
                     || self.revocations.iter().any(|revocation| revocation.first_sent < attempt.ended)
