@@ -109,7 +109,8 @@ impl CatalogService {
             now: self.node.clock.now(),
         };
         let plan = update::TermsPlan::of_update(&self.node, id.as_str(), &present, (&wanted, &fields))?;
-        let terms = update::change_terms(&present, &plan.wanted, &plan.fields, &stored.layout, &start_move)?;
+        let terms =
+            update::change_terms(&present, &plan.wanted, (&plan.fields, &[]), &stored.layout, &start_move)?;
         wrong.into_result(Reason::InvalidPerformance)?;
         let moved = update::find_move(stored, &present, &terms);
         let is_free = require_free_starts(&self.node, moved.as_slice(), &HashSet::new()).await;

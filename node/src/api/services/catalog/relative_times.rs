@@ -2,6 +2,8 @@
 //!
 //! A time follows if `relative_times` names it. Terms need not name any, so others are guessed from their place.
 
+use std::collections::HashMap;
+
 use earlybird_core::runtime::time::{from_calendar, to_calendar};
 use earlybird_engine::{RelativeTime, Settings, Timestamp};
 use earlybird_proto::time::{duration, duration_ms, timestamp, unix_ms};
@@ -48,7 +50,18 @@ pub(super) fn list_slots(terms: &mut v1::Performance) -> Vec<(String, &mut Optio
     slots
 }
 
-fn read_times(terms: &v1::Performance) -> Vec<(String, u64)> {
+/// Gives `to` the times of `from` that have these paths.
+pub(super) fn copy_times(from: &v1::Performance, to: &mut v1::Performance, paths: &[String]) {
+    if paths.is_empty() {
+        return;
+    }
+    let times: HashMap<String, u64> = read_times(from).into_iter().collect();
+    for (path, slot) in list_slots(to).into_iter().filter(|(path, _)| paths.contains(path)) {
+        *slot = times.get(&path).copied().map(timestamp);
+    }
+}
+
+pub(super) fn read_times(terms: &v1::Performance) -> Vec<(String, u64)> {
     list_slots(&mut terms.clone())
         .into_iter()
         .filter_map(|(path, time)| Some((path, unix_ms(time.as_ref()?))))

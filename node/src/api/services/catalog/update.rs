@@ -30,7 +30,7 @@ use super::hall_starts::{HallClaim, HallDate};
 use super::open_ballots::check_open_ballots;
 use super::performance::{check_spec, show_changes, wire_performance};
 use super::refund_steps::count_days_at_venue;
-use super::relative_times::{MoveCause, StartMove, carry_over};
+use super::relative_times::{MoveCause, StartMove, carry_over, copy_times};
 use super::rooms::{join_rooms, named_rooms, require_same_sign_in};
 use crate::api::Api;
 use crate::api::auth::Caller;
@@ -79,6 +79,8 @@ pub(super) struct TermsPlan {
     pub(super) is_correction: bool,
     /// Whether the caller has a [`HallClaim`] on the new start.
     pub(super) is_hall_claimed: bool,
+    /// The paths of the times in `wanted` that do not follow a new start, such as `phases[0].close_time`.
+    pub(super) fixed_times: Vec<String>,
 }
 
 impl TermsPlan {
@@ -156,7 +158,7 @@ impl Api {
                 return Err(Problem::from_rejection(Rejection::TermsChanged, &info.name));
             }
             // Its first answer comes again (I8), also if its fields would not go with what has changed since.
-            let TermsPlan { wanted, fields, mut postponement, is_correction, is_hall_claimed } =
+            let TermsPlan { wanted, fields, mut postponement, is_correction, is_hall_claimed, fixed_times } =
                 if is_repeated { TermsPlan::default() } else { plan(&present)? };
             let is_requested_postponement = postponement.is_some();
             let depends_on_buyers = !is_requested_postponement
@@ -170,7 +172,7 @@ impl Api {
             let mut terms = change_terms(
                 &present,
                 &wanted,
-                &fields,
+                (&fields, &fixed_times),
                 &info.layout,
                 &StartMove { cause, zone, now: shard.now() },
             )?;
@@ -275,7 +277,7 @@ pub(super) fn wire_present(info: &PerformanceInfo, state: &State) -> v1::Perform
 pub(super) fn change_terms(
     present: &v1::Performance,
     wanted: &v1::Performance,
-    fields: &[String],
+    (fields, fixed_times): (&[String], &[String]),
     layout: &Layout,
     start_move: &StartMove<'_>,
 ) -> Result<Terms, Problem> {
@@ -298,6 +300,7 @@ pub(super) fn change_terms(
     }
     let mut wrong = Violations::default();
     start_move.move_times(present, &mut changed, &mut wrong);
+    copy_times(wanted, &mut changed, fixed_times);
     if changed.draft && !present.draft {
         wrong.add(
             "performance.draft",
@@ -371,7 +374,7 @@ mod tests {
             zone: &TimeZone::UTC,
             now: Timestamp(0),
         };
-        change_terms(present, wanted, fields, &layout(), &start_move)
+        change_terms(present, wanted, (fields, &[]), &layout(), &start_move)
     }
 
     #[test]

@@ -44,9 +44,7 @@ async fn watch_store(crowd: &Crowd) -> Result<std::convert::Infallible> {
             if !is_draft {
                 check_show_is_complete(&*store, id.as_str()).await?;
             }
-            // Two dates that swap their starts share one for a moment.
-            if last_job.as_ref().is_none_or(|job| !job.is_open)
-                && store.cancellations(id, id).await?.is_empty()
+            if store.cancellations(id, id).await?.is_empty()
                 && let Some(other) = occupants.insert(start, id)
             {
                 anyhow::bail!("{other} and {id} have the same hall and start");

@@ -9,10 +9,10 @@ use crate::season::{BY_SCRIPT, find_show_id};
 
 #[derive(Clone, Copy, Debug)]
 enum ScriptChore {
-    UpdateDate,
-    PostponeDate,
-    CopyDate,
-    CancelDate,
+    Update,
+    Postpone,
+    Copy,
+    Cancel,
 }
 
 impl Client {
@@ -20,10 +20,10 @@ impl Client {
         use ScriptChore::*;
         let (id, request_id) = (self.recall_date()?, self.dice.uuid());
         let name = names::of_performance(&id);
-        let chores = [(UpdateDate, 60), (PostponeDate, 20), (CopyDate, 10), (CancelDate, 4)];
+        let chores = [(Update, 60), (Postpone, 20), (Copy, 10), (Cancel, 4)];
         match self.dice.pick_habit(&chores).ok_or(Gone)? {
-            UpdateDate => self.update_date(name).await,
-            PostponeDate => {
+            Update => self.update_date(name).await,
+            Postpone => {
                 let postpone = message!(PostponePerformanceRequest {
                     name,
                     start_time: self.draw_start()?,
@@ -32,7 +32,7 @@ impl Client {
                 });
                 self.insist(postpone).await.map(drop)
             }
-            CopyDate => {
+            Copy => {
                 let performance_id = format!("{}{BY_SCRIPT}{}", find_show_id(&id), self.draw_number());
                 self.board.lock().season_dates.push((self.performance, performance_id.clone()));
                 let start_time = self.draw_start()?;
@@ -40,7 +40,7 @@ impl Client {
                     .await
                     .map(drop)
             }
-            CancelDate => {
+            Cancel => {
                 self.insist(v1::CancelPerformanceRequest { name, reason: "ill".into() }).await.map(drop)
             }
         }

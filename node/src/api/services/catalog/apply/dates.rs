@@ -22,7 +22,8 @@ use super::merge::{Merger, Versions};
 use super::plan::{Plan, RequestPlace, pick};
 use super::request::find_id;
 use super::terms::{
-    clear_following_times, clear_implied_refund_close, list_changed_fields, put_stated_values, to_comparable,
+    clear_following_times, clear_implied_refund_close, list_changed_fields, list_fixed_times,
+    put_stated_values, to_comparable,
 };
 use crate::api::wire::violations::Violations;
 
@@ -252,7 +253,9 @@ impl DatePlanner<'_> {
         };
         let (fields, start_move) =
             (list_changed_fields(present, &wanted), StartMove { cause, zone: &zone, now: self.now });
-        let terms = change_terms(present, &wanted, &fields, &hall.layout(&wanted), &start_move);
+        let fixed_times = list_fixed_times(stated, &written);
+        let terms =
+            change_terms(present, &wanted, (&fields, &fixed_times), &hall.layout(&wanted), &start_move);
         plan.take_violations(place, wrong);
         let Some(terms) = plan.take_checked(place, terms) else { return wanted };
         let mut after = present.clone();

@@ -11,8 +11,9 @@ use earlybird_proto::v1;
 use super::super::defaults::{fill_in_safe_terms, is_free_for_all};
 use super::super::limits::{check_limits, wire_limits};
 use super::super::refund_steps::{count_days_at_seller, count_days_in_zone};
-use super::super::relative_times::list_slots;
+use super::super::relative_times::{list_slots, read_times};
 use super::super::update::FIELDS;
+use super::plan::pick;
 use crate::api::wire::violations::Violations;
 
 pub(super) const REFUND_ZONE: &str = "refund_policy.time_zone";
@@ -124,6 +125,12 @@ fn keep_unset_switches(before: &v1::Performance, terms: &mut v1::Performance) {
             stated.box_office_only = known.and_then(|known| known.box_office_only);
         }
     }
+}
+
+/// The paths of the stated times that are not relative. They keep their values when the start moves.
+pub(super) fn list_fixed_times(stated: &v1::Performance, paths: &[String]) -> Vec<String> {
+    let times = read_times(&pick(stated, paths)).into_iter().map(|(path, _)| path);
+    times.filter(|path| stated.relative_times.iter().all(|entry| entry.field != *path)).collect()
 }
 
 /// The mask of an update that makes `terms` of `present`.

@@ -26,7 +26,7 @@ use super::moves::find_arrival;
 use super::parts::{Part, Stage};
 use super::plan::Step;
 use super::request::find_id;
-use super::terms::{list_changed_fields, put_stated_values, to_comparable};
+use super::terms::{list_changed_fields, list_fixed_times, put_stated_values, to_comparable};
 use super::writer::{Progress, Writer, list_pending, read_versions};
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::validate;
@@ -195,17 +195,18 @@ async fn change_date(
         let wanted = match stage {
             _ if is_answered => None,
             Stage::Publishing => (present.draft && cancelled_at.is_none())
-                .then(|| v1::Performance { draft: false, ..present.clone() }),
+                .then(|| (v1::Performance { draft: false, ..present.clone() }, Vec::new())),
             _ => plan_terms(step, &present, (hall_zone, &seller))?,
         };
-        let Some(wanted) = wanted else { return Ok(()) };
+        let Some((wanted, fixed_times)) = wanted else { return Ok(()) };
         let plan = |present: &v1::Performance| {
             Ok(TermsPlan {
                 fields: list_changed_fields(present, &wanted),
                 wanted: wanted.clone(),
                 is_correction: step.is_correction,
                 is_hall_claimed: true,
-                ..TermsPlan::default()
+                fixed_times: fixed_times.clone(),
+                postponement: None,
             })
         };
         match Box::pin(api.replace_terms(
@@ -224,12 +225,12 @@ async fn change_date(
     }
 }
 
-/// The terms that a step makes of the present ones; none if they have its values already.
+/// The terms that a step makes of the present ones, and their fixed times. None if they have its values already.
 fn plan_terms(
     step: &Step,
     present: &v1::Performance,
     zones: (&str, &v1::Seller),
-) -> Result<Option<v1::Performance>, Problem> {
+) -> Result<Option<(v1::Performance, Vec<String>)>, Problem> {
     let ((Some(before), after), Some(stated)) =
         (read_versions::<v1::Performance>(&step.change)?, &step.stated)
     else {
@@ -247,5 +248,5 @@ fn plan_terms(
     let mut wrong = Violations::default();
     let wanted = put_stated_values(Some(present), (stated, &written), zones, &mut wrong);
     wrong.into_result(Reason::InvalidPerformance)?;
-    Ok(Some(wanted))
+    Ok(Some((wanted, list_fixed_times(stated, &written))))
 }
