@@ -41,7 +41,7 @@ test("the shop sells what a node of one's own has", async () => {
   const { startTime } = await catalog.getPerformance({ name });
   const time = new Date(Number(startTime.seconds) * 1000).toLocaleString("en-GB", { dateStyle: "full", timeStyle: "short", timeZone: "Asia/Seoul" });
   await page.getByText(time).waitFor();
-  await page.getByRole("link", { name: /Late set/ }).click();
+  await page.getByRole("link", { name: /^Book.*Late set/ }).click();
   // Browsers write a comma behind the day of the week, or none.
   await page.getByText(time.split(/day,? /).at(-1)).first().waitFor();
   const lastsSeconds = Number(await page.locator("earlybird-seat-map").getAttribute("token-lasts"));

@@ -24,8 +24,8 @@ CHECKS = [status_code_conformance, content_type_conformance, response_schema_con
 
 # The node would send requests to a receiver's random URL. `DrainNode`, which stops a node's work, is a stream.
 PATHS = [path for path in DOCUMENT["paths"] if not path.startswith("/earlybird.v1.Webhooks/")]
-# The node stores these links, and never follows them.
-STORED_LINKS = {"posterUrl", "receiptUrl", "returnUrl", "consoleUrl"}
+# The node stores or shows these links and postal addresses, and never follows them.
+STORED_LINKS = {"posterUrl", "receiptUrl", "returnUrl", "consoleUrl", "shopUrl", "address"}
 # These need a member, a difference, a stuck refund, a mail or a closed ballot. Only their errors are checked.
 NEVER_SUCCEED = {
     "GetMember",

@@ -51,7 +51,8 @@ test("purchase", async () => {
 test("access_code_opens_an_allotment_and_the_box_office_sells", async () => {
   const performance = await node.sell("fans", "club", { allotments: [{ id: "fan-club", seats: [0, 1, 2], grades: ["fan"] }] });
   const parent = "accessCodeSets/fans";
-  const [{ code }] = (await client.accessCodes.createAccessCodes({ parent, grade: "fan", count: 1 })).accessCodes;
+  const terms = { parent, grade: "fan", count: 1, freesWhenUnused: false };
+  const [{ code }] = (await client.accessCodes.createAccessCodes(terms)).accessCodes;
   assert.equal((await client.accessCodes.redeemAccessCode({ performance, buyerId: "ann", code })).grade, "fan");
   await assert.rejects(client.accessCodes.redeemAccessCode({ performance, buyerId: "bob", code }), AccessCodeUsed);
   await assert.rejects(client.accessCodes.redeemAccessCode({ performance, buyerId: "bob", code: "wrong" }), AccessCodeInvalid);

@@ -85,17 +85,7 @@ fn advise_on_violation(
             let line = write_move(file, section, finding.related.first()?);
             return Some(format!("To move it, write {line}. To keep both, pass --keep-omitted-dates"));
         }
-        Kind::HallTaken => {
-            let other = id_of(finding.related.first()?);
-            return Some(if file.performances.iter().any(|date| date.id == other) {
-                "Remove one of the two".to_owned()
-            } else {
-                format!(
-                    "If that date is meant, write {}",
-                    write_move(file, section, finding.related.first()?)
-                )
-            });
-        }
+        Kind::HallTaken => "Choose another start, or move or cancel that date first",
         Kind::ChangedElsewhere => {
             "Write the node's value into the file, or pass --overwrite; with --dry-run, that shows both values"
         }
@@ -132,10 +122,10 @@ fn advise_on_warning(finding: &Finding) -> Option<String> {
 
 /// Says which dates are postponed, whose buyers get a mail, and whose sale does not move with them.
 pub(super) fn note_moved_dates(changes: &[PlannedChange], review: &mut Review) {
-    if let Some(dates) = name_dates(changes.iter().filter(|change| closes_at_former_start(change))) {
+    if let Some(dates) = name_dates(changes.iter().filter(|change| keeps_a_close(change))) {
         review.notes.push(format!(
-            "warning: the start of {dates} moves, but a phase in the file still closes at the former one. To move it \
-             with the start, write close_time = \"start\""
+            "warning: the start of {dates} moves, but its sale or its refunds still close at the same time. To move \
+             that too, write a close_time such as \"start\" or \"1day before start\""
         ));
     }
     if let Some(dates) = name_dates(changes.iter().filter(|change| change.is_postponement)) {
@@ -153,14 +143,19 @@ pub(super) fn note_moved_dates(changes: &[PlannedChange], review: &mut Review) {
     }
 }
 
-fn closes_at_former_start(change: &PlannedChange) -> bool {
+fn keeps_a_close(change: &PlannedChange) -> bool {
     let versions = [&change.before, &change.after].map(|version| version.as_ref()?.resource.as_ref());
     let [Some(Resource::Performance(before)), Some(Resource::Performance(after))] = versions else {
         return false;
     };
+    let [old, new] = [before, after].map(|date| {
+        let policy =
+            date.refund_policy.as_ref().filter(|it| !it.buyers_forbidden && it.close_before_start.is_none());
+        [date.phases.last().and_then(|phase| phase.close_time), policy.and_then(|policy| policy.close_time)]
+    });
     before.start_time != after.start_time
-        && after.phases.iter().any(|phase| phase.close_time == before.start_time)
-        && before.phases == after.phases
+        && after.start_time.is_some()
+        && old.iter().zip(new).any(|(old, new)| new.is_some() && *old == new)
 }
 
 fn name_dates<'c>(mut changes: impl Iterator<Item = &'c PlannedChange>) -> Option<String> {

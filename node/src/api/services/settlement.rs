@@ -151,11 +151,12 @@ impl Api {
             sums: Some(wire_sums(&sums)),
         });
         let figures = sale.figures.unwrap_or_default();
+        let capacity = if sale.is_cancelled || sale.is_draft { 0 } else { date.settlement.capacity };
         Ok(sum_lines(v1::Settlement {
             cancelled: sale.is_cancelled,
             attendance: figures.attendance,
             blocked_seats: figures.blocked_seats,
-            sellable_capacity: date.settlement.capacity.saturating_sub(figures.blocked_seats),
+            sellable_capacity: capacity.saturating_sub(figures.blocked_seats),
             lines: lines.collect(),
             taxes: wire_taxes(sheet.taxes),
             damaged_orders: name_orders(&sheet.damaged),

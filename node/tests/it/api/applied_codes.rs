@@ -305,6 +305,20 @@ async fn file_changes_a_campaign_and_keeps_what_was_changed_elsewhere() {
 }
 
 #[tokio::test]
+async fn copied_file_does_not_change_the_campaign_of_its_original() {
+    let house = House::open().await;
+    house
+        .apply_show(v1::ApplyShowRequest { campaigns: vec![state_campaign(promo("AIDA10"))], ..file() })
+        .await;
+    let mut copy = v1::ApplyShowRequest { campaigns: vec![state_campaign(promo("AIDA10"))], ..file() };
+    copy.campaigns[0].campaign.get_or_insert_default().promo_code = "TOSCA10".into();
+    copy.show.get_or_insert_default().show.get_or_insert_default().name = "shows/tosca".into();
+    copy.groups[0].dates = vec![v1::StatedDate { id: "tosca".into(), ..Default::default() }];
+    let violations = house.review_show(copy).await.violations;
+    assert_eq!(list_findings(&violations), [finding(Kind::Unspecified, "campaigns[0] name")]);
+}
+
+#[tokio::test]
 async fn promo_code_and_access_code_cannot_be_equal() {
     let house = House::open().await;
     let equal =

@@ -4,6 +4,7 @@ use earlybird_proto::Reason;
 use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::finding::Kind;
 use earlybird_proto::v1::jobs_client::JobsClient;
+use earlybird_proto::v1::payments_client::PaymentsClient;
 use earlybird_proto::v1::productions_client::ProductionsClient;
 use earlybird_proto::v1::shows_client::ShowsClient;
 use earlybird_proto::v1::{self, job::State};
@@ -295,6 +296,56 @@ async fn old_file_keeps_newer_changes() {
     house.apply_show(v1::ApplyShowRequest { overwrite: true, ..repriced }).await;
     let first = house.read_date(FIRST).await;
     assert_eq!((first.start_time, first.prices[0].amount_minor), (at(1, 19, 30), 13_000));
+}
+
+#[tokio::test]
+async fn old_file_does_not_bring_a_deleted_date_back() {
+    let house = House::with_run().await;
+    let name = format!("performances/{SECOND}");
+    let delete = v1::DeletePerformanceRequest { name, request_id: request_id() };
+    house.admin.clone().delete_performance(delete).await.expect("nobody has bought");
+    for request in [file(), file_of(vec![derived(at(1, 19, 30)), named(SECOND, at(2, 19, 30))])] {
+        let response = house.apply_show(request).await;
+        assert_eq!(list_findings(&response.warnings), [(Kind::Unspecified, "groups[0].dates[1] id".into())]);
+        assert_eq!((response.changes, house.count_dates().await), (vec![], 1));
+    }
+}
+
+#[tokio::test]
+async fn date_that_has_taken_the_start_of_a_cancelled_one_is_meant() {
+    let house = House::with_run().await;
+    let name = format!("performances/{SECOND}");
+    let cancel = v1::CancelPerformanceRequest { name: name.clone(), ..Default::default() };
+    let job = house.admin.clone().cancel_performance(cancel).await.expect("a date").into_inner().job;
+    house.follow_job(Some(&v1::Job { name: job, ..Default::default() })).await;
+    let mut payments = PaymentsClient::new(house.server.channel());
+    let settled = payments.get_settlement(v1::GetSettlementRequest { performance: name }).await;
+    assert_eq!(settled.expect("a settlement").into_inner().sellable_capacity, 0);
+    house.apply_show(edit(v1::Performance::default(), vec![named(FIRST, at(2, 19, 30))])).await;
+    let response = house.apply_show(file_of(vec![derived(at(2, 19, 30))])).await;
+    assert_eq!(response.performances, [format!("performances/{FIRST}")]);
+}
+
+#[tokio::test]
+async fn older_copy_of_a_file_does_not_undo_its_postponement() {
+    let house = House::with_run().await;
+    house.sell_seat(FIRST).await;
+    house.apply_show(file_of(vec![named(FIRST, at(8, 19, 30)), derived(at(2, 19, 30))])).await;
+    let violations = house.review_show(file()).await.violations;
+    assert_eq!(
+        list_findings(&violations),
+        [(Kind::ChangedElsewhere, "groups[0].dates[0] start_time".into())]
+    );
+}
+
+#[tokio::test]
+async fn file_can_follow_dates_that_have_moved_onto_each_others_starts() {
+    let house = House::with_run().await;
+    let day_later = vec![named(FIRST, at(2, 19, 30)), named(SECOND, at(3, 19, 30))];
+    house.apply_show(edit(v1::Performance::default(), day_later)).await;
+    assert_eq!(house.apply_show(file()).await.changes, []);
+    let response = house.apply_show(file_of(vec![derived(at(2, 19, 30)), derived(at(3, 19, 30))])).await;
+    assert_eq!((response.changes, response.warnings), (vec![], vec![]));
 }
 
 #[tokio::test]

@@ -155,7 +155,7 @@ async fn closing_times_that_the_file_states_stay_when_a_date_moves() {
     let former_start = office.performance("carmen-gala").await.start_time;
     let moved = [&fixed[..], &[("start_time = 2027-05-02", "start_time = 2027-05-03")]].concat();
     let (_, said) = office.apply(&moved, "--yes").await;
-    assert!(said.contains("a phase in the file still closes at the former one"), "{said}");
+    assert!(said.contains("its sale or its refunds still close at the same time"), "{said}");
     let gala = office.performance("carmen-gala").await;
     assert_eq!(
         [gala.phases[0].close_time, gala.refund_policy.expect("a policy").close_time],

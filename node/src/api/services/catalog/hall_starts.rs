@@ -13,7 +13,7 @@ use earlybird_core::catalog::list_current_performances;
 use earlybird_core::node::Node;
 use earlybird_core::runtime::time::to_store;
 use earlybird_engine::{Millis, Timestamp};
-use earlybird_persistence::{HallStart, PAGE_ROWS_MAX, PerformanceId, VenueId};
+use earlybird_persistence::{CancellationRow, HallStart, PAGE_ROWS_MAX, PerformanceId, VenueId};
 use earlybird_proto::names::organiser_of;
 use tonic::Code;
 
@@ -140,20 +140,24 @@ pub(super) async fn list_dates(
             break;
         }
     }
-    let cancelled = list_cancelled(node, &dates).await?;
-    dates.retain(|(id, ..)| !cancelled.contains(id));
+    if let (Some((first, ..)), Some((last, ..))) = (dates.first(), dates.last()) {
+        let cancelled = read_cancellations(node, first, last).await?;
+        dates.retain(|(id, ..)| !cancelled.contains_key(id));
+    }
     Ok(dates)
 }
 
-/// The cancelled performances between the first and the last of these dates.
-async fn list_cancelled(node: &Node, dates: &[HallDate]) -> Result<HashSet<PerformanceId>, Problem> {
-    let mut cancelled = HashSet::new();
-    let (Some((first, ..)), Some((last, ..))) = (dates.first(), dates.last()) else { return Ok(cancelled) };
-    let mut next = Some(first.clone());
+/// The cancellations of the performances from `first` to `last`, however many pages they fill.
+pub(super) async fn read_cancellations(
+    node: &Node,
+    first: &PerformanceId,
+    last: &PerformanceId,
+) -> Result<HashMap<PerformanceId, CancellationRow>, Problem> {
+    let (mut cancelled, mut next) = (HashMap::new(), Some(first.clone()));
     while let Some(first) = next {
         let rows = node.store.cancellations(&first, last).await?;
         next = rows.get(PAGE_ROWS_MAX - 1).map(|row| row.performance.clone());
-        cancelled.extend(rows.into_iter().map(|row| row.performance));
+        cancelled.extend(rows.into_iter().map(|row| (row.performance.clone(), row)));
     }
     Ok(cancelled)
 }

@@ -17,6 +17,7 @@ use super::other_dates::{OtherDates, read_other_dates};
 use super::plan::{Plan, RequestPlace, pick};
 use super::request::find_id;
 use super::scope::list_own_dates;
+use super::scope::refuse_other_show;
 use super::sign_in::{SIGN_IN, check_sign_in_is_decided, refuse_other_dates};
 use super::writer::{Writer, list_pending, read_versions};
 use crate::api::Api;
@@ -197,6 +198,9 @@ impl BallotPlanner<'_> {
         let versions = Versions { present: &present, file: &file, stated, untouched };
         let (mut after, written) = (present.clone(), self.state.merger.merge(plan, place, &versions));
         after.copy_fields(&file, &written);
+        if after != present && stated.iter().all(|path| path != "performances") {
+            refuse_other_show(plan, place, self.state, &present.performances);
+        }
         if is_before_close(shown) {
             if after != present {
                 refuse_settings(plan, place, &check_settings(Some(&present), &after, self.state.now));

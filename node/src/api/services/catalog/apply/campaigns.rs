@@ -16,7 +16,8 @@ use super::merge::{Versions, keep_same_names, read_mask};
 use super::plan::{Plan, RequestPlace, pick};
 use super::request::find_id;
 use super::scope::{
-    PERFORMANCES, SHOW, Scope, StoredScopes, is_scope_stated, review_kept_scope, review_new_scope, sort_names,
+    PERFORMANCES, SHOW, Scope, StoredScopes, is_scope_stated, refuse_other_show, review_kept_scope,
+    review_new_scope, sort_names,
 };
 use super::writer::{Writer, list_pending, read_versions};
 use crate::api::Api;
@@ -194,6 +195,9 @@ impl CampaignPlanner<'_> {
         }
         if fields.is_empty() {
             return None;
+        }
+        if !is_scope_stated(&self.paths) {
+            refuse_other_show(plan, place, state, &present.performances);
         }
         let row = plan.take_checked(place, change_fields(row, &changed, &fields, to_store(state.now)))?;
         let after = sort_performances(plan.take_checked(place, wire_campaign(&row))?);

@@ -126,6 +126,9 @@ impl DatePlanner<'_> {
             // For the merge, such a draft is what its request has asked for.
             let finished = v1::Performance { draft: present.draft && !is_unfinished, ..present.clone() };
             let mut written = self.merge_terms(plan, &place, (&finished, hall), (&stated, &paths));
+            if written.iter().any(|path| path == "start_time") {
+                self.refuse_former_start(plan, &place, &stated, present);
+            }
             if is_unfinished && present.cancellation.is_none() {
                 stated.draft = false;
                 written.retain(|path| path != DRAFT);
@@ -142,6 +145,22 @@ impl DatePlanner<'_> {
             after,
             is_sign_in_stated: group.states("sign_in_required"),
             is_copy: false,
+        }
+    }
+
+    /// The base cannot tell an older copy of a file from an edit, but the former starts of a sold date can.
+    fn refuse_former_start(
+        &self,
+        plan: &mut Plan,
+        place: &RequestPlace,
+        stated: &v1::Performance,
+        present: &v1::Performance,
+    ) {
+        let is_undone = stated.start_time != present.start_time
+            && present.former_starts.iter().any(|former| former.start_time == stated.start_time);
+        if is_undone && self.request.from_file && !self.request.overwrite {
+            let message = "is a start that this date has left, so the file may be an older copy".to_owned();
+            plan.refuse_as(Kind::ChangedElsewhere, place, ("start_time", message), []);
         }
     }
 

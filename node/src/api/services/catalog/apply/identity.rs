@@ -95,7 +95,9 @@ pub(super) fn identify_dates(
     dates.retain(|named| {
         let cause = match &named.id {
             _ if named.date.is_id_derived => return true,
-            id if stored.deleted.contains(id) => "belongs to a deleted performance, and is not given again",
+            id if stored.deleted.contains(id) && !from_file => {
+                "belongs to a deleted performance, and is not given again"
+            }
             id if !used.insert(id.clone()) => "is named twice",
             _ => return true,
         };
@@ -104,24 +106,41 @@ pub(super) fn identify_dates(
     });
     let mut open: Vec<&mut NamedDate<'_>> =
         dates.iter_mut().filter(|named| named.date.is_id_derived).collect();
-    let start_in_base = |date: &v1::Performance| {
-        v1::Performance::find_in(merger.find_base(&date.name)?.values.as_ref())?
-            .start_time
-            .filter(|_| from_file)
+    let live = || stored.shown.iter().map(|(id, date)| (id.as_str(), date));
+    let read_base = |id: &str| {
+        v1::Performance::find_in(merger.find_base(&of_performance(id))?.values.as_ref()).filter(|_| from_file)
     };
     // Without a file, a date is new, unless it finishes the draft of a job that has failed.
-    let start_now = |date: &v1::Performance| {
-        let is_unfinished =
-            date.draft && merger.find_base(&date.name).is_some_and(|base| base.publishes_when_complete);
-        date.start_time.filter(|_| from_file || is_unfinished)
+    let is_unfinished = |date: &v1::Performance| {
+        date.draft && merger.find_base(&date.name).is_some_and(|it| it.publishes_when_complete)
     };
-    match_by_start(&mut open, &mut used, stored, start_in_base);
-    match_by_start(&mut open, &mut used, stored, start_now);
+    let (cancelled, others): (Vec<_>, Vec<_>) = live().partition(|(_, date)| date.cancellation.is_some());
+    let by_base =
+        index_starts(stored, &used, others.into_iter().filter_map(|(id, _)| Some((id, read_base(id)?))));
+    let by_now = index_starts(stored, &used, live().filter(|(_, date)| from_file || is_unfinished(date)));
+    // A cancelled or deleted date gives way to one that has taken its start.
+    let ended = cancelled.into_iter().map(|(id, _)| id).chain(stored.deleted.iter().map(String::as_str));
+    let by_ended = index_starts(stored, &used, ended.filter_map(|id| Some((id, read_base(id)?))));
+    let mut found = match_by_start(&open, &[&by_base, &by_now, &by_ended]);
+    if found.contains(&None) {
+        // The file may have been brought up to date with dates that have moved onto each other's former starts.
+        let as_they_are = match_by_start(&open, &[&by_now]);
+        if !as_they_are.contains(&None) {
+            found = as_they_are;
+        }
+    }
+    let mut found = found.into_iter();
+    open.retain_mut(|named| {
+        let Some(id) = found.next().flatten() else { return true };
+        id.clone_into(&mut named.id);
+        used.insert(id.to_owned());
+        false
+    });
     for named in open {
         let start = to_calendar(Timestamp(named.start_ms().unwrap_or_default()));
         let local_start = start.to_zoned_datetime(zones[named.group].clone());
         let is_usable = |attempt: u32, id: &str| {
-            let is_match = from_file && attempt == 1 && stored.shown.contains_key(id);
+            let is_match = from_file && attempt == 1;
             !used.contains(id) && (is_match || !stored.is_taken(id))
         };
         let mut ids = (1..).map(|attempt| (attempt, name_date(&named.id, attempt, &local_start)));
@@ -132,30 +151,44 @@ pub(super) fn identify_dates(
     }
 }
 
-/// Gives each date the unused performance of its run for which `read_start` returns its start, and takes it off `open`.
-fn match_by_start(
-    open: &mut Vec<&mut NamedDate<'_>>,
-    used: &mut HashSet<String>,
+/// The id of a performance by its run and a start.
+type StartIndex<'s> = HashMap<(&'s str, u64), &'s str>;
+
+/// Indexes the `dates` whose ids are not `used`. Of two with one start, a cancelled one gives way.
+fn index_starts<'s>(
     stored: &StoredDates,
-    read_start: impl Fn(&v1::Performance) -> Option<prost_types::Timestamp>,
-) {
-    let mut candidates: HashMap<(&str, u64), &str> = HashMap::new();
-    for (id, date) in stored.shown.iter().filter(|(id, _)| !used.contains(*id)) {
-        if let (Some(run), Some(start)) = (find_run(id), read_start(date)) {
-            let chosen = candidates.entry((run, unix_ms(&start))).or_insert(id);
-            if stored.shown[*chosen].cancellation.is_some() {
+    used: &HashSet<String>,
+    dates: impl Iterator<Item = (&'s str, &'s v1::Performance)>,
+) -> StartIndex<'s> {
+    let mut index = StartIndex::new();
+    for (id, date) in dates.filter(|(id, _)| !used.contains(*id)) {
+        if let (Some(run), Some(start)) = (find_run(id), date.start_time) {
+            let chosen = index.entry((run, unix_ms(&start))).or_insert(id);
+            if stored.shown.get(*chosen).is_some_and(|date| date.cancellation.is_some()) {
                 *chosen = id;
             }
         }
     }
-    open.retain_mut(|named| {
-        let found = named.start_ms().and_then(|start| candidates.get(&(named.id.as_str(), start)));
-        let Some(id) = found.map(|id| (*id).to_owned()).filter(|id| used.insert(id.clone())) else {
-            return true;
-        };
-        named.id = id;
-        false
-    });
+    index
+}
+
+/// For each date, the performance that the first of the `indexes` has for its run and start. None is given twice.
+fn match_by_start<'s>(dates: &[&mut NamedDate<'_>], indexes: &[&StartIndex<'s>]) -> Vec<Option<&'s str>> {
+    let (mut found, mut given) = (vec![None; dates.len()], HashSet::new());
+    for index in indexes {
+        for (named, id) in dates.iter().zip(&mut found).filter(|(_, id)| id.is_none()) {
+            let candidate = named.start_ms().and_then(|start| index.get(&(named.id.as_str(), start)));
+            *id = candidate.copied().filter(|id| given.insert(*id));
+        }
+    }
+    found
+}
+
+/// Takes out the dates of a file that were deleted, so that an old file does not bring them back.
+pub(super) fn skip_deleted_dates(plan: &mut Plan, dates: &mut Vec<NamedDate<'_>>, stored: &StoredDates) {
+    for named in dates.extract_if(.., |named| stored.deleted.contains(&named.id)) {
+        plan.warn(&named.place(), "id", "was deleted, so it is skipped; to sell this date, state a new id");
+    }
 }
 
 /// Refuses a new date that may be meant as the move of a date which the file has dropped, and warns of the others.

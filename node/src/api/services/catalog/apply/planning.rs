@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
-use earlybird_proto::names::organiser_of;
+use earlybird_proto::names::{of_performance, organiser_of};
 use earlybird_proto::v1::{self, finding::Kind};
 use jiff::tz::TimeZone;
 
@@ -15,7 +15,7 @@ use super::dates::{DatePlanner, KnownDate};
 use super::final_dates::{FinalDate, FinalState};
 use super::groups::Group;
 use super::halls::Halls;
-use super::identity::{NamedDate, check_omitted_dates, identify_dates, list_dates};
+use super::identity::{NamedDate, check_omitted_dates, identify_dates, list_dates, skip_deleted_dates};
 use super::merge::Merger;
 use super::moves::refuse_swaps;
 use super::plan::{Plan, RequestPlace};
@@ -53,7 +53,8 @@ impl Planning<'_> {
         let stored = StoredDates::read(&api.node, &self.list_prefixes(&named, &shows)).await?;
         let mut base_names = self.check_names(&mut plan);
         let is_own = |id: &str| organiser_of(id).unwrap_or_default() == organiser;
-        let own_dates = stored.shown.iter().filter(|(id, _)| is_own(id)).map(|(_, date)| date.name.clone());
+        let own_dates =
+            stored.shown.keys().chain(&stored.deleted).filter(|id| is_own(id)).map(of_performance);
         base_names.extend(own_dates.chain(named.iter().map(|date| date.place().name)));
         let merger = Merger::read(&*api.node.store, request, &Vec::from_iter(base_names)).await?;
 
@@ -71,6 +72,8 @@ impl Planning<'_> {
             groups.push(group);
         }
         identify_dates(&mut plan, &mut named, (&stored, &merger), &zones, request.from_file);
+        let performances = named.iter().map(|date| date.place().name).collect();
+        skip_deleted_dates(&mut plan, &mut named, &stored);
         for present in named.iter().filter_map(|date| stored.shown.get(&date.id)) {
             halls.read(&present.venue).await?;
         }
@@ -107,7 +110,7 @@ impl Planning<'_> {
         plan_campaigns(&mut plan, &state, &read_campaigns(api, caller, request, &dates).await?);
         plan_ballots(&mut plan, &state, &read_ballots(api, caller, request, &dates).await?);
         self.check_organiser(&mut plan);
-        Ok((plan, dates.into_iter().map(|date| date.place.name).collect()))
+        Ok((plan, performances))
     }
 
     async fn read_shows(&self, catalog: &CatalogService) -> Result<StoredShows, Problem> {
@@ -191,7 +194,8 @@ impl Planning<'_> {
         let group = Group::following_zone();
         for (present, start) in shifted {
             if own.contains(find_id(&present.name)) || !is_seen(present) {
-                let cause = "cannot keep the local time of a foreign date, or of one in groups without a start";
+                let cause =
+                    "cannot keep the local time of a foreign date, or of one in groups without a start";
                 plan.refuse(&place, "time_zone", cause);
                 break;
             }

@@ -171,3 +171,26 @@ pub(super) fn warn_of_missing_dates(plan: &mut Plan, place: &RequestPlace, missi
         plan.warn_as(Kind::Unspecified, place, (PERFORMANCES, message), missing);
     }
 }
+
+/// Refuses a file's change of a campaign or ballot that has none of the file's dates. A file that was copied from
+/// another show's would otherwise change that show's.
+pub(super) fn refuse_other_show(
+    plan: &mut Plan,
+    place: &RequestPlace,
+    state: &FinalState<'_>,
+    performances: &[String],
+) {
+    let of_show = state.show.into_iter().flat_map(|show| &show.dates).map(|date| &date.performance);
+    let own: BTreeSet<&String> = state.dates.iter().map(|date| &date.place.name).chain(of_show).collect();
+    let is_foreign = performances.iter().all(|name| !name.ends_with("--") && !own.contains(name));
+    if let Some(first) = performances.first()
+        && is_foreign
+        && !own.is_empty()
+        && state.request.from_file
+        && !state.request.overwrite
+    {
+        let message =
+            format!("belongs to other dates than the file's, such as {first}; give this one another id");
+        plan.refuse(place, "name", message);
+    }
+}

@@ -55,7 +55,7 @@ pub(super) async fn check_references(
         && is_new
         && catalog.node.store.is_show_id_taken(&id.into()).await?
     {
-        wrong.add("name", "belongs to a deleted show, and is not given again");
+        wrong.add("name", "belongs to a deleted show; give this show another id");
     }
     if !validate_only {
         catalog.check_picture("poster", &after.poster, &mut wrong).await?;

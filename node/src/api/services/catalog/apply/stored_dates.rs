@@ -7,6 +7,7 @@ use earlybird_core::node::Node;
 use earlybird_persistence::PerformanceId;
 use earlybird_proto::v1;
 
+use super::super::hall_starts::read_cancellations;
 use super::super::performance::{show_changes, wire_cancellation, wire_performance};
 use crate::api::errors::Problem;
 
@@ -38,7 +39,7 @@ impl StoredDates {
             after = last.id.to_string();
             while waiting.next_if(|prefix| **prefix < after && !after.starts_with(*prefix)).is_some() {}
         }
-        dates.read_cancellations(node).await?;
+        dates.show_cancellations(node).await?;
         Ok(dates)
     }
 
@@ -71,14 +72,13 @@ impl StoredDates {
         self.shown.insert(listed.id.to_string(), shown);
     }
 
-    async fn read_cancellations(&mut self, node: &Node) -> Result<(), Problem> {
+    async fn show_cancellations(&mut self, node: &Node) -> Result<(), Problem> {
         let (Some(first), Some(last)) = (self.shown.keys().next(), self.shown.keys().next_back()) else {
             return Ok(());
         };
-        for row in node.store.cancellations(&first.as_str().into(), &last.as_str().into()).await? {
-            if let Some(shown) = self.shown.get_mut(row.performance.as_str()) {
-                shown.cancellation = Some(wire_cancellation(row));
-            }
+        let mut rows = read_cancellations(node, &first.as_str().into(), &last.as_str().into()).await?;
+        for (id, shown) in &mut self.shown {
+            shown.cancellation = rows.remove(&PerformanceId::from(id.as_str())).map(wire_cancellation);
         }
         Ok(())
     }
