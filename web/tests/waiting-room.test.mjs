@@ -307,7 +307,7 @@ test("a presale's room needs an access code", async () => {
 test("the sample of `make shop` leads from the list to its draw, and an unknown room is reported", async () => {
   await sellThroughRoom(shop.api);
   await visit(shop.url);
-  await page.getByRole("link", { name: /^Details.*Encore/ }).first().click();
+  await page.getByRole("link", { name: /^Waiting room.*Encore/ }).first().click();
   await reads("You are in the draw");
   await eventually("both dates", async () => (await room().locator("[data-do=date]").count()) === 2);
   await inspectFully("desktop");

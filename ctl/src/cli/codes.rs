@@ -81,7 +81,7 @@ pub(crate) struct CodeTerms {
     /// Maximum number of tickets for each code, over all its buyers and dates [default: no limit]
     #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..))]
     pub(crate) tickets: Option<u32>,
-    /// Binds a code to a buyer only while that buyer has a hold or an order [default: true with --buyers 1]
+    /// Binds a code to a buyer only by a hold, an order or a place in a queue [default: true with --buyers 1]
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
     pub(crate) free_when_unused: Option<bool>,
     /// Limits the codes to a performance, or to a show with its later dates; may be repeated [default: all]

@@ -36,8 +36,11 @@ impl DateValue {
     fn list_fields(&self) -> Value {
         let (date, performance) = (&*self.date, &*self.date.event.performance);
         let (state, phase) = (date.state(), date.find_phase());
+        // A buyer must enter the room before the sale opens to take part in its draw.
+        let has_queue =
+            state == SaleState::Coming && phase.is_some_and(|phase| !phase.waiting_room.is_empty());
         // The date's own page explains a sale in which not everybody can choose seats at once.
-        let is_plain = matches!(state, SaleState::OnSale | SaleState::FewLeft)
+        let is_plain = (has_queue || matches!(state, SaleState::OnSale | SaleState::FewLeft))
             && !(date.is_presale() || date.ballot.is_some() || self.requires_sign_in);
         context! {
             event => date.event.show(),
@@ -47,6 +50,7 @@ impl DateValue {
             ballot => date.ballot.as_deref().map(|ballot| show("Ballot", ballot)),
             lowest_minor => date.lowest_price_minor(),
             free => date.free_seats(),
+            has_queue,
             is_scarce => date.is_scarce(),
             is_over => phase.is_none(),
             is_paused => performance.pause.is_some(),

@@ -313,7 +313,8 @@ async fn copied_file_does_not_change_the_campaign_of_its_original() {
     let mut copy = v1::ApplyShowRequest { campaigns: vec![state_campaign(promo("AIDA10"))], ..file() };
     copy.campaigns[0].campaign.get_or_insert_default().promo_code = "TOSCA10".into();
     copy.show.get_or_insert_default().show.get_or_insert_default().name = "shows/tosca".into();
-    copy.groups[0].dates = vec![v1::StatedDate { id: "tosca".into(), ..Default::default() }];
+    copy.groups[0].dates =
+        vec![v1::StatedDate { id: "tosca".into(), start_time: at(9, 19, 30), ..Default::default() }];
     let violations = house.review_show(copy).await.violations;
     assert_eq!(list_findings(&violations), [finding(Kind::Unspecified, "campaigns[0] name")]);
 }

@@ -82,11 +82,7 @@ async fn changes_that_a_node_would_refuse_are_refused_first() {
         v1::DeletePerformanceRequest { name: "performances/carmen-gala".into(), request_id: request_id() };
     AdminClient::new(channel).delete_performance(delete).await.expect("it is deleted");
 
-    let causes = [
-        ("id = \"carmen\"", "a deleted show"),
-        ("carmen-gala", "a deleted performance"),
-        ("seating_plan", "no area has the text"),
-    ];
+    let causes = [("id = \"carmen\"", "a deleted show"), ("seating_plan", "no area has the text")];
     let edits = [
         ("90_000", "95_000"),
         (

@@ -45,6 +45,8 @@ async fn commands_flags_and_variables_still_exist() {
         // A description may mention a flag as well, but is indented further.
         let options = help.lines().filter(|line| line.starts_with("  -") || line.starts_with("      --"));
         let flags = options.flat_map(|line| line.split_whitespace().take_while(|word| word.starts_with('-')));
+        // A flag with an optional value is written `--flag[=<VALUE>]`.
+        let flags = flags.filter_map(|word| word.split('[').next());
         let variables =
             help.split("[env:").skip(1).filter_map(|rest| rest.trim_start().split(['=', ']']).next());
         today.extend(
