@@ -7,12 +7,12 @@ use prost::Message as _;
 use prost_reflect::{DescriptorPool, DynamicMessage, MessageDescriptor, SerializeOptions};
 use serde_json::Value;
 
-use crate::FILE_DESCRIPTOR_SET;
 use crate::v1::BuyerExport;
 
-/// The descriptors of the API, decoded on first use.
+/// The descriptors of the API, decoded on first use. They lack the comments, which would take most of that time.
 pub static DESCRIPTORS: LazyLock<DescriptorPool> = LazyLock::new(|| {
-    DescriptorPool::decode(FILE_DESCRIPTOR_SET).expect("the generated descriptors are valid")
+    let encoded: &[u8] = include_bytes!("generated/without_comments.bin");
+    DescriptorPool::decode(encoded).expect("the generated descriptors are valid")
 });
 
 /// An encoded `Change` as the JSON of webhooks and `earlybirdctl`. Fields have their proto names, and defaults are omitted.

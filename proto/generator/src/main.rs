@@ -78,6 +78,8 @@ fn generate_code(out: &Path) -> Result<(), Box<dyn Error>> {
     std::fs::write(out.join("earlybird.bin"), compiler.encode_file_descriptor_set())?;
     std::fs::write(out.join("reasons.rs"), codes_of_reasons(&compiler.descriptor_pool())?)?;
     let mut descriptors = compiler.file_descriptor_set();
+    let without_comments = compiler.include_source_info(false).encode_file_descriptor_set();
+    std::fs::write(out.join("without_comments.bin"), without_comments)?;
     // No request or response uses the types of the option.
     descriptors.file.retain(|file| file.name() != "earlybird/v1/options.proto");
     take_as_bytes(&mut descriptors, "SeatMapDelta", "changes", Label::Optional)?;
@@ -190,6 +192,7 @@ mod tests {
         generate_code(fresh.path()).unwrap();
         let files = [
             "earlybird.bin",
+            "without_comments.bin",
             "earlybird.cluster.v1.rs",
             "earlybird.v1.rs",
             "handlers.rs",
