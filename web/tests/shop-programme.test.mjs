@@ -217,6 +217,16 @@ test("a show and a ballot are hidden while their dates are drafts, and a ballot 
   assert.equal(page.find("a", "Prices and terms").attributes.href, "/shows/secret");
 });
 
+test("a ballot whose dates are all cancelled takes no application", async () => {
+  const name = await createDate("called-off", "2099-11-02T19:30Z", { allotments: [{ id: "fans", seats: [0, 1] }] });
+  const ballot = { displayName: "Draw", performances: [name], allotment: "fans", closeTime: at("2099-01-01") };
+  await shop.api.ballots.createBallot({ name: "ballots/called-off", ballot });
+  const offersApplication = page => /<form class="ballot"|Sign in to apply/.test(page.text);
+  assert.ok(offersApplication(await open("ballots/called-off")));
+  await shop.api.admin.cancelPerformance({ name });
+  assert.ok(!offersApplication(await reloadUntil("ballots/called-off", /cancelled/i)));
+});
+
 test("a seat's note is at the checkout, on the order and on its ticket", async () => {
   const seatNotes = [{ seats: [1], text: "Behind a <pillar>" }];
   const [date, buyer] = [await createDate("noted", "2099-12-01T19:30Z", { seatNotes }), new HttpBrowser(shop)];

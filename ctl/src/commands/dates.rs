@@ -32,6 +32,13 @@ pub(super) async fn copy(on: &Node, manner: Manner, terms: CopyTerms) -> Result<
         &format!("Copy {} to {}?", short(&request.name), write_local(request.start_time, &zone)),
     )?;
     let copy = call_patiently_until_known(on, &request).await?;
+    for allotment in copy.allotments.iter().filter(|it| it.grades.is_empty() && it.release_time.is_none()) {
+        eprintln!(
+            "warning: the allotment {} keeps {} seats of the copy from buyers, and the copy is in no ballot",
+            allotment.id,
+            allotment.seats.len()
+        );
+    }
     manner.output.print(&Publication { name: copy.name, draft: copy.draft })
 }
 

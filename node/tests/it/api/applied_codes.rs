@@ -305,6 +305,16 @@ async fn file_changes_a_campaign_and_keeps_what_was_changed_elsewhere() {
 }
 
 #[tokio::test]
+async fn further_date_with_the_allotment_of_a_ballot_gets_a_warning() {
+    let house = House::open().await;
+    let mut request = file_with_ballot(fans(&[]), at(1, 12, 0));
+    house.apply_show(request.clone()).await;
+    request.groups[0].dates.push(derived(at(3, 19, 30)));
+    let warnings = house.review_show(request).await.warnings;
+    assert_eq!(list_findings(&warnings), [finding(Kind::Unspecified, "groups[0].dates[2] allotments")]);
+}
+
+#[tokio::test]
 async fn copied_file_does_not_change_the_campaign_of_its_original() {
     let house = House::open().await;
     house

@@ -276,6 +276,18 @@ async fn two_dates_never_share_a_hall_and_a_start() {
 }
 
 #[tokio::test]
+async fn start_in_the_same_minute_is_refused_and_a_doubtful_one_gets_a_warning() {
+    let house = House::with_run().await;
+    let move_to = |start| house.review_show(edit(v1::Performance::default(), vec![named(FIRST, start)]));
+    let second_later = at(2, 19, 30).map(|time| Timestamp { seconds: time.seconds + 1, ..time });
+    assert_eq!(move_to(second_later).await.violations[0].kind(), Kind::HallTaken);
+    let near = move_to(at(2, 20, 0)).await.warnings.remove(0).message;
+    assert!(near.starts_with(&format!("is 30 min from that of performances/{SECOND}")), "{near}");
+    assert_eq!(move_to(at(2, 20, 30)).await.warnings, []);
+    assert_eq!(move_to(Some(from_now(-3_600))).await.warnings[0].message, "is in the past");
+}
+
+#[tokio::test]
 async fn old_file_keeps_newer_changes() {
     let house = House::with_run().await;
     house.sell_seat(FIRST).await;
@@ -424,8 +436,9 @@ async fn killed_node_finishes_a_long_run() {
     };
     let job = house.send_show(request.clone()).await.expect("a good run").job;
     let house = house.kill_and_restart().await;
-    let retried = house.send_show(request.clone()).await.expect("the first job").job;
-    assert_eq!(retried.map(|job| job.name), job.clone().map(|job| job.name));
+    let retried = house.send_show(request.clone()).await.expect("the first job");
+    assert_eq!((retried.changes, retried.warnings), (vec![], vec![]));
+    assert_eq!(retried.job.map(|job| job.name), job.clone().map(|job| job.name));
     assert_eq!(house.follow_job(job.as_ref()).await.state(), State::Succeeded);
     assert_eq!((house.count_dates().await, house.review_show(request).await.changes), (600, vec![]));
 }

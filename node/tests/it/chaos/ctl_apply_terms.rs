@@ -59,6 +59,8 @@ async fn late_ballot_and_ambiguous_code_are_refused() {
 
     assert_eq!(office.apply(&edit(&ballot), "--yes").await.0, 0);
     assert_refused(&office, &[("[defaults]", "[defaults]\nallotments = []")], "has no allotment").await;
+    let (code, said) = office.attempt("copy carmen-gala --to 2099-06-01T19:30 --yes").await;
+    assert!(code == 0 && said.contains("the copy is in no ballot"), "{said}");
 }
 
 #[tokio::test]

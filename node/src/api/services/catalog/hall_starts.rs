@@ -1,4 +1,5 @@
-//! One date for each hall and start: two such dates would sell the same seats.
+//! One date for each hall and start: two such dates would sell the same seats. Starts are compared by the minute,
+//! as pages and tickets show them.
 //!
 //! ```text
 //! claim hall and start in the store ─► read the catalog ─► the caller writes its date ─► release
@@ -23,10 +24,16 @@ use crate::api::wire::names;
 /// How long a claim lasts that is not released, because its node has died or the outcome of its write is unknown.
 const CLAIM_TTL: Millis = Millis(60_000);
 const RETRY_DELAY: Duration = Duration::from_millis(200);
+pub(super) const MINUTE_MS: u64 = 60_000;
 const PERFORMANCES_PAGE: usize = 500;
 
 /// A performance with its hall and a start.
 pub(super) type HallDate = (PerformanceId, VenueId, Timestamp);
+
+/// The beginning of the minute of a start.
+pub(super) fn truncate_to_minute(start: Timestamp) -> Timestamp {
+    Timestamp(start.0 - start.0 % MINUTE_MS)
+}
 
 #[must_use = "other callers wait until the claim is released"]
 pub(super) struct HallClaim {
@@ -85,8 +92,11 @@ async fn claim_and_check(
     wanted: &[HallDate],
     leaving: &HashSet<PerformanceId>,
 ) -> Result<(), Problem> {
-    let to_row =
-        |(performance, venue, start): HallDate| HallStart { venue, start: to_store(start), performance };
+    let to_row = |(performance, venue, start): HallDate| HallStart {
+        venue,
+        start: to_store(truncate_to_minute(start)),
+        performance,
+    };
     let (starts, now) = (Vec::from_iter(wanted.iter().cloned().map(to_row)), node.clock.now());
     let expires_at = to_store(now.plus(CLAIM_TTL));
     let has_all = node.store.claim_hall_starts(token, &starts, to_store(now), expires_at).await?;
@@ -115,7 +125,7 @@ pub(super) async fn find_clashes(
 ) -> Result<Vec<(usize, String)>, Problem> {
     let Some(earliest) = wanted.iter().map(|(_, _, start)| *start).min() else { return Ok(Vec::new()) };
     let venues = wanted.iter().map(|(_, venue, _)| venue).collect();
-    let mut occupants = list_dates(node, &venues, earliest).await?;
+    let mut occupants = list_dates(node, &venues, truncate_to_minute(earliest)).await?;
     occupants.retain(|(id, ..)| !leaving.contains(id));
     Ok(match_starts(wanted, &occupants))
 }
@@ -166,11 +176,11 @@ pub(super) async fn read_cancellations(
 fn match_starts(wanted: &[HallDate], occupants: &[HallDate]) -> Vec<(usize, String)> {
     let mut taken: HashMap<(&VenueId, Timestamp), Vec<&PerformanceId>> = HashMap::new();
     for (id, venue, start) in occupants {
-        taken.entry((venue, *start)).or_default().push(id);
+        taken.entry((venue, truncate_to_minute(*start))).or_default().push(id);
     }
     let mut clashes = Vec::new();
     for (index, (id, venue, start)) in wanted.iter().enumerate() {
-        let there = taken.entry((venue, *start)).or_default();
+        let there = taken.entry((venue, truncate_to_minute(*start))).or_default();
         match there.iter().find(|other| **other != id) {
             Some(other) => clashes.push((index, describe_clash(id, other))),
             None => there.push(id),
@@ -196,8 +206,8 @@ fn refuse_first(clashes: Vec<(usize, String)>) -> Result<(), Problem> {
 mod tests {
     use super::*;
 
-    fn date(id: &str, venue: &str, start_ms: u64) -> HallDate {
-        (id.into(), venue.into(), Timestamp(start_ms))
+    fn date(id: &str, venue: &str, minute: u64) -> HallDate {
+        (id.into(), venue.into(), Timestamp(minute * MINUTE_MS))
     }
 
     #[test]
@@ -212,6 +222,12 @@ mod tests {
         let clashes = match_starts(&wanted, &occupants);
         let named: Vec<_> = clashes.iter().map(|(index, what)| (*index, what.split(' ').next())).collect();
         assert_eq!(named, [(2, Some("performances/tosca")), (3, Some("performances/carmen"))]);
+    }
+
+    #[test]
+    fn starts_in_one_minute_clash() {
+        let wanted = ("carmen".into(), "hall".into(), Timestamp(2 * MINUTE_MS - 1));
+        assert_eq!(match_starts(&[wanted], &[date("aida", "hall", 1)]).len(), 1);
     }
 
     #[test]

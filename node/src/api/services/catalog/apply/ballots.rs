@@ -1,6 +1,6 @@
 //! The ballots of a request, and the stored ones whose dates it changes.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use earlybird_core::ballots::BallotError;
 use earlybird_core::ballots::rules::{
@@ -46,7 +46,8 @@ pub(super) async fn read_ballots(
         let Ok(id) = see_ballot(caller, "name", &ballot.name) else { continue };
         stated.extend(api.node.ballots.find(id).await?.map(|found| (ballot.name.clone(), found)));
     }
-    let is_concerned = !wanted.is_empty() || dates.iter().any(|date| date.before.is_some());
+    let is_concerned = !wanted.is_empty()
+        || dates.iter().any(|date| date.before.is_some() || !date.after.allotments.is_empty());
     let unfinished = if is_concerned { api.node.ballots.list_unfinished().await? } else { Vec::new() };
     let present = stated.values().map(|(ballot, _): &(v1::Ballot, bool)| ballot);
     let named = wanted.into_iter().chain(present).flat_map(|ballot| &ballot.performances).collect();
@@ -78,6 +79,31 @@ pub(super) fn plan_ballots(plan: &mut Plan, state: &FinalState<'_>, stored: &Sto
     for ballot in stored.unfinished.iter().filter(|ballot| !stored.stated.contains_key(&ballot.name)) {
         if is_before_close(ballot) {
             planner.check_changed_dates(plan, None, (ballot, ballot));
+        }
+    }
+    warn_of_seats_without_ballot(plan, state, (&stored.unfinished, &created));
+}
+
+/// A ballot never gains a date. So a further date of its show keeps that allotment, and no buyer can get its seats.
+fn warn_of_seats_without_ballot(
+    plan: &mut Plan,
+    state: &FinalState<'_>,
+    (unfinished, created): (&[v1::Ballot], &[v1::Ballot]),
+) {
+    let of_show = state.show.into_iter().flat_map(|show| &show.dates).map(|date| &date.performance);
+    let run: HashSet<&String> = state.dates.iter().map(|date| &date.place.name).chain(of_show).collect();
+    let is_of_run = |ballot: &&v1::Ballot| ballot.performances.iter().any(|name| run.contains(name));
+    let allotments: HashSet<&String> =
+        unfinished.iter().filter(is_of_run).map(|ballot| &ballot.allotment).collect();
+    for date in state.dates.iter().filter(|date| date.before.is_none()) {
+        for v1::Allotment { id, .. } in date.after.allotments.iter().filter(|it| allotments.contains(&it.id))
+        {
+            if !created.iter().any(|new| new.allotment == *id && new.performances.contains(&date.place.name))
+            {
+                let message =
+                    format!("{id:?} is for a ballot that lacks this date, so buyers cannot get its seats");
+                plan.warn(&date.place, "allotments", message);
+            }
         }
     }
 }

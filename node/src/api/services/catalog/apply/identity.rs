@@ -226,7 +226,7 @@ pub(super) fn check_omitted_dates(
         is_on_sale && date.cancellation.is_none() && !stated.contains(date.name.as_str())
     });
     for date in omitted.iter().take(WARNINGS_MAX) {
-        let message = format!("{} is not in the file, and stays on sale", date.name);
+        let message = format!("{} is not in the file, and stays {}", date.name, describe_state(date));
         plan.warn_as(Kind::DateOmitted, &RequestPlace::default(), ("", message), [date.name.clone()]);
     }
     if let Some(more @ 1..) = omitted.len().checked_sub(WARNINGS_MAX) {
@@ -247,13 +247,18 @@ pub(super) fn check_omitted_dates(
         let Some(nearest) = omitted.iter().filter(is_rival).min_by_key(distance) else { continue };
         let others = omitted.iter().filter(is_rival).filter(|old| old.name != nearest.name);
         let message = format!(
-            "is a new date, while {} is not in the file and stays on sale; state that date's id to move it, \
+            "is a new date, while {} is not in the file and stays {}; state that date's id to move it, \
              cancel it, or keep both",
-            nearest.name
+            nearest.name,
+            describe_state(nearest)
         );
         let related = std::iter::once(nearest).chain(others).map(|old| old.name.clone());
         plan.refuse_as(Kind::DateOmitted, &new.place, ("start_time", message), related);
     }
+}
+
+fn describe_state(date: &v1::Performance) -> &'static str {
+    if date.draft { "a draft" } else { "on sale" }
 }
 
 #[cfg(test)]

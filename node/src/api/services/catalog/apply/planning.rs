@@ -22,7 +22,7 @@ use super::plan::{Plan, RequestPlace};
 use super::request::{find_id, list_named_resources};
 use super::rooms::{plan_rooms, read_rooms};
 use super::show::{self, check_references, plan_show, read_show};
-use super::starts::{check_hall_starts, list_shifted_dates};
+use super::starts::{check_hall_starts, list_shifted_dates, warn_of_doubtful_starts};
 use super::stored_dates::StoredDates;
 use crate::api::Api;
 use crate::api::auth::Caller;
@@ -101,6 +101,7 @@ impl Planning<'_> {
                 .await?;
         }
         let state = FinalState { request, now, merger: &merger, dates: &dates, show: show.as_ref() };
+        warn_of_doubtful_starts(&mut plan, caller, &state, &stored);
         if request.from_file && !dates.is_empty() {
             let dates_before = show_before.into_iter().flat_map(show::list_dates).collect();
             check_omitted_dates(&mut plan, &state, &stored, (organiser, &dates_before));

@@ -62,7 +62,7 @@ pub(super) fn check_request(caller: &Caller, request: &v1::ApplyShowRequest) -> 
     let used =
         show_dates.map(|date| &date.performance).chain(halls).chain(originals).map(|name| find_id(name));
     for id in own.clone().chain(used).filter(|id| !id.is_empty()) {
-        caller.may_see(id)?;
+        caller.may_see(id).map_err(|it| Problem { message: format!("{id}: {}", it.message).into(), ..it })?;
     }
     let organiser = caller.organiser().or_else(|| organiser_of(own.find(|id| !id.is_empty())?));
     Ok(organiser.unwrap_or_default().to_owned())
