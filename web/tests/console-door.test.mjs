@@ -354,14 +354,16 @@ test("one pairing serves several dates, warns if it will not last, and is revoke
 
 // This test is the last one, because its print dialog stays open.
 test("the box office prints the tickets of a sale and of an order, and nothing else", async () => {
-  await open({ path: "box-office" });
+  await open({ path: "box-office", seatNotes: [{ seats: [4], text: "Behind a pillar" }] });
   await house.catalog.updateSeller({ seller: { displayName: "Harbour Theatre", colour: "#7a1f3d" }, updateMask: { paths: ["display_name", "colour"] }, requestId: randomUUID() });
   // The full browser makes no PDF while its print dialog is open, and Playwright cannot close that. So only the last print opens it.
   await page.evaluate(() => Object.assign(window, { openPrintDialog: print, prints: 0, print: () => window.prints++ }));
   await page.getByLabel("Add seats by name").fill("A 3-10");
   await page.keyboard.press("Enter");
+  await shows("Behind a pillar");
   await press("Hold 8 seats");
   await shows("₩400,000");
+  await shows("Behind a pillar");
   await press("Paid in cash");
   await page.getByRole("button", { name: "Print tickets" }).dblclick();
   assert.equal(await decode(page.getByRole("img", { name: "QR code of Stalls A 10" })), await readCode(9));
@@ -375,6 +377,7 @@ test("the box office prints the tickets of a sale and of an order, and nothing e
   assert.deepEqual(countAll(/Night \d/g), countAll(/\w{4}-4/g), "no ticket is split between pages");
   assert.deepEqual(countAll(/₩50,000/g), countAll(/\w{4}-4/g));
   assert.deepEqual(countAll(/Harbour Theatre/g), countAll(/Night \d/g));
+  assert.equal(pages.join().match(/Behind a pillar/g).length, 1);
   assert.doesNotMatch(pages.join(), /Box office|Close/);
   await page.keyboard.press("Escape");
   await page.getByRole("dialog").waitFor({ state: "hidden" });

@@ -76,7 +76,7 @@ async function saveSaleFile(page, button, name) {
   await (await download(page, button)).saveAs(join(house.folder, name));
   return join(house.folder, name);
 }
-const UNCHANGED = "everything is as the file says\n";
+const UNCHANGED = "nothing to change\n";
 
 /** Each run starts at a minute of its own, because two dates cannot share a hall and a start. */
 let runCount = 0n;

@@ -119,7 +119,7 @@ impl Shown for Changes {
                 rows.extend_from_slice(run);
             }
         }
-        [vec![table(&rows, "everything is as the file says")], legend.lines].concat().join("\n")
+        [vec![table(&rows, "nothing to change")], legend.lines].concat().join("\n")
     }
 }
 
@@ -130,7 +130,7 @@ mod tests {
     #[test]
     fn people_see_what_was_and_what_is() {
         let mut changes = Changes::default();
-        assert_eq!(changes.text(), "everything is as the file says");
+        assert_eq!(changes.text(), "nothing to change");
         let change = |field: &str, before: &str, after: &str| FieldChange {
             field: field.to_owned(),
             before: before.to_owned(),

@@ -9,7 +9,9 @@ use earlybird_core::access_codes::describe_use;
 use earlybird_core::members::GradesBusy;
 use earlybird_core::sale::reply::Unavailable;
 use earlybird_core::sale::shard::Shard;
-use earlybird_engine::{Action, BuyerId, Grade, RequestId, is_remembered_by_order};
+use earlybird_engine::{
+    Action, BuyerId, Command, Grade, Rejection, RequestId, decide, is_remembered_by_order,
+};
 use earlybird_persistence::AccessCodeUse;
 
 use super::Api;
@@ -34,6 +36,8 @@ pub(super) struct GradeQuery {
     code: Option<(Box<str>, CodePurpose)>,
     /// Whether it has an access code, and repeats a request that an order remembers.
     is_late_retry: bool,
+    /// The request's command, if it joins a waitlist with an access code.
+    join: Option<Box<Result<Command, Rejection>>>,
 }
 
 /// The purpose of a request's access code. It matters only for a code that counts its tickets.
@@ -77,7 +81,10 @@ impl FoundGrade {
 impl GradeQuery {
     /// None for a request without a buyer.
     pub(super) fn new(checked: &CheckedRequest, shard: &Arc<Shard>) -> Option<Self> {
+        let is_join = matches!(checked.action, Action::JoinWaitlist { .. } | Action::JoinGroup { .. });
         Some(Self {
+            join: (is_join && checked.access_code().is_some())
+                .then(|| Box::new(checked.copy_command(&shard.performance().layout))),
             shard: Arc::clone(shard),
             buyer: checked.buyer()?.clone(),
             request: checked.request_id(),
@@ -88,6 +95,26 @@ impl GradeQuery {
                 && shard.read_state(|state| is_remembered_by_order(state, checked.stamp(), &checked.action)),
         })
     }
+}
+
+/// Why the engine would refuse a join with this grade now, so that such a request does not bind its code. None also if
+/// only the actor may give the answer.
+fn foresee_refusal(
+    shard: &Shard,
+    join: Result<Command, Rejection>,
+    known: Option<Grade>,
+    request: RequestId,
+) -> Option<Rejection> {
+    let decided = join.and_then(|mut command| {
+        if let Action::JoinWaitlist { grade, .. } | Action::JoinGroup { grade, .. } = &mut command.action {
+            *grade = known;
+        }
+        command.clock_lead = shard.clock_lead();
+        let now = shard.now();
+        shard.read_state(|state| decide(state, now, &command).map(drop))
+    });
+    let is_retry = || shard.preview_holds([request].into_iter()).is_retry(request);
+    decided.err().filter(|rejection| !rejection.must_be_durable() && !is_retry())
 }
 
 /// Whether the engine may read the grade of this action. It is asked only for actions that
@@ -184,7 +211,7 @@ impl Api {
     /// # Errors
     /// As for [`Self::resolve_grade`]. The performance was not changed.
     pub(super) async fn look_up_grade(&self, query: GradeQuery) -> Result<FoundGrade, Problem> {
-        let GradeQuery { shard, buyer, request, code, is_late_retry } = query;
+        let GradeQuery { shard, buyer, request, code, is_late_retry, join } = query;
         // A retry gets its first answer, whatever became of its code (I8).
         if is_late_retry || shard.read_state(|state| state.has_answered(request)) {
             return Ok(FoundGrade::default());
@@ -214,6 +241,11 @@ impl Api {
             // Without the grade, the request cannot get uncounted seats if a presale opens before it is decided.
             CodePurpose::Nothing => Ok(FoundGrade::default()),
             CodePurpose::Waitlist if terms.tickets_max == 0 => {
+                if let Some(rejection) =
+                    join.and_then(|join| foresee_refusal(&shard, *join, grade.clone(), request))
+                {
+                    return Err(Problem::from_rejection(rejection, &shard.performance().name));
+                }
                 let wanted = describe_use(&shard.performance().id, &buyer.0, &key, true);
                 self.node
                     .access_codes

@@ -45,7 +45,7 @@ enum StoreInput {
 }
 
 /// The names of a category and a zone; an empty one allows any.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Filter {
     pub(super) category: String,
     pub(super) zone: String,
@@ -251,6 +251,14 @@ impl CheckedRequest {
             }
         }
         Ok(Command { request: Some(self.stamp), by: self.by, ..self.action.into() })
+    }
+
+    /// The same command, for a trial decision before the request is sent.
+    #[cold]
+    pub(super) fn copy_command(&self, layout: &Layout) -> Result<Command, Rejection> {
+        let (action, filter) = (self.action.clone(), self.filter.clone());
+        Self { name: String::new(), by: Box::default(), action, filter, store_input: None, ..*self }
+            .into_command(layout)
     }
 
     pub(super) fn new(

@@ -391,6 +391,8 @@ async fn added_date_has_the_usual_terms_and_does_not_block_the_file() {
 async fn new_time_zone_asks_and_can_keep_the_local_times() {
     let house = House::with_run().await;
     house.sell_seat(FIRST).await;
+    let fixed = v1::Performance { companion_release_time: at(1, 12, 0), ..Default::default() };
+    house.apply_show(edit(fixed, vec![named(FIRST, None)])).await;
     let venue =
         v1::Venue { name: "venues/opera".into(), time_zone: "Asia/Shanghai".into(), ..Default::default() };
     let request = |zone_change: v1::ZoneChange| v1::ApplyShowRequest {
@@ -407,6 +409,13 @@ async fn new_time_zone_asks_and_can_keep_the_local_times() {
     house.apply_show(request(v1::ZoneChange::KeepLocalTimes)).await;
     let first = house.read_date(FIRST).await;
     assert_eq!((first.start_time, first.former_starts[0].full_refund_close_time), (at(1, 20, 30), None));
+    assert_eq!(first.phases[0].close_time, at(1, 20, 30));
+    assert_eq!(first.companion_release_time, at(1, 13, 0), "a fixed time keeps its hour too");
+
+    assert_eq!(house.apply_show(file()).await.changes, []);
+    let with_third = file_of([1, 2, 3].map(|day| derived(at(day, 19, 30))).into());
+    let violations = house.review_show(with_third).await.violations;
+    assert_eq!(list_findings(&violations), [(Kind::ChangedElsewhere, "venue time_zone".into())]);
 }
 
 #[tokio::test]

@@ -211,6 +211,8 @@ async fn waitlist_binds_a_personal_code() {
     let vip = v1::HoldSeatsRequest { grade: "vip".into(), ..hold_request("ben", &[0]) };
     hold(&house, vip).await.expect("a free seat");
     let join = |buyer| v1::JoinWaitlistRequest { access_code: CODE.into(), ..join_request(buyer, 0) };
+    let for_free_seat = v1::JoinWaitlistRequest { seat: 1, ..join("dan") };
+    assert_eq!(failure(house.waitlist.clone().join_waitlist(for_free_seat).await).1, Reason::SeatFree);
     house.waitlist.clone().join_waitlist(join("ann")).await.expect("her code");
     assert_eq!(failure(house.waitlist.clone().join_waitlist(join("cid")).await).1, Reason::AccessCodeUsed);
 }

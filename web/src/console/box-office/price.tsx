@@ -5,7 +5,7 @@ import type { PriceQuote } from "../../../api/earlybird/v1/coupons_pb.js";
 import type { SeatCharge } from "../../../api/earlybird/v1/orders_pb.js";
 import { api } from "../api/client";
 import { Refusal, unless } from "../api/problem";
-import { money } from "../text/format";
+import { joinFacts, money } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { Field, Options } from "../ui/fields";
@@ -78,7 +78,7 @@ export function Price({ counter, quote, isStale }: Props & { isStale: boolean })
         {charges.map(charge => (
           <li key={charge.seat}>
             <b>{names.name(charge.seat)}</b>
-            <span class="hint">{charge.category}</span>
+            <span class="hint">{joinFacts([charge.category, counter.live.sale.notes.get(charge.seat)])}</span>
             <TypeChoice {...{ counter, quote }} charges={[charge]} label={words.ticketType(names.name(charge.seat))} />
             {amount(charge.priceMinor)}
           </li>

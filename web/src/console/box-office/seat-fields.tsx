@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
-import { count, money } from "../text/format";
+import { count, joinFacts, money } from "../text/format";
 import { Button, CloseButton } from "../ui/button";
 import { Choice, Field, type Option } from "../ui/fields";
 import { addSeats, ORDER_SEATS_MAX, removeSeats } from "./choice";
@@ -94,7 +94,9 @@ export function NamedSeats({ counter }: { counter: Counter }): JSX.Element {
           {form.values.chosen.map(seat => (
             <li key={seat}>
               <b>{names.name(seat)}</b>
-              <span class="hint">{sale.prices[sale.hall.category[seat]].category}</span>
+              <span class="hint">
+                {joinFacts([sale.prices[sale.hall.category[seat]].category, sale.notes.get(seat)])}
+              </span>
               <span class="number">{money(sale.amountOf(seat), sale.performance.currencyCode)}</span>
               <CloseButton aria-label={words.remove(names.name(seat))} onPress={() => remove(seat)} />
             </li>

@@ -108,6 +108,7 @@ function Ticket({
           [text.seat, hall.number[seat]],
         ]),
   ];
+  const note = performance.seatNotes.find(({ seats }) => seats.includes(seat));
   return (
     <article class="ticket" style={{ "--seller": seller.colour || "#17161d" }}>
       <div>
@@ -115,7 +116,7 @@ function Ticket({
           <b>{seller.displayName}</b>
         </p>
         <h2>{performance.displayName}</h2>
-        <p>{joinFacts([day(performance.startTime, timeZone), venue.displayName])}</p>
+        <p>{joinFacts([day(performance.startTime, timeZone), venue.displayName, ...venue.address.split("\n")])}</p>
         <dl>
           {place.map(([name, value]) => (
             <Figure key={name} name={name}>
@@ -123,6 +124,7 @@ function Ticket({
             </Figure>
           ))}
         </dl>
+        {note && <p dir="auto">{note.text}</p>}
         <p>{joinFacts([ticketType, money(paidMinor, performance.currencyCode), buyerName, bookingReference])}</p>
       </div>
       <QrCode text={code} label={text.codeOf(place.map(([, value]) => value).join(" "))} />

@@ -61,7 +61,8 @@ impl Shard {
 
     /// By how much [`Shard::now`] is ahead of the true time.
     #[inline]
-    pub(in crate::sale) fn clock_lead(&self) -> Millis {
+    #[must_use]
+    pub fn clock_lead(&self) -> Millis {
         self.clock.lead()
     }
 

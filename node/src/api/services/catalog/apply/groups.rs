@@ -14,7 +14,6 @@ use super::usual_terms::find_usual_date;
 pub(super) const FIXED_FIELDS: [&str; 3] = ["currency_code", "hold_ack", "venue"];
 const START: &str = "start_time";
 
-#[derive(Default)]
 pub(super) struct Group<'s> {
     /// Only the stated values, with all relative times.
     terms: v1::Performance,
@@ -73,11 +72,6 @@ impl<'s> Group<'s> {
         let halls = [Some(&terms.venue), original.map(|date| &date.venue), own_hall];
         let hall = halls.into_iter().flatten().find(|name| !name.is_empty()).cloned().unwrap_or_default();
         Self { terms, paths, states_start, waiting_room: group.waiting_room.clone(), original, hall }
-    }
-
-    /// The group of the dates that keep their local times in a new time zone.
-    pub(super) fn following_zone() -> Self {
-        Self { paths: vec![REFUND_ZONE.to_owned()], ..Self::default() }
     }
 
     pub(super) fn states(&self, path: &str) -> bool {

@@ -34,6 +34,8 @@ pub(super) struct Hall {
     pub(super) zone: Option<TimeZone>,
     /// The same before the request.
     pub(super) zone_before: Option<TimeZone>,
+    /// Whether the request's file states a former time zone, and so means other instants than its times look like.
+    pub(super) has_newer_zone: bool,
 }
 
 impl Hall {
@@ -69,7 +71,7 @@ impl<'h> Halls<'h> {
 
     fn describe(&self, shown: v1::Venue, layout: Option<Arc<Layout>>) -> Hall {
         let zone = TimeZone::get(&shown.time_zone).ok().or_else(|| self.seller_zone.clone());
-        Hall { shown, layout, zone_before: zone.clone(), zone }
+        Hall { shown, layout, zone_before: zone.clone(), zone, has_newer_zone: false }
     }
 
     /// Plans the change of the request's own hall.
@@ -115,7 +117,11 @@ impl<'h> Halls<'h> {
             plan.push_step(&place, Some(present.clone()), after.clone(), fields);
         }
         let zone_before = self.describe(present, None).zone;
-        self.by_name.insert(place.name, Some(Hall { zone_before, ..self.describe(after, Some(layout)) }));
+        let has_newer_zone = after.time_zone != file.time_zone;
+        self.by_name.insert(
+            place.name,
+            Some(Hall { zone_before, has_newer_zone, ..self.describe(after, Some(layout)) }),
+        );
         Ok(())
     }
 

@@ -37,6 +37,7 @@ mod terms;
 mod usual_terms;
 mod write_dates;
 mod writer;
+mod zones;
 
 use std::time::Duration;
 

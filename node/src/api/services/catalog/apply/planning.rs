@@ -22,8 +22,9 @@ use super::plan::{Plan, RequestPlace};
 use super::request::{find_id, list_named_resources};
 use super::rooms::{plan_rooms, read_rooms};
 use super::show::{self, check_references, plan_show, read_show};
-use super::starts::{check_hall_starts, list_shifted_dates, warn_of_doubtful_starts};
+use super::starts::{check_hall_starts, warn_of_doubtful_starts};
 use super::stored_dates::StoredDates;
+use super::zones::{list_shifted_dates, refuse_former_zone, state_local_times};
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::Problem;
@@ -85,32 +86,37 @@ impl Planning<'_> {
             payments: &api.node.payments,
             now,
         };
-        let mut dates = self.plan_dates(&mut plan, &planner, (&named, &groups), &stored).await?;
-        check_hall_starts(&mut plan, caller, &dates, &stored);
+        let all_dates = self.plan_dates(&mut plan, &planner, (&named, &groups), &stored).await?;
+        check_hall_starts(&mut plan, caller, &all_dates, &stored);
         refuse_swaps(&mut plan);
-        dates.truncate(named.len());
+        let dates = &all_dates[..named.len()];
 
         // 3. Plan everything else against the dates as they will be.
         let show_before = request.show.as_ref().and_then(|stated| shows.get(&stated.show.as_ref()?.name));
         let show = request
             .show
             .as_ref()
-            .map(|stated| plan_show(&mut plan, &merger, (stated, show_before), (&dates, &stored)));
+            .map(|stated| plan_show(&mut plan, &merger, (stated, show_before), (dates, &stored)));
         if let Some(after) = &show {
             check_references(&catalog, &mut plan, (after, show_before.is_none()), request.validate_only)
                 .await?;
         }
-        let state = FinalState { request, now, merger: &merger, dates: &dates, show: show.as_ref() };
+        let state = FinalState { request, now, merger: &merger, dates, show: show.as_ref() };
         warn_of_doubtful_starts(&mut plan, caller, &state, &stored);
         if request.from_file && !dates.is_empty() {
             let dates_before = show_before.into_iter().flat_map(show::list_dates).collect();
             check_omitted_dates(&mut plan, &state, &stored, (organiser, &dates_before));
         }
-        plan_rooms(&mut plan, &state, &read_rooms(api, caller, request, &dates).await?);
-        plan_code_sets(&mut plan, &state, &read_code_sets(api, caller, request, &dates).await?);
-        plan_campaigns(&mut plan, &state, &read_campaigns(api, caller, request, &dates).await?);
-        plan_ballots(&mut plan, &state, &read_ballots(api, caller, request, &dates).await?);
+        let rooms = read_rooms(api, caller, request, &all_dates).await?;
+        plan_rooms(&mut plan, &FinalState { dates: &all_dates, ..state }, &rooms);
+        plan_code_sets(&mut plan, &state, &read_code_sets(api, caller, request, dates).await?);
+        plan_campaigns(&mut plan, &state, &read_campaigns(api, caller, request, dates).await?);
+        plan_ballots(&mut plan, &state, &read_ballots(api, caller, request, dates).await?);
         self.check_organiser(&mut plan);
+        if let Some(hall) = request.venue.as_ref().and_then(|stated| halls.find(&stated.venue.as_ref()?.name))
+        {
+            refuse_former_zone(&mut plan, hall);
+        }
         Ok((plan, performances))
     }
 
@@ -177,7 +183,7 @@ impl Planning<'_> {
         let with_start: HashSet<&str> =
             named.iter().filter(|date| date.date.start_time.is_some()).map(|date| date.id.as_str()).collect();
         let mut shifted = list_shifted_dates(hall, stored, planner.now);
-        shifted.retain(|(date, _)| !with_start.contains(find_id(&date.name)));
+        shifted.retain(|date| !with_start.contains(find_id(&date.name)));
         if shifted.is_empty() || stated.zone_change() == v1::ZoneChange::KeepInstants {
             return Ok(dates);
         }
@@ -188,12 +194,11 @@ impl Planning<'_> {
                 "shifts the shown start of {} coming dates; say whether they keep their instants or their local times",
                 shifted.len()
             );
-            let related = shifted.iter().filter(|(date, _)| is_seen(date)).map(|(date, _)| date.name.clone());
+            let related = shifted.iter().filter(|date| is_seen(date)).map(|date| date.name.clone());
             plan.refuse_as(Kind::ZoneChangeNeeded, &place, ("time_zone", message), related);
             return Ok(dates);
         }
-        let group = Group::following_zone();
-        for (present, start) in shifted {
+        for present in shifted {
             if own.contains(find_id(&present.name)) || !is_seen(present) {
                 let cause =
                     "cannot keep the local time of a foreign date, or of one in groups without a start";
@@ -202,7 +207,7 @@ impl Planning<'_> {
             }
             let place = RequestPlace { name: present.name.clone(), ..place.clone() };
             let known = KnownDate { present, sold_seats: self.count_sold_seats(present).await? };
-            let (terms, paths) = group.state_date(Some(start), Some(present));
+            let (terms, paths) = state_local_times(hall, present, planner.now);
             let after = planner.plan_update(plan, &place, (known, true), (&terms, paths));
             let before = Some(present.clone());
             dates.push(FinalDate { place, before, after, is_sign_in_stated: false, is_copy: false });

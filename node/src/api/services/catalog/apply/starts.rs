@@ -2,14 +2,12 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-use earlybird_core::runtime::time::{from_calendar, to_calendar};
 use earlybird_engine::Timestamp;
-use earlybird_proto::time::{duration_ms, timestamp, unix_ms};
+use earlybird_proto::time::{duration_ms, unix_ms};
 use earlybird_proto::v1::{self, finding::Kind};
 
 use super::super::hall_starts::{MINUTE_MS, truncate_to_minute};
 use super::final_dates::{FinalDate, FinalState};
-use super::halls::Hall;
 use super::plan::Plan;
 use super::stored_dates::StoredDates;
 use crate::api::auth::Caller;
@@ -89,24 +87,4 @@ pub(super) fn warn_of_doubtful_starts(
             plan.warn(&date.place, "start_time", message);
         }
     }
-}
-
-/// The coming dates whose shown start a new time zone of their hall shifts, each with the start that keeps its local
-/// time.
-pub(super) fn list_shifted_dates<'s>(
-    hall: &Hall,
-    stored: &'s StoredDates,
-    now: Timestamp,
-) -> Vec<(&'s v1::Performance, prost_types::Timestamp)> {
-    let [before, after] =
-        [&hall.zone_before, &hall.zone].map(|zone| zone.clone().unwrap_or(jiff::tz::TimeZone::UTC));
-    let keep_local_time = |date: &'s v1::Performance| {
-        let is_concerned = date.venue == hall.shown.name && date.cancellation.is_none();
-        let start_ms =
-            date.start_time.as_ref().map(unix_ms).filter(|start_ms| is_concerned && *start_ms > now.0)?;
-        let local = to_calendar(Timestamp(start_ms)).to_zoned_datetime(before.clone()).datetime();
-        let kept = from_calendar(after.to_timestamp(local).ok()?)?;
-        (kept.0 != start_ms).then(|| (date, timestamp(kept.0)))
-    };
-    if before == after { Vec::new() } else { stored.shown.values().filter_map(keep_local_time).collect() }
 }
