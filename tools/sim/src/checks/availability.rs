@@ -4,6 +4,7 @@ use earlybird_proto::Reason;
 
 use super::allowances::Allowances;
 use super::evidence::names_buyer;
+use super::hall_starts::is_start_taken;
 use super::records::Records;
 use crate::describe::describe_attempt;
 use crate::told::Outcome;
@@ -31,6 +32,7 @@ pub(super) fn check_availability(records: &Records<'_>, allowances: &Allowances)
         let is_wrong = match failure.reason {
             // They get in each other's way, and `season/` checks the results.
             Reason::InvalidField | Reason::InvalidPerformance | Reason::Overloaded if edits_season => false,
+            _ if is_start_taken(records, call, failure) => false,
             Reason::StoreCorrupt | Reason::PaymentsOff => true,
             // A node keeps a venue in memory that a failover has lost.
             Reason::Internal => !(records.sale().may_lose_commits && call.client.starts_with("curator")),

@@ -20,6 +20,7 @@ mod evidence;
 mod feed;
 mod forgeries;
 mod forgery;
+mod hall_starts;
 mod hold_numbers;
 mod holders;
 mod journal;

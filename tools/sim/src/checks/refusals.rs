@@ -4,6 +4,7 @@ use earlybird_proto::Reason;
 use earlybird_proto::v1::sale_phase::Kind;
 
 use super::evidence::{Evidence, describe_window, is_open_during};
+use super::hall_starts::is_start_taken;
 use crate::describe::describe_attempt;
 use crate::methods::Request;
 use crate::model::SaleModel;
@@ -32,6 +33,9 @@ pub(super) fn check_refusals(evidence: &Evidence<'_>) -> Vec<String> {
             last = last.min(own - 1);
         }
         if is_of_coupon_or_code(failure) || may_rest_on_lost_entry(evidence, call, attempt, failure) {
+            continue;
+        }
+        if is_start_taken(evidence.records, call, failure) {
             continue;
         }
         if failure.reason == Reason::PresaleOnly && is_presale_added(evidence, attempt) {

@@ -124,10 +124,10 @@ mod tests {
     use super::super::plan::{Plan, RequestPlace};
     use super::*;
 
-    fn date(start_ms: u64) -> v1::Performance {
+    fn date(minute: u64) -> v1::Performance {
         v1::Performance {
             venue: "venues/hall".into(),
-            start_time: Some(timestamp(start_ms)),
+            start_time: Some(timestamp(minute * 60_000)),
             ..Default::default()
         }
     }
