@@ -221,7 +221,7 @@ test("a ballot whose dates are all cancelled takes no application", async () => 
   const name = await createDate("called-off", "2099-11-02T19:30Z", { allotments: [{ id: "fans", seats: [0, 1] }] });
   const ballot = { displayName: "Draw", performances: [name], allotment: "fans", closeTime: at("2099-01-01") };
   await shop.api.ballots.createBallot({ name: "ballots/called-off", ballot });
-  const offersApplication = page => /<form class="ballot"|Sign in to apply/.test(page.text);
+  const offersApplication = page => /<form class="ballot"|Sign in to apply|Apply by/.test(page.text);
   assert.ok(offersApplication(await open("ballots/called-off")));
   await shop.api.admin.cancelPerformance({ name });
   assert.ok(!offersApplication(await reloadUntil("ballots/called-off", /cancelled/i)));

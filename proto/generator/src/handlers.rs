@@ -9,7 +9,7 @@ const OTHER_NAMES: [(&str, &str); 2] =
     [("SettlePayment", "settle_outside_payment"), ("SettleRefund", "settle_outside_refund")];
 
 /// Routed methods with a `request_id` that have a handler. All others go straight to `run_mutation`, and must be a `Mutation`.
-const WITH_HANDLER: [&str; 11] = [
+const WITH_HANDLER: [&str; 12] = [
     "AcceptTransfer",
     "CopyPerformance",
     "CorrectOrderContact",
@@ -17,6 +17,7 @@ const WITH_HANDLER: [&str; 11] = [
     "EndCampaign",
     "IssueComplimentary",
     "PostponePerformance",
+    "ReleaseAllotment",
     "RevokeCoupon",
     "SellHold",
     "TransferTicket",

@@ -12632,7 +12632,8 @@ pub mod allotments_client {
         /// Releases an allotment to the public now. Its free seats are free or offered at once, and its other seats when they come back. Releasing
         /// a released allotment changes nothing.
         ///
-        /// Errors: `NOT_FOUND` (`ALLOTMENT_NOT_FOUND`); `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`).
+        /// Errors: `NOT_FOUND` (`ALLOTMENT_NOT_FOUND`); `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`;
+        /// `ALLOTMENT_CLOSED` if a ballot needs it).
         pub async fn release_allotment(
             &mut self,
             request: impl tonic::IntoRequest<super::ReleaseAllotmentRequest>,

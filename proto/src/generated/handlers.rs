@@ -530,7 +530,7 @@ impl v1::allotments_server::Allotments for Services {
         Ok(Response::new(self.0.list_allotments(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
     async fn release_allotment(&self, request: Request<v1::ReleaseAllotmentRequest>) -> Result<Response<v1::ReleaseAllotmentResponse>, Status> {
-        self.0.run_mutation(request).await.map(Response::new)
+        Ok(Response::new(self.0.release_allotment(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
 }
 impl v1::box_office_server::BoxOffice for Services {

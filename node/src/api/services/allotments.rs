@@ -2,7 +2,9 @@
 
 use earlybird_engine::{Allotment, SeatStatus, State};
 use earlybird_proto::v1;
+use tonic::{Request, Status};
 
+use super::catalog::require_no_open_ballot;
 use crate::api::Api;
 use crate::api::auth::{Caller, Role};
 use crate::api::errors::Problem;
@@ -41,6 +43,22 @@ impl Api {
             listed.map(|allotment| wire_status(state, allotment)).collect()
         });
         Ok(v1::ListAllotmentsResponse { allotments })
+    }
+
+    pub(super) async fn release_allotment(
+        &self,
+        caller: &Caller,
+        request: Request<v1::ReleaseAllotmentRequest>,
+    ) -> Result<v1::ReleaseAllotmentResponse, Status> {
+        let v1::ReleaseAllotmentRequest { performance, allotment, .. } = request.get_ref();
+        let shard = self.find_shard_of_any(caller.see_performance("performance", performance)?).await?;
+        let is_kept = |state: &State| {
+            state.cancelled_at().is_none() && state.allotment_released_at(allotment).is_none()
+        };
+        if shard.read_state(is_kept) {
+            require_no_open_ballot(&self.node, performance, allotment).await?;
+        }
+        self.run_mutation(request).await
     }
 }
 

@@ -1,6 +1,7 @@
 //! The rooms, codes and ballots of a show, through `ApplyShow` and through their own methods.
 
 use earlybird_proto::Reason;
+use earlybird_proto::v1::allotments_client::AllotmentsClient;
 use earlybird_proto::v1::ballots_client::BallotsClient;
 use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::coupons_client::CouponsClient;
@@ -466,4 +467,24 @@ async fn edit_cannot_take_the_seats_or_the_time_of_an_open_ballot() {
     let expected = [finding(Kind::BallotClosesLate, "groups[0].dates[0] start_time")];
     assert_eq!(house.list_violations(with_earlier_start(at(1, 10, 0))).await, expected);
     house.apply_show(with_earlier_start(at(1, 8, 0))).await;
+}
+
+#[tokio::test]
+async fn allotment_of_an_open_ballot_is_released_only_after_the_ballot_is_cancelled() {
+    let house = House::open().await;
+    house.apply_show(file_with_ballot(fans(&[]), at(1, 10, 0))).await;
+    let release = async || {
+        let request = v1::ReleaseAllotmentRequest {
+            performance: format!("performances/{FIRST}"),
+            allotment: "fans".into(),
+            request_id: request_id(),
+        };
+        AllotmentsClient::new(house.server.channel()).release_allotment(request).await
+    };
+    let (status, reason, _) = failure(release().await);
+    assert_eq!(reason, Reason::AllotmentClosed);
+    assert!(status.message().contains(r#"cancel the ballot "Aida" first"#), "{status:?}");
+    let request = v1::CancelBallotRequest { name: "ballots/fans".into() };
+    BallotsClient::new(house.server.channel()).cancel_ballot(request).await.expect("it is open");
+    release().await.expect("no ballot needs the seats");
 }

@@ -5408,7 +5408,8 @@ pub mod allotments_server {
         /// Releases an allotment to the public now. Its free seats are free or offered at once, and its other seats when they come back. Releasing
         /// a released allotment changes nothing.
         ///
-        /// Errors: `NOT_FOUND` (`ALLOTMENT_NOT_FOUND`); `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`).
+        /// Errors: `NOT_FOUND` (`ALLOTMENT_NOT_FOUND`); `FAILED_PRECONDITION` (`PERFORMANCE_CANCELLED`;
+        /// `ALLOTMENT_CLOSED` if a ballot needs it).
         fn release_allotment(
             &self,
             request: tonic::Request<crate::v1::ReleaseAllotmentRequest>,

@@ -52,6 +52,7 @@ use crate::api::wire::time::required_time;
 use allotments::hide_from_buyers;
 pub(crate) use apply::ApplyShowJob;
 use listings::Listings;
+pub(super) use open_ballots::require_no_open_ballot;
 use performance::{show_changes, wire_cancellation, wire_performance};
 use seats::SeatQuery;
 use venue::{show_venue_changes, wire_venue};

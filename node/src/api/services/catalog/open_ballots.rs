@@ -62,3 +62,21 @@ pub(super) async fn check_open_ballots(
     }
     wrong.into_result(Reason::InvalidPerformance)
 }
+
+/// Refuses the release of an allotment whose ballot has not closed: it is final, and would leave nothing to win.
+pub(in crate::api::services) async fn require_no_open_ballot(
+    node: &Node,
+    performance: &str,
+    allotment: &str,
+) -> Result<(), Problem> {
+    let needs_it = |ballot: &v1::Ballot| {
+        is_before_close(ballot)
+            && ballot.allotment == allotment
+            && ballot.performances.iter().any(|name| name == performance)
+    };
+    let Some(ballot) = node.ballots.list_unfinished().await?.into_iter().find(needs_it) else {
+        return Ok(());
+    };
+    let message = format!("a ballot sells this allotment; cancel the ballot {:?} first", ballot.display_name);
+    Err(Problem::new(Reason::AllotmentClosed, message).with_fact("cause", "IN_BALLOT"))
+}
