@@ -178,6 +178,22 @@ async fn callers_wait_while_a_performance_is_suspended() {
     node.drain().await;
 }
 
+/// A batch that has found the state sealed refuses all commands that it gets.
+#[tokio::test(flavor = "multi_thread")]
+async fn suspension_does_not_end_in_the_middle_of_a_batch() {
+    let house = House::new();
+    let (node, shard) = house.start(&Config::default()).await;
+    let suspended = node.directory.suspend_performance(&shard.performance().id).expect("it is active");
+    std::thread::scope(|scope| {
+        let _batch = shard.state.write();
+        scope.spawn(|| drop(suspended));
+        std::thread::sleep(Duration::from_millis(100));
+        assert!(shard.is_sealed());
+    });
+    held(shard.submit_and_wait(hold(1, "ben", 1), None).await);
+    node.drain().await;
+}
+
 /// Snapshots are made of the live state, which has the name a moment longer than the store.
 #[tokio::test(flavor = "multi_thread")]
 async fn no_snapshot_brings_a_name_back() {

@@ -441,7 +441,11 @@ impl Shard {
 
     /// Accepts commands and changes again, after a handoff that failed or [`Shard::suspend_shard`].
     pub(crate) fn reopen_shard(&self) {
-        self.sealed.store(false, Ordering::Release);
+        if self.is_sealed() {
+            // A batch that has found the state sealed would refuse the commands that are admitted below.
+            let _no_batch_is_being_decided = self.lock_state();
+            self.sealed.store(false, Ordering::Release);
+        }
         self.inbox.admit_callers();
         self.send_to_actor(ShardMessage::Wake);
         self.send_to_actor(ShardMessage::Tick);
