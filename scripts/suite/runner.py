@@ -63,7 +63,7 @@ class Runner:
     def run_stage(self, stage: Stage) -> Result:
         log = self.logs / f"{stage.name}.log"
         print(f"== {stage.name} has started; its output is in {log}\n", end="", flush=True)
-        command = ["nice", "-n", "19"] if stage.is_background else []
+        command = ["nice", "-n", str(stage.niceness)] if stage.niceness else []
         command += ["make", "--no-print-directory", *(f"--old-file={name}" for name in stage.needs), stage.name]
         began = time.monotonic()
         with log.open("wb") as file:

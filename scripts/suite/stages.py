@@ -13,8 +13,8 @@ class Stage:
     inputs: tuple[str, ...] = ()
     # The stages that must have passed before it.
     needs: tuple[str, ...] = ("setup",)
-    # Whether it runs at the lowest priority. Only a stage without time-outs can.
-    is_background: bool = False
+    # Above 0, it gives way to other stages, as with `nice`. Only a stage without time-outs can.
+    niceness: int = 0
 
 
 # The kinds of files. The first match counts, and `*` also matches `/`. A file without a kind affects every stage.
@@ -44,11 +44,10 @@ BUILT = ("setup", "programs")
 
 # The lanes run beside each other, and the stages of a lane in order.
 LANES = [
-    # Stages that only compute. In the background they use the CPU time that the tests leave while they wait.
+    # The builds. That of the tests uses the CPU time that other stages leave while they wait.
     [
         Stage("programs", needs=()),
-        Stage("build-rust-tests", needs=("programs",), is_background=True),
-        Stage("test-simulation", ("programs", "simulation"), ("programs",), is_background=True),
+        Stage("build-rust-tests", needs=("programs",), niceness=10),
     ],
     # Stages that install system packages, write or read generated JavaScript, or start clusters.
     [
@@ -79,6 +78,8 @@ LANES = [
         Stage("test-openapi", ("programs", "openapi"), BUILT),
         Stage("test-stripe-sim", ("programs", "stripe-library"), BUILT),
         Stage("test-packages", ("programs", "packages", "walkthroughs"), BUILT),
+        # It fills every idle core, also while the last crate of the tests is built.
+        Stage("test-simulation", ("programs", "simulation"), ("programs",), niceness=19),
     ],
 ]
 
