@@ -181,9 +181,7 @@ fn find_options(
         let refuse =
             |field: &str, what: String| BallotError::invalid(format!("choices[{index}]{field}"), what);
         let date = performances.iter().position(|name| *name == choice.performance);
-        let date = date
-            .ok_or_else(|| refuse(".performance", "is not one of the ballot's performances".to_owned()))?
-            as u32;
+        let date = date.ok_or_else(|| BallotError::unknown_date(index))? as u32;
         let first = all.partition_point(|option| option.date < date);
         let names: Vec<&str> = all[first..]
             .iter()

@@ -36,4 +36,9 @@ impl BallotError {
     pub(super) fn invalid(field: impl Into<String>, what: impl Into<String>) -> Self {
         Self::InvalidField { field: field.into(), what: what.into() }
     }
+
+    /// The choice with this index names a date that the ballot does not offer.
+    pub(super) fn unknown_date(index: usize) -> Self {
+        Self::invalid(format!("choices[{index}].performance"), "is not one of the ballot's performances")
+    }
 }

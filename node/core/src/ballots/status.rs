@@ -93,27 +93,31 @@ impl Ballots {
         Ok(ballots)
     }
 
-    /// Whether all dates of a ballot are drafts. Such a ballot does not exist for buyers.
+    /// The dates of a ballot that are not drafts. Without any, the ballot does not exist for buyers.
     ///
     /// # Errors
     /// The store does not answer.
-    pub async fn has_only_drafts(&self, ballot: &v1::Ballot) -> Result<bool, BallotError> {
+    pub async fn list_published_dates(&self, ballot: &v1::Ballot) -> Result<Vec<String>, BallotError> {
+        let mut published = Vec::new();
         for name in &ballot.performances {
             if !self.parts.catalog.is_draft(&id_in(name).into()).await? {
-                return Ok(false);
+                published.push(name.clone());
             }
         }
-        Ok(true)
+        Ok(published)
     }
 
     /// # Errors
-    /// [`BallotError::NotFound`] also for a ballot that [has only drafts](Self::has_only_drafts).
-    pub async fn require_published(&self, id: &str) -> Result<(), BallotError> {
+    /// The ballot has no published date, or a choice names another date.
+    pub async fn require_published(&self, id: &str, choices: &[v1::BallotChoice]) -> Result<(), BallotError> {
         let view = self.read_view(id).await?;
-        if self.has_only_drafts(&view.ballot.body.settings).await? {
-            Err(BallotError::NotFound)
-        } else {
-            Ok(())
+        let published = self.list_published_dates(&view.ballot.body.settings).await?;
+        if published.is_empty() {
+            return Err(BallotError::NotFound);
+        }
+        match choices.iter().position(|choice| !published.contains(&choice.performance)) {
+            Some(index) => Err(BallotError::unknown_date(index)),
+            None => Ok(()),
         }
     }
 

@@ -39,13 +39,20 @@ pub(super) fn find_visible_prefix(caller: &Caller) -> String {
     caller.organiser().map(names::organiser_prefix).unwrap_or_default()
 }
 
-fn hide_obstacle(caller: &Caller, ballot: &mut v1::Ballot) {
-    if caller.require_admin().is_err() {
-        ballot.status.get_or_insert_default().obstacle.clear();
-    }
-}
-
 impl Api {
+    /// Removes what only staff may see: the obstacle, and the dates that are drafts.
+    async fn hide_from_buyers(&self, caller: &Caller, ballot: &mut v1::Ballot) -> Result<(), Problem> {
+        if caller.require_admin().is_err() {
+            ballot.status.get_or_insert_default().obstacle.clear();
+        }
+        if !caller.sees_drafts() {
+            ballot.performances = self.node.ballots.list_published_dates(ballot).await?;
+            let options = &mut ballot.status.get_or_insert_default().options;
+            options.retain(|option| ballot.performances.contains(&option.performance));
+        }
+        Ok(())
+    }
+
     /// As [`see_ballot`], but a ballot whose dates are all drafts exists only for staff.
     async fn see_published_ballot<'n>(
         &self,
@@ -55,7 +62,7 @@ impl Api {
     ) -> Result<&'n str, Problem> {
         let id = see_ballot(caller, field, name)?;
         if !caller.sees_drafts() {
-            self.node.ballots.require_published(id).await?;
+            self.node.ballots.require_published(id, &[]).await?;
         }
         Ok(id)
     }
@@ -102,7 +109,7 @@ impl Api {
     ) -> Result<v1::Ballot, Problem> {
         let id = self.see_published_ballot(caller, "name", &request.name).await?;
         let mut ballot = self.node.ballots.get(id).await?;
-        hide_obstacle(caller, &mut ballot);
+        self.hide_from_buyers(caller, &mut ballot).await?;
         ballot.status.get_or_insert_default().shop_url = self.node.mail.write_ballot_url(id);
         if request.with_payments {
             caller.require_admin()?;
@@ -125,8 +132,8 @@ impl Api {
         ballots.truncate(size);
         let mut shown = Vec::with_capacity(ballots.len());
         for mut ballot in ballots {
-            if caller.sees_drafts() || !self.node.ballots.has_only_drafts(&ballot).await? {
-                hide_obstacle(caller, &mut ballot);
+            self.hide_from_buyers(caller, &mut ballot).await?;
+            if !ballot.performances.is_empty() {
                 shown.push(ballot);
             }
         }
@@ -141,7 +148,10 @@ impl Api {
         let v1::ApplyRequest { ballot, buyer_id, seats, choices, grade } = request;
         caller.may_act_for(&buyer_id)?;
         let (buyer, ballots) = (validate::buyer(buyer_id)?, &self.node.ballots);
-        let id = self.see_published_ballot(caller, "ballot", &ballot).await?;
+        let id = see_ballot(caller, "ballot", &ballot)?;
+        if !caller.sees_drafts() {
+            ballots.require_published(id, &choices).await?;
+        }
         let grade = match ballots.asks_for_grade(id).await? {
             true => self.resolve_grade(caller, "", &buyer, grade, "", None).await?,
             false => None,

@@ -134,11 +134,19 @@ async fn ballot_on_a_draft_exists_only_for_staff_until_the_date_is_published() {
     let terms = request.performance.get_or_insert_default();
     terms.allotments = vec![v1::Allotment { id: "fans".into(), seats: vec![0, 1], ..Default::default() }];
     terms.draft = true;
-    catalog.create_performance(with(&admin, request)).await.expect("a good performance");
+    let mut later = v1::CreatePerformanceRequest {
+        performance_id: "later".into(),
+        request_id: request_id(),
+        ..request.clone()
+    };
+    later.performance.get_or_insert_default().start_time = None;
+    for request in [request, later] {
+        catalog.create_performance(with(&admin, request)).await.expect("a good performance");
+    }
     let (mut ballots, name) = (BallotsClient::new(server.channel()), "ballots/fans".to_owned());
     let ballot = v1::Ballot {
         display_name: "Secret gig".into(),
-        performances: vec![NAME.into()],
+        performances: vec![NAME.into(), "performances/later".into()],
         allotment: "fans".into(),
         close_time: Some((std::time::SystemTime::now() + std::time::Duration::from_secs(3_600)).into()),
         ..Default::default()
@@ -155,7 +163,7 @@ async fn ballot_on_a_draft_exists_only_for_staff_until_the_date_is_published() {
     }
     let application =
         v1::ApplyRequest { ballot: name, buyer_id: "ann".into(), seats: 1, ..Default::default() };
-    let status = ballots.apply(with(&ann, application)).await.expect_err("it is hidden");
+    let status = ballots.apply(with(&ann, application.clone())).await.expect_err("it is hidden");
     assert_eq!(reason(&status).1, Reason::BallotNotFound);
 
     let publish = v1::UpdatePerformanceRequest {
@@ -165,5 +173,14 @@ async fn ballot_on_a_draft_exists_only_for_staff_until_the_date_is_published() {
         ..Default::default()
     };
     AdminClient::new(server.channel()).update_performance(with(&admin, publish)).await.expect("a draft");
-    ballots.get_ballot(with(&ann, get)).await.expect("its date is on sale");
+    let shown = ballots.get_ballot(with(&ann, get.clone())).await.expect("a date is on sale").into_inner();
+    let listed = ballots.list_ballots(with(&ann, v1::ListBallotsRequest::default())).await.expect("a page");
+    assert_eq!(shown.performances, [NAME]);
+    assert!(!format!("{shown:?} {listed:?}").contains("later"), "the other date is still a draft");
+    let options = ballots.get_ballot(with(&admin, get)).await.expect("a ballot").into_inner().status;
+    let of_draft = options.expect("a status").options.remove(0);
+    assert_eq!(of_draft.performance, "performances/later");
+    let choices = vec![v1::BallotChoice { performance: of_draft.performance, category: of_draft.category }];
+    let refused = ballots.apply(with(&ann, v1::ApplyRequest { choices, ..application })).await;
+    assert_eq!(reason(&refused.expect_err("it is a draft")).1, Reason::InvalidField);
 }
