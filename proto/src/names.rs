@@ -15,6 +15,12 @@ pub fn organiser_of(id: &str) -> Option<&str> {
     id.split_once(ORGANISER_END).map(|(organiser, _)| organiser)
 }
 
+/// Whether this id is of an organiser, and not of the house.
+#[must_use]
+pub fn belongs_to_organiser(id: &str) -> bool {
+    organiser_of(id).is_some_and(is_organiser)
+}
+
 /// How all ids of an organiser begin. No id is just that.
 #[must_use]
 pub fn organiser_prefix(organiser: &str) -> String {

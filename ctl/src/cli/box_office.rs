@@ -184,6 +184,9 @@ pub(crate) struct CampaignTerms {
     /// Sells the discounted seats without the booking fee; needs no discount
     #[arg(long, group = "benefit")]
     pub(crate) waive_booking_fee: bool,
+    /// Makes a campaign of the house valid for the performances of all organisers too
+    #[arg(long, conflicts_with = "targets")]
+    pub(crate) covers_organisers: bool,
 }
 
 #[derive(Debug, Args)]

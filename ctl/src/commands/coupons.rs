@@ -69,6 +69,7 @@ async fn create(on: &Node, output: Output, terms: CampaignTerms) -> Result<(), F
         promo_code: terms.promo_code.unwrap_or_default(),
         discounted_seats_max: terms.discounted_seats.unwrap_or(0),
         waives_booking_fee: terms.waive_booking_fee,
+        covers_organisers: terms.covers_organisers,
         ..Default::default()
     };
     let request = CreateCampaignRequest {
@@ -78,7 +79,7 @@ async fn create(on: &Node, output: Output, terms: CampaignTerms) -> Result<(), F
     };
     let created = on.call(request).await?;
     if created.performances.is_empty() && !created.promo_code.is_empty() {
-        eprintln!("Without --for, the promo code is valid for every show, also for those of organisers.");
+        eprintln!("Without --for, the promo code is valid for every show.");
     }
     output.print(&CampaignRow::from(created))
 }

@@ -40,6 +40,7 @@ impl JsonFields for Campaign {
             ("end_time", json!(write_utc(self.end_time))),
             ("performances", json!(self.performances)),
             ("show", json!(self.show)),
+            ("covers_organisers", json!(self.covers_organisers)),
         ]
     }
 }

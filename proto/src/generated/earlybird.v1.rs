@@ -5335,9 +5335,9 @@ pub struct Campaign {
     /// Names of the seat categories that it is good for, at most 100; empty for all.
     #[prost(string, repeated, tag = "13")]
     pub categories: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// `performances/{performance}` that it is good for, at most 1,000; empty for all. `performances/blue--` stands for all performances of the
-    /// organiser `blue`. A campaign of an organiser, as `campaigns/blue--summer`, is good for that one's performances alone, whoever creates it:
-    /// no others can be named, and empty stands for them.
+    /// `performances/{performance}` that it is good for, at most 1,000. Empty stands for all performances of its owner:
+    /// the house, or the organiser of a campaign such as `campaigns/blue--summer`. An organiser's campaign cannot name
+    /// others. `performances/blue--` stands for all performances of the organiser `blue`.
     #[prost(string, repeated, tag = "14")]
     pub performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// Whether a full refund of the order gives a used coupon back, if its date has not passed. Where the performance was cancelled it
@@ -5394,6 +5394,9 @@ pub struct Campaign {
     /// date.
     #[prost(string, tag = "30")]
     pub show: ::prost::alloc::string::String,
+    /// Whether a campaign of the house without `performances` is also valid for the performances of organisers.
+    #[prost(bool, tag = "31")]
+    pub covers_organisers: bool,
     /// The discount of a coupon. One of both, or neither with `waives_booking_fee`.
     #[prost(oneof = "campaign::Discount", tags = "3, 4")]
     pub discount: ::core::option::Option<campaign::Discount>,
@@ -5537,8 +5540,8 @@ pub struct UpdateCampaignRequest {
     #[prost(message, optional, tag = "1")]
     pub campaign: ::core::option::Option<Campaign>,
     /// Which fields to change: `display_name`, `valid_until`, `valid_days`, `stock`, `per_member_max`, `performances`, `open_time`,
-    /// `end_time`, `claimable`, `claim_grades`, `promo_code`, `orders_max`. Each is replaced as a whole. `stock` cannot be less than
-    /// `issued`, and `performances` must name those that it has named, or none for all.
+    /// `end_time`, `claimable`, `claim_grades`, `promo_code`, `orders_max`, `show`, `covers_organisers`. Each is replaced
+    /// as a whole. `stock` cannot be less than `issued`, and the campaign must stay valid for all its performances.
     #[prost(message, optional, tag = "2")]
     pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
     /// Makes a retry harmless; a UUID.

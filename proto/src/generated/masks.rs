@@ -128,7 +128,7 @@ impl BeaconRound {
     }
 }
 impl crate::Masked for Campaign {
-    const PATHS: &[&str] = &["name", "display_name", "percent_basis_points", "amount_minor", "currency_code", "discount_max_minor", "spend_min_minor", "valid_from", "valid_until", "valid_days", "stock", "per_member_max", "categories", "performances", "returns_on_refund", "birthday", "open_time", "end_time", "issued", "create_time", "update_time", "claimable", "claim_grades", "etag", "promo_code", "discounted_seats_max", "waives_booking_fee", "orders_max", "orders", "show"];
+    const PATHS: &[&str] = &["name", "display_name", "percent_basis_points", "amount_minor", "currency_code", "discount_max_minor", "spend_min_minor", "valid_from", "valid_until", "valid_days", "stock", "per_member_max", "categories", "performances", "returns_on_refund", "birthday", "open_time", "end_time", "issued", "create_time", "update_time", "claimable", "claim_grades", "etag", "promo_code", "discounted_seats_max", "waives_booking_fee", "orders_max", "orders", "show", "covers_organisers"];
 
     fn copy_field(&mut self, from: &Self, path: &str) {
         match crate::masked::split_path(path) {
@@ -162,6 +162,7 @@ impl crate::Masked for Campaign {
             ("orders_max", None) => self.r#orders_max.clone_from(&from.r#orders_max),
             ("orders", None) => self.r#orders.clone_from(&from.r#orders),
             ("show", None) => self.r#show.clone_from(&from.r#show),
+            ("covers_organisers", None) => self.r#covers_organisers.clone_from(&from.r#covers_organisers),
             _ => {}
         }
     }
@@ -198,6 +199,7 @@ impl crate::Masked for Campaign {
             ("orders_max", None) => self.r#orders_max == other.r#orders_max,
             ("orders", None) => self.r#orders == other.r#orders,
             ("show", None) => self.r#show == other.r#show,
+            ("covers_organisers", None) => self.r#covers_organisers == other.r#covers_organisers,
             _ => true,
         }
     }

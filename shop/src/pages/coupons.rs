@@ -2,10 +2,11 @@
 //! a buyer who is about to pay.
 
 use data_encoding::BASE64URL_NOPAD;
+use earlybird_proto::names::belongs_to_organiser;
 use earlybird_proto::v1;
 use minijinja::{Value, context};
 
-use crate::catalogue::performance_of;
+use crate::catalogue::{id_of, performance_of};
 use crate::node::Outcome;
 use crate::values::has_come;
 use crate::visit::Visit;
@@ -53,12 +54,16 @@ pub(super) async fn list_coupons(
     let is_for_it = |name: &String| {
         *name == performance.name || name.ends_with("--") && performance.name.starts_with(name)
     };
+    let is_of_house = !belongs_to_organiser(id_of(&performance.name));
     let usable: Vec<_> = campaigns
         .iter()
         .filter(|campaign| {
             campaign.currency_code.is_empty() || campaign.currency_code == performance.currency_code
         })
-        .filter(|campaign| campaign.performances.is_empty() || campaign.performances.iter().any(is_for_it))
+        .filter(|campaign| match campaign.performances.as_slice() {
+            [] => is_of_house || campaign.covers_organisers,
+            named => named.iter().any(is_for_it),
+        })
         .collect();
     let issued = owned.coupons.iter().filter(|coupon| coupon.state() == v1::coupon::State::Issued);
     let issued =

@@ -138,6 +138,7 @@ fn terms() -> Terms {
         show: None,
         discounted_seats_max: 0,
         waives_booking_fee: false,
+        is_for_house_alone: false,
         orders_max: None,
     }
 }

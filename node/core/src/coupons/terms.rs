@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use earlybird_engine::CategoryIndex;
 use earlybird_persistence::UnixMillis;
-use earlybird_proto::names::{is_organiser, organiser_of, organiser_prefix};
+use earlybird_proto::names::{belongs_to_organiser, is_organiser, organiser_of, organiser_prefix};
 use earlybird_text::names::find_name;
 use serde::{Deserialize, Serialize};
 
@@ -30,6 +30,9 @@ pub struct Terms {
     pub categories: Vec<Box<str>>,
     /// Ids of the performances that coupons are valid for; empty for all. How the ids of an organiser begin stands for all of its.
     pub performances: Vec<Box<str>>,
+    /// Whether an empty `performances` leaves out those of organisers. Stored terms without this field cover them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_for_house_alone: bool,
     /// The id of the show whose new dates join `performances`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub show: Option<Box<str>>,
@@ -154,6 +157,9 @@ impl Terms {
 
     /// Whether coupons are valid for the performance with this id.
     pub(super) fn is_for_performance(&self, id: &str) -> bool {
+        if self.is_for_house_alone {
+            return !belongs_to_organiser(id);
+        }
         let mut prefixes = self.performances.iter().filter(|own| is_organiser_prefix(own));
         is_named(&self.performances, id) || prefixes.any(|own| id.starts_with(&**own))
     }
@@ -257,6 +263,7 @@ mod tests {
             show: None,
             discounted_seats_max: 0,
             waives_booking_fee: false,
+            is_for_house_alone: false,
             orders_max: None,
         }
     }

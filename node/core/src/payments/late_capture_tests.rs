@@ -31,6 +31,7 @@ async fn issue_coupon(node: &Node) -> CouponId {
         show: None,
         discounted_seats_max: 0,
         waives_booking_fee: false,
+        is_for_house_alone: false,
         orders_max: None,
     };
     let campaign = NewCampaign {

@@ -161,6 +161,46 @@ async fn a_campaign_of_an_organiser_is_for_its_own_performances() {
 }
 
 #[tokio::test]
+async fn campaign_of_the_house_discounts_an_organisers_seats_only_if_it_says_so() {
+    let (server, ops) = (server().await, token("ops", "admin"));
+    open_house(&server, &ops, "blue--").await;
+    let hold = v1::HoldSeatsRequest { seats: vec![1], ..hold_request("performances/blue--night") };
+    let hold = SeatingClient::new(server.channel()).hold_seats(with(&ops, hold)).await.expect("a free seat");
+    let coupons = || CouponsClient::new(server.channel());
+    let mut request = summer("", &[]);
+    request.campaign.get_or_insert_default().claimable = true;
+    let campaign = coupons().create_campaign(with(&ops, request)).await.expect("a campaign").into_inner();
+    let claim = v1::ClaimCouponRequest {
+        campaign: campaign.name.clone(),
+        member_id: "alice".into(),
+        request_id: request_id(),
+        ..Default::default()
+    };
+    let coupon = coupons().claim_coupon(with(&ops, claim)).await.expect("a coupon").into_inner();
+    let quote = async || {
+        let request = v1::QuotePriceRequest {
+            hold: hold.get_ref().name.clone(),
+            buyer_id: "alice".into(),
+            coupon: coupon.name.clone(),
+            ..Default::default()
+        };
+        coupons().quote_price(with(&ops, request)).await
+    };
+    let cover = async |covers_organisers| {
+        let request = v1::UpdateCampaignRequest {
+            campaign: Some(v1::Campaign { covers_organisers, etag: String::new(), ..campaign.clone() }),
+            update_mask: Some(prost_types::FieldMask { paths: vec!["covers_organisers".into()] }),
+            request_id: request_id(),
+        };
+        coupons().update_campaign(with(&ops, request)).await
+    };
+    assert_eq!(reason(&quote().await.expect_err("the seat is blue's")).1, Reason::CouponNotApplicable);
+    assert!(cover(true).await.expect("its scope may grow").into_inner().covers_organisers);
+    assert!(quote().await.expect("it covers blue").into_inner().discount_minor > 0);
+    assert_eq!(reason(&cover(false).await.expect_err("alice has a coupon")).1, Reason::InvalidCampaign);
+}
+
+#[tokio::test]
 async fn what_is_an_organisers_is_put_together_from_its_own() {
     let server = server().await;
     let (ops, blue) = (token("ops", "admin"), organiser_token("blue", "admin"));
@@ -299,6 +339,7 @@ async fn each_organiser_has_its_own_promo_codes() {
         let mut request = summer(prefix, &[]);
         let campaign = request.campaign.as_mut().expect("it is set");
         (campaign.claimable, campaign.promo_code) = (true, code.into());
+        campaign.covers_organisers = prefix.is_empty();
         coupons().create_campaign(with(&ops, request)).await.expect("a good campaign");
     }
     let (blue, alice) = (organiser_token("blue", "bff"), token("alice", "buyer"));

@@ -5,6 +5,7 @@ use earlybird_core::runtime::time::to_store;
 use earlybird_persistence::{
     CampaignId, CampaignRow, ChangeOutcome, ChangeRequest, CouponState, NewCampaign, UnixMillis,
 };
+use earlybird_proto::names::belongs_to_organiser;
 use earlybird_proto::v1;
 use prost::Message as _;
 use prost_types::FieldMask;
@@ -24,7 +25,7 @@ use crate::api::wire::violations::Violations;
 use crate::api::wire::{names, validate};
 
 /// What the mask may name.
-pub(in crate::api::services) const FIELDS: [&str; 13] = [
+pub(in crate::api::services) const FIELDS: [&str; 14] = [
     "display_name",
     "valid_until",
     "valid_days",
@@ -38,6 +39,7 @@ pub(in crate::api::services) const FIELDS: [&str; 13] = [
     "promo_code",
     "orders_max",
     "show",
+    "covers_organisers",
 ];
 
 impl Api {
@@ -256,6 +258,12 @@ fn check_promises(before: &v1::Campaign, after: &v1::Campaign) -> Result<(), Pro
             "campaign.performances",
             "must include all current values, because issued coupons are valid for them",
         );
+    }
+    let is_of_organiser = |name: &String| belongs_to_organiser(name.trim_start_matches("performances/"));
+    let covered_organisers = before.covers_organisers || before.performances.iter().any(is_of_organiser);
+    if is_for_all && covered_organisers && !after.covers_organisers {
+        let what = "must be true, because issued coupons are valid for performances of organisers";
+        wrong.add("campaign.covers_organisers", what);
     }
     wrong.into_result(Reason::InvalidCampaign)
 }

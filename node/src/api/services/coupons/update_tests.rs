@@ -81,6 +81,8 @@ fn coupons_stay_good_for_what_they_were() {
     check_refused(&performances(&["car--"]), &["performances"], kept);
     check_promises(&performances(&["blue--carmen"]), &performances(&["blue--"]))
         .expect("all of an organiser");
+    check_promises(&performances(&["blue--carmen"]), &performances(&[]))
+        .expect_err("only those of the house");
     let all = change(&performances(&[]), &["performances"]).expect("all of them");
     assert!(decode_terms(&all).expect("terms").performances.is_empty());
 }

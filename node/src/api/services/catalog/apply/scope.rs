@@ -145,12 +145,7 @@ pub(super) fn review_new_scope(plan: &mut Plan, place: &RequestPlace, (scope, pa
 }
 
 fn warn_of_unlimited_scope(plan: &mut Plan, place: &RequestPlace) {
-    let is_house_campaign =
-        place.name.starts_with("campaigns/") && organiser_of(find_id(&place.name)).is_none();
-    let message = match is_house_campaign {
-        true => "is valid for every performance, also for other shows and those of organisers",
-        false => "is valid for every performance, also for other shows",
-    };
+    let message = "is valid for every performance, also for other shows";
     plan.warn_as(Kind::UnlimitedScope, place, (PERFORMANCES, message.to_owned()), []);
 }
 
