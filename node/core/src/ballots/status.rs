@@ -121,6 +121,16 @@ impl Ballots {
         }
     }
 
+    /// Whether a date of the ballot is a draft.
+    ///
+    /// # Errors
+    /// There is no such ballot, or the store does not answer.
+    pub async fn has_draft(&self, id: &str) -> Result<bool, BallotError> {
+        let view = self.read_view(id).await?;
+        let ballot = &view.ballot.body.settings;
+        Ok(self.list_published_dates(ballot).await?.len() < ballot.performances.len())
+    }
+
     pub(super) fn describe(&self, ballot: &StoredBallot) -> v1::Ballot {
         let (body, now) = (&ballot.body, self.parts.clock.now());
         let state = match body.stage() {

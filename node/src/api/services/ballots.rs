@@ -8,7 +8,7 @@ use super::ballot_fields::{BALLOT_FIELDS, check_ballot};
 use super::contact_fields::check_buyer;
 use crate::api::Api;
 use crate::api::auth::Caller;
-use crate::api::errors::Problem;
+use crate::api::errors::{Problem, Reason};
 use crate::api::wire::page::Listing;
 use crate::api::wire::{names, validate};
 
@@ -236,6 +236,10 @@ impl Api {
     ) -> Result<v1::GetBallotRecordResponse, Problem> {
         let v1::GetBallotRecordRequest { name, page_token } = request;
         let id = self.see_published_ballot(caller, "name", &name).await?;
+        // The record names every date, and its digest would not match without one of them.
+        if !caller.sees_drafts() && self.node.ballots.has_draft(id).await? {
+            return Err(Problem::new(Reason::BallotNotFound, "the ballot's record is not public yet"));
+        }
         let parse = |key: String| -> Option<RecordCursor> {
             key.split_once(' ').and_then(|(part, after)| part.parse().ok().zip(after.parse().ok()))
         };

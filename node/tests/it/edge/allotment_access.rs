@@ -177,6 +177,11 @@ async fn ballot_on_a_draft_exists_only_for_staff_until_the_date_is_published() {
     let listed = ballots.list_ballots(with(&ann, v1::ListBallotsRequest::default())).await.expect("a page");
     assert_eq!(shown.performances, [NAME]);
     assert!(!format!("{shown:?} {listed:?}").contains("later"), "the other date is still a draft");
+    for (token, expected) in [(&ann, Reason::BallotNotFound), (&admin, Reason::DrawNotDue)] {
+        let request = v1::GetBallotRecordRequest { name: get.name.clone(), ..Default::default() };
+        let refused = ballots.get_ballot_record(with(token, request)).await.expect_err("no record");
+        assert_eq!(reason(&refused).1, expected);
+    }
     let options = ballots.get_ballot(with(&admin, get)).await.expect("a ballot").into_inner().status;
     let of_draft = options.expect("a status").options.remove(0);
     assert_eq!(of_draft.performance, "performances/later");
