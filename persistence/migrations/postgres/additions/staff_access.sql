@@ -1,0 +1,9 @@
+-- An account that an expiring key or account has created ends with it.
+ALTER TABLE staff ADD COLUMN expires_at_ms bigint;
+
+-- The tokens that were signed out. A token is known by its account and its expiry, after which its row is deleted.
+CREATE TABLE ended_staff_token (
+    staff_id text COLLATE "C" NOT NULL,
+    expires_at_ms bigint NOT NULL,
+    PRIMARY KEY (staff_id, expires_at_ms)
+);
