@@ -7,3 +7,14 @@ CREATE TABLE ended_staff_token (
     expires_at_ms bigint NOT NULL,
     PRIMARY KEY (staff_id, expires_at_ms)
 );
+
+-- Who paired a scanner. The scanner itself is in the state of its performance. A row lasts until its scanner ends.
+CREATE TABLE scanner_pairing (
+    performance_id text COLLATE "C" NOT NULL,
+    scanner bigint NOT NULL,
+    created_by text COLLATE "C" NOT NULL,
+    expires_at_ms bigint NOT NULL,
+    PRIMARY KEY (performance_id, scanner)
+);
+
+CREATE INDEX scanner_pairing_by_creator ON scanner_pairing (created_by);
