@@ -9,5 +9,6 @@ ON CONFLICT (node_id) DO UPDATE SET
     state = excluded.state,
     lease_until_ms = excluded.lease_until_ms,
     lease_ms = excluded.lease_ms,
+    renewals = 0,
     form_max = excluded.form_max
 RETURNING incarnation

@@ -82,7 +82,7 @@ pub struct NodeRow {
 pub struct Renewal {
     pub node: NodeId,
     pub incarnation: Incarnation,
-    /// How often the node has renewed.
+    /// How often this run has renewed.
     pub count: u64,
     /// The end of the lease by the database's clock. It only tells renewals apart, because that clock may be set.
     pub lease_until_ms: i64,
@@ -103,7 +103,7 @@ pub struct Leader {
 pub struct Renewals {
     pub view_version: ViewVersion,
     pub last: Vec<Renewal>,
-    /// The live nodes that do not hold their lock; see [`ClusterStore::renew`]. Always empty on SQLite.
+    /// The live runs that have lost their lock; see [`ClusterStore::renew`]. Always empty on SQLite.
     pub unlocked: Vec<NodeId>,
 }
 

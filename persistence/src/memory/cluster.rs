@@ -76,8 +76,7 @@ impl ClusterTables {
         let earlier = self.nodes.get(&node.id).map(|earlier| &earlier.renewal);
         let starts = earlier.map_or(0, |earlier| earlier.incarnation.starts()) + 1;
         let incarnation = Incarnation((starts << 32) + Incarnation::random_part().cast_unsigned());
-        let count = earlier.map_or(0, |earlier| earlier.count);
-        let renewal = Renewal { node: node.id.clone(), incarnation, count, lease_until_ms, lease };
+        let renewal = Renewal { node: node.id.clone(), incarnation, count: 0, lease_until_ms, lease };
         self.nodes.insert(
             node.id.clone(),
             StoredNode { joined: node.clone(), state: NodeState::Active, renewal, has_crashed: false },
@@ -226,7 +225,9 @@ impl ClusterStore for MemoryStore {
         self.read("renewals", |tables, _| {
             let leased = tables.cluster.nodes.values().filter(|node| node.may_have_lease());
             let last = leased.map(|node| node.renewal.clone()).collect();
-            let is_unlocked = |node: &&StoredNode| !self.database.locks.is_held(node.renewal.incarnation);
+            let is_unlocked = |node: &&StoredNode| {
+                node.renewal.count > 0 && !self.database.locks.is_held(node.renewal.incarnation)
+            };
             let unlocked =
                 tables.cluster.live_nodes().filter(is_unlocked).map(|node| node.joined.id.clone()).collect();
             Ok(Renewals { view_version: tables.cluster.version, last, unlocked })

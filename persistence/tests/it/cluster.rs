@@ -136,12 +136,15 @@ pub(crate) async fn run_is_unlocked_once_its_store_is_closed(fixture: &Fixture) 
         None if fixture.url.starts_with("sqlite") => return assert_eq!(unlocked().await, []),
         None => earlybird_persistence::open(&fixture.url).await.unwrap(),
     };
+    assert_eq!(unlocked().await, [], "the run has not taken its lock yet");
     own.renew(&a, first, LONG).await.unwrap();
     assert_eq!(unlocked().await, []);
     own.close().await;
     eventually(async || unlocked().await == [a.clone()]).await;
     fixture.store.renew(&a, first, LONG).await.unwrap();
     assert_eq!(unlocked().await, [], "a new connection takes the lock again");
+    fixture.join("a").await;
+    assert_eq!(unlocked().await, [], "the next run does not inherit the renewals of the last");
 }
 
 pub(crate) async fn renewals_of_live_runs_are_told(fixture: &Fixture) {

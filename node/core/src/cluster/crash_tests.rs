@@ -41,6 +41,7 @@ async fn last_renewal(node: &Node, name: &str) -> Renewal {
 async fn survives(node: &Node, name: &str) -> bool {
     let mut renewals = node.store.renewals().await.expect("the store answers");
     renewals.unlocked.retain(|unlocked| unlocked != node.cluster.node());
+    renewals.last.retain(|last| &last.node != node.cluster.node());
     *node.cluster.lock_broken_at.lock() = None;
     node.cluster.declare_crashes(&renewals).await;
     node.cluster.refresh_view().await.expect("the store answers");

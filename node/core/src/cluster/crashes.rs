@@ -26,7 +26,9 @@ impl Cluster {
     }
 
     pub(super) async fn declare_crashes(&self, renewals: &Renewals) {
-        if renewals.unlocked.contains(&self.node) {
+        // Before its first renewal, this node has no lock that would show a restart of the database.
+        let has_no_lock_yet = renewals.last.iter().any(|last| last.node == self.node && last.count == 0);
+        if has_no_lock_yet || renewals.unlocked.contains(&self.node) {
             self.record_broken_lock();
         }
         if renewals.unlocked.is_empty() || self.has_lock_broken_within(self.config.lease) {
