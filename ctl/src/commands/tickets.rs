@@ -2,6 +2,7 @@
 
 use std::fs::File;
 use std::io::Write as _;
+use std::os::unix::fs::OpenOptionsExt as _;
 
 use data_encoding::BASE32_NOPAD;
 use earlybird_proto::Reason;
@@ -59,7 +60,9 @@ pub(super) async fn tickets(on: &Node, manner: Manner, command: TicketsCommand) 
             };
             let pdf = on.call(request).await?;
             let file = file.unwrap_or_else(|| pdf.file_name.replace('/', "-").into());
-            let saved = File::create_new(&file).and_then(|mut created| created.write_all(&pdf.content));
+            // The codes of the tickets let anybody in who can read the file.
+            let created = File::options().write(true).create_new(true).mode(0o600).open(&file);
+            let saved = created.and_then(|mut created| created.write_all(&pdf.content));
             saved.map_err(|error| Failure::failed(format!("cannot write {}: {error}", file.display())))?;
             manner.output.print(&SavedTickets {
                 file: file.display().to_string(),

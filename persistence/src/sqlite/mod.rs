@@ -9,6 +9,7 @@ mod connection;
 mod copy;
 mod errors;
 pub(crate) mod open;
+mod privacy;
 mod snapshots;
 
 use std::path::{Path, PathBuf};

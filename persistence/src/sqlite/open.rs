@@ -13,6 +13,7 @@ use crate::base::form::{SQLITE_ADDITIONS, SQLITE_MIGRATIONS, require_newest};
 use crate::base::ids::Form;
 
 use super::copy::copy_beside;
+use super::privacy::{create_privately, restrict_access};
 
 /// How large the write-ahead log grows before it is folded into the file, in pages of 4 KiB. Four times SQLite's own
 /// choice: each fold costs two more syncs, and the log is read in one sweep at the next start.
@@ -59,6 +60,7 @@ pub(crate) async fn upgrade(path: &Path) -> Result<(), OpenError> {
 /// Locks the file for this connection. Also returns the version of its schema.
 async fn connect(path: &Path) -> Result<(SqliteConnection, i64), OpenError> {
     check_writable(path)?;
+    create_privately(path);
     let options = SqliteConnectOptions::new()
         .filename(path)
         .create_if_missing(true)
@@ -78,6 +80,7 @@ async fn connect(path: &Path) -> Result<(SqliteConnection, i64), OpenError> {
         let mut locking = connection.begin_with("BEGIN EXCLUSIVE").await?;
         let schema = sqlx::query_scalar("PRAGMA user_version").fetch_one(&mut *locking).await?;
         locking.commit().await?;
+        restrict_access(path);
         Ok((connection, schema))
     };
     opened.await.map_err(|error| open_error(path, error))

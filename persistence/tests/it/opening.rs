@@ -1,5 +1,8 @@
 //! Opening and closing.
 
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt as _;
+
 use earlybird_persistence::{AppendError, Cause, Form, OpenError, StoreError, open};
 
 use crate::support::Fixture;
@@ -31,6 +34,27 @@ pub(crate) async fn a_closed_store_refuses(fixture: &Fixture) {
     assert!(matches!(refused, Err(AppendError::Unavailable { source: Cause::Closed })), "{refused:?}");
     let refused = fixture.store.now().await;
     assert!(matches!(refused, Err(StoreError::Unavailable { source: Cause::Closed })), "{refused:?}");
+}
+
+#[tokio::test]
+async fn sqlite_file_and_its_log_are_private() {
+    let folder = tempfile::tempdir().unwrap();
+    let files = ["store.db", "store.db-wal"].map(|name| folder.path().join(name));
+    for (before, expected) in [(None, 0o600), (Some(0o644), 0o600), (Some(0o640), 0o640)] {
+        if let Some(mode) = before {
+            fs::set_permissions(&files[0], Permissions::from_mode(mode)).unwrap();
+        }
+        let store = open(&format!("sqlite://{}", files[0].display())).await.unwrap();
+        for file in &files {
+            assert_eq!(
+                fs::metadata(file).unwrap().permissions().mode() & 0o777,
+                expected,
+                "{}",
+                file.display()
+            );
+        }
+        store.close().await;
+    }
 }
 
 async fn refusal(url: &str) -> String {

@@ -1,5 +1,8 @@
 //! Signs the crowd in by mailed codes, before the sale.
 
+use std::fs::File;
+use std::io::Write as _;
+use std::os::unix::fs::OpenOptionsExt as _;
 use std::sync::Arc;
 
 use anyhow::{Context as _, ensure};
@@ -57,7 +60,11 @@ pub(super) async fn sign_in_crowd(
     };
     let save = |accounts: &Accounts| {
         options.accounts.iter().try_for_each(|path| {
-            std::fs::write(path, serde_json::to_vec(accounts)?)
+            // The file has the buyers' session cookies.
+            let created = File::options().write(true).create(true).truncate(true).mode(0o600).open(path);
+            let content = serde_json::to_vec(accounts)?;
+            created
+                .and_then(|mut file| file.write_all(&content))
                 .with_context(|| format!("--accounts: cannot write {}", path.display()))
         })
     };
