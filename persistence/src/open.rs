@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use crate::base::error::OpenError;
 use crate::base::options::StoreOptions;
+use crate::base::report::StoreReport;
 use crate::base::wait::BoxFuture;
 use crate::postgres::PostgresStore;
 use crate::sqlite::SqliteStore;
@@ -88,11 +89,11 @@ async fn open_by_scheme(options: StoreOptions) -> Result<Arc<dyn Store>, OpenErr
 ///
 /// # Errors
 /// See [`OpenError`].
-pub fn inspect_store(options: &StoreOptions) -> BoxFuture<'_, Result<String, OpenError>> {
+pub fn inspect_store(options: &StoreOptions) -> BoxFuture<'_, Result<StoreReport, OpenError>> {
     Box::pin(inspect_by_scheme(options))
 }
 
-async fn inspect_by_scheme(options: &StoreOptions) -> Result<String, OpenError> {
+async fn inspect_by_scheme(options: &StoreOptions) -> Result<StoreReport, OpenError> {
     let url = options.url.as_str();
     let Some(path) = strip_sqlite_scheme(url) else {
         let (address, _) = crate::postgres::address::parse_address(url)?;
@@ -101,13 +102,14 @@ async fn inspect_by_scheme(options: &StoreOptions) -> Result<String, OpenError> 
     let file = sqlite_path(path)?;
     let file = std::path::absolute(&file).unwrap_or(file);
     let opened = std::fs::OpenOptions::new().append(true).open(&file);
-    match opened {
-        Ok(_) => Ok(format!("the SQLite file {}", file.display())),
+    let description = match opened {
+        Ok(_) => format!("the SQLite file {}", file.display()),
         Err(error) if error.kind() == ErrorKind::NotFound && file.parent().is_some_and(Path::is_dir) => {
-            Ok(format!("a new SQLite file {}", file.display()))
+            format!("a new SQLite file {}", file.display())
         }
-        Err(reason) => Err(OpenError::NotWritable { path: file.display().to_string(), reason }),
-    }
+        Err(reason) => return Err(OpenError::NotWritable { path: file.display().to_string(), reason }),
+    };
+    Ok(StoreReport { description, archives_log: false, unarchived_file: None })
 }
 
 /// Checks a PostgreSQL address without connecting. Any other address passes.

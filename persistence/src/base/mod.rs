@@ -7,6 +7,7 @@ pub(crate) mod form;
 pub(crate) mod ids;
 pub(crate) mod json_rows;
 pub(crate) mod options;
+pub(crate) mod report;
 pub(crate) mod requests;
 pub(crate) mod wait;
 pub mod written;

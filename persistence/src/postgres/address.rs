@@ -3,6 +3,8 @@
 //! sqlx ignores several security parameters of libpq. Each of them is applied or refused here.
 
 use std::env;
+use std::io::ErrorKind;
+use std::net::IpAddr;
 use std::path::PathBuf;
 
 use sqlx::ConnectOptions as _;
@@ -38,9 +40,6 @@ pub(super) fn read_address(text: &str) -> Result<PgConnectOptions, OpenError> {
     let (options, ignored) = parse_address(text)?;
     for parameter in ignored {
         tracing::warn!(parameter, "a parameter of the database address has no effect");
-    }
-    if may_be_overheard(&options) {
-        tracing::warn!("the database may be spoken to in plain text: add sslmode=verify-full to its address");
     }
     // Statements have time-outs of their own, and their text is no news.
     let options = options.application_name("earlybird").disable_statement_logging();
@@ -143,9 +142,11 @@ fn apply_tls_rules(mut options: PgConnectOptions, url: &Url) -> Result<PgConnect
     };
     let needs_binding =
         find_setting(url, &["channel_binding"], "PGCHANNELBINDING").is_some_and(|value| value == "require");
+    // With `prefer`, the default of libpq, an attacker on the network can read the password and all data.
+    let default_mode = if is_on_this_machine(&options) { PgSslMode::Prefer } else { PgSslMode::VerifyFull };
     // The driver trusts the system's authorities beside the given one. Without a check of the host name, any
     // certificate from a public authority would pass. The driver has no channel binding, so the same check replaces it.
-    let mode = match mode.unwrap_or_default() {
+    let mode = match mode.unwrap_or(default_mode) {
         _ if needs_binding => PgSslMode::VerifyFull,
         PgSslMode::Require if has_root => PgSslMode::VerifyFull,
         PgSslMode::VerifyCa => PgSslMode::VerifyFull,
@@ -172,12 +173,48 @@ fn read_ssl_mode(url: &Url) -> Result<Option<PgSslMode>, OpenError> {
     mode.map(|mode| mode.parse().map_err(unknown)).transpose()
 }
 
-/// Whether connections go to another machine, and may be in plain text: they are encrypted when the server offers it, but
-/// who is in between can say that it does not.
-fn may_be_overheard(address: &PgConnectOptions) -> bool {
+fn is_on_this_machine(address: &PgConnectOptions) -> bool {
     let host = address.get_host();
-    let is_here = address.get_socket().is_some()
+    address.get_socket().is_some()
         || host.starts_with('/')
-        || ["localhost", "127.0.0.1", "::1"].contains(&host);
-    !is_here && matches!(address.get_ssl_mode(), PgSslMode::Disable | PgSslMode::Allow | PgSslMode::Prefer)
+        || host.eq_ignore_ascii_case("localhost")
+        || host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback())
+}
+
+/// Names the settings when a server cannot be verified, because the URL may not mention TLS at all.
+pub(super) fn explain_tls_failure(address: &PgConnectOptions, error: sqlx::Error) -> sqlx::Error {
+    let cause = match &error {
+        _ if !matches!(address.get_ssl_mode(), PgSslMode::VerifyFull) => return error,
+        sqlx::Error::Tls(cause) => cause.to_string(),
+        // rustls reports a refused certificate as invalid data.
+        sqlx::Error::Io(cause) if cause.kind() == ErrorKind::InvalidData => cause.to_string(),
+        _ => return error,
+    };
+    let advice = "name the server's authority in sslrootcert, or state another sslmode than verify-full";
+    sqlx::Error::Tls(format!("{cause}; {advice}").into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn server_on_another_machine_is_verified_unless_a_mode_is_stated() {
+        for (rest, expected) in [
+            ("db.example/d", "VerifyFull"),
+            ("192.0.2.1/d", "VerifyFull"),
+            ("/d?host=db.example", "VerifyFull"),
+            ("localhost/d?hostaddr=192.0.2.1", "VerifyFull"),
+            ("localhost.example/d", "VerifyFull"),
+            ("db.example/d?sslmode=disable", "Disable"),
+            ("db.example/d?sslmode=prefer", "Prefer"),
+            ("localhost/d", "Prefer"),
+            ("127.0.0.2/d", "Prefer"),
+            ("[::1]:5432/d", "Prefer"),
+            ("/d?host=/var/run/postgresql", "Prefer"),
+        ] {
+            let (options, _) = parse_address(&format!("postgres://user@{rest}")).unwrap();
+            assert_eq!(format!("{:?}", options.get_ssl_mode()), expected, "{rest}");
+        }
+    }
 }

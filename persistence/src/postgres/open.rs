@@ -9,8 +9,10 @@ use crate::base::error::{Cause, OpenError};
 use crate::base::form::require_newest;
 use crate::base::ids::Form;
 use crate::base::options::StoreOptions;
+use crate::base::report::StoreReport;
 use crate::base::wait::answer_within;
 
+use super::address::explain_tls_failure;
 use super::{indexes, migration, pooler, upgrade};
 
 /// How long the steps of a migration may take. Some rewrite a table, and the cluster cannot start without them.
@@ -24,7 +26,8 @@ const SEARCH_INDEX_WAIT: Duration = Duration::from_secs(3_600);
 const SERVER_VERSION_MIN: i64 = 140_000;
 
 async fn connect(address: &PgConnectOptions, options: &StoreOptions) -> Result<PgConnection, Cause> {
-    Ok(answer_within(options.connect_timeout, address.connect()).await??)
+    let connected = answer_within(options.connect_timeout, address.connect()).await?;
+    Ok(connected.map_err(|error| explain_tls_failure(address, error))?)
 }
 
 /// Whether a pooler shares the session of this connection with other clients.
@@ -90,8 +93,11 @@ impl Database {
 }
 
 /// Describes a database that a node could open, without changing it.
-pub(crate) async fn inspect(address: &PgConnectOptions, options: &StoreOptions) -> Result<String, OpenError> {
-    let database = find_database(address, options).await?;
+pub(crate) async fn inspect(
+    address: &PgConnectOptions,
+    options: &StoreOptions,
+) -> Result<StoreReport, OpenError> {
+    let mut database = find_database(address, options).await?;
     let upgrade = match require_newest(database.schema) {
         Err(OpenError::TooOld { found }) => {
             format!(", in format {found}, which a node upgrades to {}", Form::NEWEST)
@@ -99,8 +105,12 @@ pub(crate) async fn inspect(address: &PgConnectOptions, options: &StoreOptions) 
         checked => checked.map(|()| String::new())?,
     };
     database.require_writable()?;
+    let archiver = sqlx::query_as(include_str!("../../sql/postgres/archiver.sql"));
+    let (archives_log, unarchived_file): (bool, Option<String>) =
+        ask_within(options.call_timeout, archiver.fetch_one(&mut database.connection)).await?;
     let _ = answer_within(options.connect_timeout, database.connection.close()).await;
-    Ok(format!("PostgreSQL {}{upgrade}", database.server_version / 10_000))
+    let description = format!("PostgreSQL {}{upgrade}", database.server_version / 10_000);
+    Ok(StoreReport { description, archives_log, unarchived_file: unarchived_file.filter(|_| archives_log) })
 }
 
 /// Raises an older format, once the older nodes have stopped. [`migrate`] makes the remaining steps.

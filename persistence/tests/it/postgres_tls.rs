@@ -56,6 +56,8 @@ async fn every_connection_is_encrypted_to_a_server_that_proves_who_it_is() {
     server.execute(&url, &none).await.unwrap();
     store.close().await;
 
+    let unverified = open(&stranger.verified(&url)).await.unwrap_err();
+    assert!(format!("{unverified:?}").contains("authority in sslrootcert"), "{unverified:?}");
     for refused in [stranger.verified(&url), format!("{url}?sslmode=disable")] {
         let error = open(&refused).await.unwrap_err();
         assert!(matches!(error, OpenError::Unavailable { .. }), "{error:?}");

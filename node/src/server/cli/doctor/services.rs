@@ -21,17 +21,37 @@ pub(super) async fn check_services(config: &Config) -> Vec<Diagnosis> {
         check_beacon(config),
         check_traces(config)
     );
-    [database, access].into_iter().chain(mail).chain(payments).chain(beacon).chain(traces).collect()
+    database.into_iter().chain([access]).chain(mail).chain(payments).chain(beacon).chain(traces).collect()
 }
 
-async fn check_database(config: &Config) -> Diagnosis {
-    let fix = "Check store.url. Its server must run, and its user and its database must exist.";
-    Diagnosis::of_check("database", fix, async { Ok(inspect_store(&config.store).await?) }).await
+async fn check_database(config: &Config) -> Vec<Diagnosis> {
+    let report = match limit_time(async { Ok(inspect_store(&config.store).await?) }).await {
+        Ok(report) => report,
+        Err(error) => {
+            let fix = "Check store.url. Its server must run, and its user and its database must exist.";
+            return vec![Diagnosis::problem("database", error, fix)];
+        }
+    };
+    let backup = if let Some(file) = report.unarchived_file {
+        let text =
+            format!("PostgreSQL cannot archive {file}, so the backup falls behind and the disk fills up");
+        Diagnosis::problem("backup", text, "Read the cause in the log of PostgreSQL.")
+    } else if report.archives_log {
+        Diagnosis::ok("backup", "PostgreSQL archives its write-ahead log")
+    } else {
+        let text = "the database archives no log, so a restore loses every change since its last backup";
+        Diagnosis::warning("backup", text, "Set up the continuous backup of the page \"Going live\".")
+    };
+    vec![Diagnosis::ok("database", report.description), backup]
 }
 
 async fn check_access(config: &Config) -> Diagnosis {
     if !config.auth.enabled {
-        let text = "calls need no key, so every client that reaches a port, also through a proxy, is an administrator";
+        let text = if config.is_local_only() {
+            "calls need no key, so every user of this machine is an administrator"
+        } else {
+            "calls need no key, so every client that reaches the gRPC port is an administrator"
+        };
         return Diagnosis::warning("access", text, "Set auth.enabled = true, and run: earlybird keys create");
     }
     Diagnosis::of_check("access", "Check auth.issuer and auth.jwks_url.", async {

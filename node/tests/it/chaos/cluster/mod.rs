@@ -86,7 +86,8 @@ impl Cluster {
         let server = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
         let door = network.door_to_database(server).await.to_string();
         let detour = url.replacen(&format!("{}:{port}", server.ip()), &door, 1);
-        let sites = network.places().map(|place| Site::on(&detour).at(place)).collect();
+        let sites =
+            network.places().map(|place| Site::on(&format!("{detour}?sslmode=disable")).at(place)).collect();
         Self::at(url, sites)
     }
 
