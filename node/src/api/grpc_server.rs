@@ -70,6 +70,8 @@ impl Health {
 /// The gRPC server, ready to run.
 pub(crate) struct GrpcServer {
     pub(super) config: GrpcConfig,
+    /// See [`Config::is_local_only`].
+    pub(super) is_local_only: bool,
     pub(super) pipeline: Pipeline,
     pub(super) viewers: Arc<Viewers>,
     health: Health,
@@ -121,6 +123,7 @@ impl GrpcServer {
         let routes = ServiceRoutes { seating, others };
         Self {
             config: config.grpc.clone(),
+            is_local_only: config.is_local_only(),
             pipeline: Pipeline { gate, recorder, router, routes },
             viewers,
             health: Health { reporter, names: api.names },
@@ -141,7 +144,7 @@ impl GrpcServer {
         let make_service = |connection: Arc<Connection>| {
             Protocols::new(self.pipeline.open(Arc::clone(&connection)), connection)
         };
-        ConnectionServer::new(&self.config, tls).run(listener, make_service, stop).await;
+        ConnectionServer::new(&self.config, tls, self.is_local_only).run(listener, make_service, stop).await;
     }
 }
 

@@ -6,9 +6,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
-use axum::extract::State;
+use axum::extract::{Request, State};
 use axum::http::{StatusCode, header};
-use axum::response::IntoResponse;
+use axum::middleware::{self, Next};
+use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use hyper::server::conn::http1;
 use hyper_util::rt::{TokioIo, TokioTimer};
@@ -19,6 +20,7 @@ use tokio_util::task::AbortOnDropHandle;
 
 use super::provider_webhooks::Endpoint;
 use super::readiness::Readiness;
+use crate::api::listener::proxies::{is_from_proxy, refuse_proxy};
 use crate::net::accept::{HTTP1_BUFFER_BYTES_MAX, accept_connection};
 
 /// Connections at once. A further one closes the oldest: probes must get through, whatever strangers do.
@@ -39,13 +41,17 @@ pub(super) async fn serve_http(
     readiness: Arc<Readiness>,
     metrics: PrometheusHandle,
     webhooks: &Endpoint,
+    refuses_proxies: bool,
 ) {
-    let router = Router::new()
+    let mut router = Router::new()
         .route("/metrics", get(render_metrics))
         .route("/healthz", get(async || "ok\n"))
         .route("/readyz", get(check_readiness))
         .with_state(Views { readiness, metrics })
         .merge(webhooks.router());
+    if refuses_proxies {
+        router = router.layer(middleware::from_fn(require_direct_client));
+    }
     let mut http = http1::Builder::new();
     http.timer(TokioTimer::new()).header_read_timeout(HEADERS_TIMEOUT).max_buf_size(HTTP1_BUFFER_BYTES_MAX);
     let mut connections = VecDeque::new();
@@ -64,6 +70,13 @@ pub(super) async fn serve_http(
             }
         })));
     }
+}
+
+async fn require_direct_client(request: Request, next: Next) -> Response {
+    if is_from_proxy(&request) {
+        return refuse_proxy(&request).into_response();
+    }
+    next.run(request).await
 }
 
 async fn render_metrics(State(views): State<Views>) -> impl IntoResponse {

@@ -97,11 +97,6 @@ async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow
         ::metrics::counter!("earlybird_mail_warnings_total").increment(1);
         tracing::error!("{fault}");
     }
-    if config.auth.enabled && config.tls.cert_file.is_none() && !config.grpc.listen.ip().is_loopback() {
-        tracing::warn!(
-            "tokens travel in plain text unless a proxy in front of this node terminates TLS: see [tls]"
-        );
-    }
     let ports = Ports::bind(&config)?;
     let addresses = ports.addresses()?;
     // Port 0 has become one that was free, by which the node is reached.
@@ -115,7 +110,8 @@ async fn start_server(mut config: Config, ready_file: Option<PathBuf>) -> anyhow
     tasks.spawn(metrics::run_upkeep(recorder.clone()));
     tasks.spawn({
         let (readiness, webhooks, recorder) = (Arc::clone(&readiness), webhooks.clone(), recorder.clone());
-        async move { http::serve_http(ports.http, readiness, recorder, &webhooks).await }
+        let is_local_only = config.is_local_only();
+        async move { http::serve_http(ports.http, readiness, recorder, &webhooks, is_local_only).await }
     });
     if let Some(tls) = &tls {
         let hangups = signal(SignalKind::hangup()).context("cannot listen for SIGHUP")?;

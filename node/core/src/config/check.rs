@@ -28,6 +28,7 @@ impl Checks {
         config.mail.check(&mut checks);
         config.waiting_rooms.check(&mut checks);
         config.auth.check(config, &mut checks);
+        config.check_exposure(&mut checks);
         config.log.check(&mut checks);
         config.traces.check(&mut checks);
         checks.0

@@ -15,6 +15,7 @@ mod check;
 mod cluster;
 mod console;
 mod coupons;
+mod exposure;
 mod fault;
 mod grpc;
 mod http;

@@ -13,6 +13,7 @@ pub struct TlsConfig {
     pub key_file: Option<PathBuf>,
     pub ca_file: Option<PathBuf>,
     pub client_auth: ClientAuth,
+    pub allow_plaintext: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

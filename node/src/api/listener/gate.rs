@@ -127,6 +127,10 @@ impl Gate {
         self.scanners.as_ref().map_or(Ok(None), |tokens| Caller::find_scanner(tokens, request))
     }
 
+    pub(crate) fn checks_tokens(&self) -> bool {
+        self.verifier.is_some()
+    }
+
     /// The number of calls without a response.
     pub(crate) fn in_flight(&self) -> usize {
         self.in_flight.load(Ordering::Acquire)

@@ -17,6 +17,7 @@ pub(super) mod open_call;
 mod organisers;
 mod oversize;
 pub(super) mod places;
+pub(crate) mod proxies;
 pub(super) mod refusals;
 mod request_body;
 mod response_body;

@@ -9,6 +9,7 @@
 //! ```
 
 use std::convert::Infallible;
+use std::future::ready;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -32,6 +33,7 @@ use tower::{Service, ServiceExt as _};
 use super::connection::{Connection, Connections};
 use super::handshake::negotiate_tls;
 use super::intake::Intake;
+use super::proxies::{is_from_proxy, refuse_proxy};
 use super::unread::count_answer;
 use crate::net::accept::{HTTP1_BUFFER_BYTES_MAX, accept_connection};
 use crate::tls::{Tls, Visitors};
@@ -55,6 +57,7 @@ pub(crate) struct ConnectionServer {
     http: auto::Builder<BoxingExecutor>,
     tls: Option<Arc<Tls>>,
     visitors: Visitors,
+    refuses_proxies: bool,
     places: Arc<Connections>,
     intake: Arc<Intake>,
     requests_per_connection_max: usize,
@@ -64,7 +67,7 @@ pub(crate) struct ConnectionServer {
 
 impl ConnectionServer {
     /// With `tls` every connection is encrypted.
-    pub(crate) fn new(config: &GrpcConfig, tls: Option<Arc<Tls>>) -> Self {
+    pub(crate) fn new(config: &GrpcConfig, tls: Option<Arc<Tls>>, refuses_proxies: bool) -> Self {
         let mut http = auto::Builder::new(BoxingExecutor);
         // With a timer HTTP/1 has a time-out for the headers of a request.
         http.http1().timer(TokioTimer::new()).max_buf_size(HTTP1_BUFFER_BYTES_MAX);
@@ -81,6 +84,7 @@ impl ConnectionServer {
             http,
             tls,
             visitors: Visitors::Programs,
+            refuses_proxies,
             places: Arc::new(Connections::new(config.connections_max, config.connections_per_address_max)),
             intake: Arc::default(),
             requests_per_connection_max: config.requests_per_connection_max,
@@ -154,14 +158,16 @@ impl ConnectionServer {
             .map_request(|request: Request<Incoming>| request.map(Body::new))
             .map_response(move |answer| count_answer(answer, &unread));
         let (service, intake) = (Mutex::new(service), Arc::clone(&self.intake));
-        let sender = Arc::clone(connection);
+        let (sender, refuses_proxies) = (Arc::clone(connection), self.refuses_proxies);
         let service = service_fn(move |request: Request<Incoming>| {
             let (mut service, version) = (service.lock(), request.version());
             // A request of HTTP/2 is admitted in its own task, by a clone of the service. One of HTTP/1 has no task, and needs none.
-            let answer = if version < Version::HTTP_2 && service.ready().now_or_never().is_some() {
+            let answer = if refuses_proxies && is_from_proxy(&request) {
+                Either::Right(Either::Left(ready(Ok(count_answer(refuse_proxy(&request), &sender)))))
+            } else if version < Version::HTTP_2 && service.ready().now_or_never().is_some() {
                 Either::Left(service.call(request))
             } else {
-                Either::Right(service.clone().oneshot(request))
+                Either::Right(Either::Right(service.clone().oneshot(request)))
             };
             intake.count_request(&sender, version, answer)
         });

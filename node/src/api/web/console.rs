@@ -75,7 +75,10 @@ impl ConsoleServer {
             };
             serve_pages(Arc::clone(&connection), self.pipeline.open(connection), read)
         };
-        ConnectionServer::new(&self.config, tls).for_browsers().run(listener, make_service, stop).await;
+        // Not even `auth.allow_insecure` opens the console to other machines.
+        let refuses_proxies = !self.pipeline.gate.checks_tokens();
+        let server = ConnectionServer::new(&self.config, tls, refuses_proxies).for_browsers();
+        server.run(listener, make_service, stop).await;
     }
 }
 

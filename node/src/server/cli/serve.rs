@@ -31,7 +31,7 @@ pub(super) struct ServeArgs {
     /// Database: sqlite://FILE or postgres://… [store.url]
     #[arg(long, value_name = "URL", hide_env_values = true)]
     store: Option<String>,
-    /// Accepts calls from other machines without authentication [auth.allow_insecure]
+    /// Accepts calls from other machines and from proxies without authentication [auth.allow_insecure]
     #[arg(long)]
     insecure: bool,
     /// Writes the bound addresses and the process id to this file as JSON when the node is ready

@@ -12,7 +12,7 @@ use tonic_reflection::pb::v1::server_reflection_request::MessageRequest;
 use tonic_reflection::pb::v1::server_reflection_response::MessageResponse;
 
 use super::{CLUB, catalog, import};
-use crate::support::{Server, exchange};
+use crate::support::{Options, Server, exchange};
 
 const SERVICES: [&str; 5] = [
     "earlybird.v1.Admin",
@@ -128,5 +128,51 @@ async fn a_browser_must_call_this_machine_by_its_name() {
         (String::new(), false),
     ] {
         assert_eq!(call(&host).await, is_served, "{host:?}");
+    }
+}
+
+/// A proxy's clients would be trusted as the users of this machine are.
+#[tokio::test]
+async fn without_tokens_every_port_refuses_proxies() {
+    for is_insecure in [false, true] {
+        let options = Options::default()
+            .with("EARLYBIRD_BROWSERS__LISTEN", "127.0.0.1:0")
+            .with("EARLYBIRD_CONSOLE__LISTEN", "127.0.0.1:0")
+            .with("EARLYBIRD_AUTH__ALLOW_INSECURE", &is_insecure.to_string());
+        let server = Server::start_with(options).await;
+        let call = "POST /earlybird.v1.Catalog/ListVenues";
+        for (address, request, is_closed) in [
+            (server.grpc(), call, !is_insecure),
+            (server.console(), call, true),
+            (server.console(), "GET /metrics", true),
+            (server.browsers(), "GET /scanner/", !is_insecure),
+            (server.http(), "GET /metrics", !is_insecure),
+        ] {
+            for (version, header, is_proxy) in [
+                ("1.1", "accept: */*", false),
+                ("1.1", "X-Forwarded-For: 192.0.2.1", true),
+                ("1.1", "x-forwarded-proto: https", true),
+                ("1.1", "forwarded: for=192.0.2.1", true),
+                ("1.1", "x-real-ip: 192.0.2.1", true),
+                ("1.1", "via: 1.1 proxy", true),
+                ("1.0", "accept: */*", true),
+            ] {
+                let sent = format!(
+                    "{request} HTTP/{version}\r\nhost: {address}\r\n{header}\r\nconnection: close\r\n\
+                     content-type: application/json\r\ncontent-length: 2\r\n\r\n{{}}"
+                );
+                let (status, _, body) = exchange(address, sent.as_bytes()).await;
+                let is_refused = is_proxy && is_closed;
+                assert_eq!(status, if is_refused { 403 } else { 200 }, "{sent}");
+                assert_eq!(String::from_utf8_lossy(&body).contains("set auth.enabled"), is_refused, "{sent}");
+            }
+        }
+        let mut forwarded = tonic::Request::new(v1::ListVenuesRequest::default());
+        forwarded.metadata_mut().insert("x-forwarded-for", "192.0.2.1".parse().expect("a header"));
+        let refusal = catalog(&server).list_venues(forwarded).await.err();
+        assert_eq!(
+            refusal.map(|status| status.code()),
+            (!is_insecure).then_some(tonic::Code::PermissionDenied)
+        );
     }
 }

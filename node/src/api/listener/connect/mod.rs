@@ -8,7 +8,7 @@
 //! The gate translates the body, so a caller is authenticated before its JSON is read, and the JSON counts as its memory.
 
 pub(super) mod request;
-mod response;
+pub(super) mod response;
 
 use std::convert::Infallible;
 use std::sync::Arc;

@@ -74,7 +74,7 @@ struct JsonFrame {
 
 /// Writes the error of Connect. Its `details` are in Base64, so their facts are repeated as plain fields, which Connect clients
 /// ignore.
-pub(super) fn write_error(status: &Status) -> Response<Bytes> {
+pub(crate) fn write_error(status: &Status) -> Response<Bytes> {
     let (code, http_status) = describe_code(status.code());
     let details = StatusDetails::read(status);
     // Rounded up, so that no client tries again too early.

@@ -62,6 +62,7 @@ const RESPONSE_HEADERS: [&str; 3] = ["grpc-status", "grpc-message", "grpc-status
 pub(crate) struct BrowserServer {
     /// With the limits of this port for connections.
     config: GrpcConfig,
+    is_local_only: bool,
     cors: CorsLayer,
     pipeline: Pipeline,
     sessions: Arc<BrowserSessions>,
@@ -84,6 +85,7 @@ impl BrowserServer {
         let resources = Arc::new(Resources::new(Arc::clone(&node.catalog), Arc::clone(&sessions), memory));
         Self {
             config: limit_connections(&server.config, config),
+            is_local_only: server.is_local_only,
             cors: allow_origins(&config.origins),
             pipeline: server.pipeline.clone(),
             rooms: Arc::new(RoomStatuses::new(Arc::clone(&resources), node.store.clone())),
@@ -133,7 +135,8 @@ impl BrowserServer {
                 }
             })
         };
-        ConnectionServer::new(&self.config, tls).for_browsers().run(listener, make_service, stop).await;
+        let server = ConnectionServer::new(&self.config, tls, self.is_local_only).for_browsers();
+        server.run(listener, make_service, stop).await;
     }
 }
 
