@@ -17,11 +17,22 @@ version=$("$programs/earlybird" --version | sed -n '1s/^earlybird //p')
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
+# The settings of the services are the examples with tokens turned on. The SQLite file has an absolute path, so that
+# `earlybird keys create` finds it from any folder.
+write_service_settings() {
+  mkdir "$work/etc"
+  sed -e '/^\[auth\]$/,/^enabled/s/^enabled = false$/enabled = true/' \
+    -e 's|^url = "sqlite://|&/var/lib/earlybird/|' \
+    node/earlybird.example.toml >"$work/etc/earlybird.toml"
+  sed 's/^# \(token_file = \)/\1/' shop/shop.example.toml >"$work/etc/shop.toml"
+}
+
 # Fills a folder that is laid out like /usr with everything that both packages have, except the programs.
 stage_shared_files() {
   local prefix=$1 program
   for program in "$prefix"/bin/*; do "$program" --generate-manuals "$prefix/share"; done
   install -D -m 644 -t "$prefix/share/earlybird" node/earlybird.example.toml shop/shop.example.toml proto/openapi.json
+  install -D -m 644 -t "$prefix/share/earlybird/etc" "$work"/etc/*
   install -D -m 644 -t "$prefix/share/earlybird/shop" shop/templates/* shop/texts/*
   install -D -m 644 -t "$prefix/share/earlybird/mail" node/mail/texts/*
   install -D -m 644 -t "$prefix/share/earlybird/proto/earlybird/v1" proto/earlybird/v1/*.proto
@@ -79,8 +90,7 @@ pack_debian() {
   sed "s/@VERSION@/$version/; s/@DATE@/$(date -R)/" packaging/debian/changelog |
     gzip -9n >"$prefix/share/doc/earlybird/changelog.gz"
   install -D -m 644 -t "$root/lib/systemd/system" packaging/{earlybird,earlybird-shop}.service
-  install -D -m 644 shop/shop.example.toml "$root/etc/earlybird/shop.toml"
-  install -D -m 644 node/earlybird.example.toml "$root/etc/earlybird/earlybird.toml"
+  install -D -m 644 -t "$root/etc/earlybird" "$work"/etc/*
 
   architecture=$(dpkg --print-architecture)
   size=$(du -sk "$root" | cut -f1)
@@ -100,5 +110,6 @@ for program in earlybird earlybird-shop earlybirdctl rush stripe-sim toss-sim; d
   chmod 755 "$work/stripped/$program"
 done
 packaging/notices.py "$work/notices"
+write_service_settings
 [[ ${ONLY_DEBIAN:-} == 1 ]] || pack_tarball
 pack_debian

@@ -12,6 +12,7 @@ import subprocess
 import tempfile
 import time
 import unittest
+import urllib.error
 import urllib.request
 import uuid
 from pathlib import Path
@@ -46,11 +47,16 @@ class PackageChecks:
         return done.stdout
 
     def start_node(self):
-        """Runs the unit's command with the packaged configuration, on free ports."""
+        """Creates the first key, and runs the unit's command with the packaged configuration, on free ports."""
+        config = self.folder / "earlybird.toml"
+        config.write_text(self.config.read_text().replace("/var/lib/earlybird/", f"{self.folder}/"))
+        self.key = self.call("earlybird", "keys", "create", "operator", "--role", "admin", "--config", config).strip()
+        (self.folder / "operator.key").write_text(self.key)
+        self.environment["EARLYBIRD_TOKEN_FILE"] = "operator.key"
         unit = configparser.ConfigParser()
         unit.read(self.unit)
         program, *arguments = shlex.split(unit["Service"]["ExecStart"])
-        arguments[arguments.index("/etc/earlybird/earlybird.toml")] = self.config
+        arguments[arguments.index("/etc/earlybird/earlybird.toml")] = config
         ready = self.folder / "ready.json"
         flags = ["--grpc-listen", "127.0.0.1:0", "--http-listen", "127.0.0.1:0", "--ready-file", ready]
         command = [self.prefix / Path(program).relative_to(self.installed_prefix), *arguments, *flags]
@@ -85,7 +91,7 @@ class PackageChecks:
         request = urllib.request.Request(
             f"{self.environment['EARLYBIRD_ENDPOINT']}/earlybird.v1.{method}",
             json.dumps({**fields, "buyerId": "ann", "requestId": str(uuid.uuid4())}).encode(),
-            {"content-type": "application/json"},
+            {"content-type": "application/json", "authorization": f"Bearer {self.key}"},
         )
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60) as response:
             return json.load(response)
@@ -103,6 +109,10 @@ class PackageChecks:
         payment = {"hold": hold["name"], "amountMinor": hold["amountMinor"], "paymentKey": "k1"}
         order = self.post("Orders/PayHold", payment)
         self.assertEqual((order["state"], order["amountMinor"]), ("PAID", "70000"))
+
+        self.key = ""
+        with self.assertRaisesRegex(urllib.error.HTTPError, "401"):
+            self.post("Orders/PayHold", payment)
 
         self.call("earlybirdctl", "apply", self.prefix / "share/earlybird/venues/carmen.toml", "--yes")
         node.terminate()
@@ -180,7 +190,7 @@ class Tarball(PackageChecks, unittest.TestCase):
     prefix = WORK / "tarball"
     installed_prefix = "/usr/local"
     unit = prefix / "lib/systemd/system/earlybird.service"
-    config = prefix / "share/earlybird/earlybird.example.toml"
+    config = prefix / "share/earlybird/etc/earlybird.toml"
     rush = "rush"
     zsh_folder = "site-functions"
 
