@@ -115,7 +115,7 @@ def setting_faults():
     from manifests import settings
 
     known = settings.keys((ROOT / "node" / "earlybird.example.toml").read_text(encoding="utf-8"))
-    for path in sorted(MANIFESTS.rglob("*.yaml")):
+    for path in sorted([*MANIFESTS.rglob("*.yaml"), *MANIFESTS.rglob("*.env")]):
         yield from settings.faults(path.relative_to(ROOT), path.read_text(encoding="utf-8"), known)
 
 

@@ -65,18 +65,25 @@ spec:
           protocol: UDP
         - port: 53
           protocol: TCP
-    # PostgreSQL in the cluster, and a receiver of traces: some network plugins do not count pods among the addresses below.
+    # PostgreSQL, a mail relay and a receiver of traces in the cluster: some network plugins do not count pods among the
+    # addresses below.
     - to:
         - namespaceSelector: {}
       ports:
         - port: 5432
           protocol: TCP
+        - port: 25
+          protocol: TCP
+        - port: 465
+          protocol: TCP
+        - port: 587
+          protocol: TCP
         - port: 4317
           protocol: TCP
         - port: 4318
           protocol: TCP
-    # PostgreSQL, the payment provider and the waiting rooms' beacon elsewhere, wherever they are, but not the cloud's metadata
-    # service. An overlay that knows the addresses may narrow this.
+    # PostgreSQL, the SMTP server, the payment provider and the waiting rooms' beacon elsewhere, wherever they are, but
+    # not the cloud's metadata service. An overlay that knows the addresses may narrow this.
     - to:
         - ipBlock:
             cidr: 0.0.0.0/0
@@ -86,6 +93,12 @@ spec:
             except: [fe80::/10]
       ports:
         - port: 5432
+          protocol: TCP
+        - port: 25
+          protocol: TCP
+        - port: 465
+          protocol: TCP
+        - port: 587
           protocol: TCP
         - port: 443
           protocol: TCP

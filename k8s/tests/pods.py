@@ -13,7 +13,7 @@ def read_environment(cluster, pod):
     """The variables that a kubelet would give the pod's container."""
     (container,) = pod["spec"]["containers"]
     environment = {}
-    for source in container["envFrom"]:
+    for source in container.get("envFrom", []):
         ((field, reference),) = source.items()
         environment |= read_data(cluster, pod, field.removesuffix("Ref").lower(), reference["name"])
     for variable in container["env"]:
@@ -24,6 +24,8 @@ def read_environment(cluster, pod):
                 value = pod["metadata"][path.removeprefix("metadata.")]
             case {"valueFrom": {"configMapKeyRef": {"name": name, "key": key}}}:
                 value = read_data(cluster, pod, "configmap", name)[key]
+            case {"valueFrom": {"secretKeyRef": {"name": name, "key": key}}}:
+                value = read_data(cluster, pod, "secret", name)[key]
             case _:
                 raise ValueError(f"This test cannot resolve the variable {variable}")
         environment[variable["name"]] = value
@@ -36,10 +38,17 @@ def mount_volumes(cluster, pod, environment, root):
     for mount in pod["spec"]["containers"][0]["volumeMounts"]:
         folder = root / mount["mountPath"].lstrip("/")
         folder.mkdir(parents=True)
-        if secret := volumes[mount["name"]].get("secret"):
-            for name, content in read_data(cluster, pod, "secret", secret["secretName"]).items():
-                (folder / name).write_text(content)
-    return {name: re.sub(r"^(sqlite://)?/", rf"\g<1>{root}/", value) for name, value in environment.items()}
+        match volumes.get(mount["name"]):
+            case {"secret": {"secretName": source}}:
+                files = read_data(cluster, pod, "secret", source)
+            case {"configMap": {"name": source}}:
+                files = read_data(cluster, pod, "configmap", source)
+            case _:
+                files = {}
+        for name, content in files.items():
+            (folder / name).write_text(content)
+    path_start = re.compile(r"(^|^sqlite://|:)/(?=etc/|var/)")
+    return {name: path_start.sub(rf"\g<1>{root}/", value) for name, value in environment.items()}
 
 
 def move_to_loopback(environment, ports):

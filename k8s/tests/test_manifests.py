@@ -2,12 +2,16 @@
 
 import json
 import os
+import re
 import secrets
+import socket
 import tempfile
 import unittest
 from functools import partial
 from pathlib import Path
 from urllib.error import HTTPError
+from urllib.parse import urlsplit
+from urllib.request import Request
 
 from control_plane import run_control_plane
 from credentials import Credentials
@@ -16,6 +20,7 @@ from programs import (
     PROGRAMS,
     PROVIDER_KEY,
     ROOT,
+    WAIT_SECONDS_MAX,
     Buyer,
     CommandFailed,
     fetch,
@@ -38,8 +43,8 @@ class Manifests(unittest.TestCase):
         cls.credentials = Credentials(cls.work)
         cls.cluster = cls.enterClassContext(run_control_plane(cls.work, cls.credentials))
         # The examples and the dry runs need the namespaces.
-        for overlay in OVERLAYS.iterdir():
-            cls.cluster.kubectl("apply", "--filename", overlay / "namespace.yaml")
+        for namespace in OVERLAYS.glob("*/namespace.yaml"):
+            cls.cluster.kubectl("apply", "--filename", namespace)
 
     def setUp(self):
         self.folder = Path(tempfile.mkdtemp(dir=self.work))
@@ -63,18 +68,27 @@ class Manifests(unittest.TestCase):
             except CommandFailed:
                 self.fail(f"{name} did not get its pods:\n{kubectl('events', '--types=Warning')}")
 
-    def create_production_secrets(self):
-        """Creates the Secrets that docs/operations/kubernetes.md lists."""
-        create = partial(self.cluster.kubectl, "--namespace=earlybird", "create", "secret", "generic")
+    def create_secret(self, name: str, *sources: str) -> None:
+        self.cluster.kubectl("--namespace=earlybird", "create", "secret", "generic", name, *sources)
+        self.addCleanup(self.cluster.kubectl, "--namespace=earlybird", "delete", "secret", name)
+
+    def deploy_production(self, overlay: str, *more_secrets: str) -> None:
+        """Creates the Secrets that docs/operations/kubernetes.md lists, and applies the overlay."""
+        create = self.create_secret
         create(
             "earlybird-secrets",
             f"--from-literal=EARLYBIRD_STORE__URL={self.enterContext(run_postgres())}",
             f"--from-literal=EARLYBIRD_PAYMENTS__TOSS__SECRET_KEY={PROVIDER_KEY}",
+            *more_secrets,
         )
         create("earlybird-cluster", f"--from-literal=key={secrets.token_hex(32)}")
         create("earlybird-auth", f"--from-literal=jwks.json={self.credentials.format_jwks()}")
         files = [self.credentials.certificate, self.credentials.key, self.credentials.authority]
         create("earlybird-tls", *(f"--from-file={file}" for file in files))
+        self.deploy(self.extend_overlay(overlay, components=[os.path.relpath(WITHOUT_OPERATOR, self.folder)]))
+        # The pods would keep these settings in the next test.
+        delete = ["delete", "statefulsets,pods", "--selector=app.kubernetes.io/name=earlybird"]
+        self.addCleanup(self.cluster.kubectl, "--namespace=earlybird", *delete)
 
     def start_node(self, namespace):
         """Starts the first pod's node, waits for its probes, and returns its environment."""
@@ -109,17 +123,52 @@ class Manifests(unittest.TestCase):
         self.assertTrue((self.folder / "var/lib/earlybird/earlybird.db").is_file())
 
     def test_production_node_sells_a_seat_over_tls_and_only_with_a_token(self):
-        self.create_production_secrets()
-        self.deploy(self.extend_overlay("production", components=[os.path.relpath(WITHOUT_OPERATOR, self.folder)]))
+        self.deploy_production("production")
         environment = self.start_node("earlybird")
         issuer, audience = environment["EARLYBIRD_AUTH__ISSUER"], environment["EARLYBIRD_AUTH__AUDIENCE"]
-        token = self.credentials.sign_token(iss=issuer, aud=audience, sub="shop", roles=["admin", "bff"])
+        roles = ["tickets-admin", "tickets-shop", "tickets-house"]
+        token = self.credentials.sign_token(iss=issuer, aud=audience, sub="shop", roles=roles)
         (self.folder / "token").write_text(token)
         self.open_sample_sale(environment, "--token-file", self.folder / "token")
         endpoint = f"https://{environment['EARLYBIRD_GRPC__LISTEN']}"
         with self.assertRaisesRegex(HTTPError, "401"):
             Buyer(endpoint, self.credentials.tls).hold_seat()
         self.assertEqual(Buyer(endpoint, self.credentials.tls, token).buy_seat()["state"], "PAID")
+
+    def start_shop(self, node: str) -> tuple[str, str]:
+        """Starts a pod's shop, and returns its address on loopback and its public one."""
+        listing = ["get", "pods", "--selector=app.kubernetes.io/name=earlybird-shop", "--output=json"]
+        pod = json.loads(self.cluster.kubectl("--namespace=earlybird", *listing))["items"][0]
+        root = self.folder / "shop"
+        environment = mount_volumes(self.cluster, pod, read_environment(self.cluster, pod), root)
+        port, status = find_free_ports(2)
+        config = root / "etc/earlybird/shop/shop.toml"
+        settings = config.read_text().replace("/etc/", f"{root}/etc/").replace("0.0.0.0:9091", f"127.0.0.1:{status}")
+        config.write_text(settings)
+        environment |= {"NODE": node, "HOST": "127.0.0.1", "PORT": str(port)}
+        shop = self.enterContext(run_server(root, PROGRAMS / "earlybird-shop", "--config", config, env=environment))
+        shop.wait_for(partial(fetch, f"http://127.0.0.1:{status}/readyz"))
+        return f"http://127.0.0.1:{port}", re.findall(r'(?m)^url = "(.*)"', settings)[0]
+
+    def test_shop_node_mails_the_sign_in_code_of_a_buyer(self) -> None:
+        mail_server = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        mail_server.settimeout(WAIT_SECONDS_MAX)
+        smtp_url = f"smtp://127.0.0.1:{mail_server.getsockname()[1]}"
+        self.deploy_production("shop", f"--from-literal=EARLYBIRD_MAIL__SMTP_URL={smtp_url}")
+        environment = self.start_node("earlybird")
+        key = run(PROGRAMS / "earlybird", "keys", "create", "shop", "--role=bff", env=environment)
+        values = {"token": key, "secret": secrets.token_hex(32), "toss-client-key": "test_gck_simulator"}
+        self.create_secret("earlybird-shop", *(f"--from-literal={name}={value}" for name, value in values.items()))
+        shop, origin = self.start_shop(f"https://{environment['EARLYBIRD_GRPC__LISTEN']}")
+
+        self.assertIn(origin, json.loads(environment["EARLYBIRD_BROWSERS__ORIGINS"]))
+        fetch(f"https://{environment['EARLYBIRD_BROWSERS__LISTEN']}/scanner/", self.credentials.tls)
+        headers = {"host": urlsplit(origin).netloc, "origin": origin}
+        fetch(Request(f"{shop}/sign-in", b"email=ann%40example.com", headers))
+        mail_server.accept()[0].close()
+        # No network plugin runs here, so the policy is only read.
+        internet = self.cluster.get("earlybird", "networkpolicy", "earlybird")["spec"]["egress"][-1]
+        self.assertLessEqual({465, 587}, {rule["port"] for rule in internet["ports"]})
 
     def test_production_needs_the_operator_for_its_monitoring(self):
         with self.assertRaisesRegex(CommandFailed, r'(?s)no matches for kind "PrometheusRule".*"ServiceMonitor"'):

@@ -1,6 +1,8 @@
 """Whether documents that are applied together fit each other."""
 
 import re
+from collections.abc import Iterator
+from typing import Any
 
 
 def faults(where, documents):
@@ -11,6 +13,9 @@ def faults(where, documents):
     sets = of_kind.get("StatefulSet", [])
     for workload in sets:
         yield from _workload(f"{where}: StatefulSet {_name(workload)}", workload, of_kind)
+    for workload in sets + of_kind.get("Deployment", []):
+        if workload["spec"]["replicas"] > 1:
+            yield from _availability(f"{where}: {workload['kind']} {_name(workload)}", workload, of_kind)
     for owner, selector in _selecting(of_kind):
         name = f"{where}: {owner['kind']} {_name(owner)}"
         chosen = [workload["spec"]["template"] for workload in sets + of_kind.get("Deployment", [])
@@ -75,6 +80,18 @@ def _workload(name, workload, of_kind):
         yield from _environment(f"{name}: container {container['name']}", container, of_kind)
 
 
+def _availability(name: str, workload: dict[str, Any], of_kind: dict[str, list[Any]]) -> Iterator[str]:
+    """What keeps a replicated server reachable through a rollout, a drained machine and a lost one."""
+    pod = workload["spec"]["template"]["spec"]
+    if workload["spec"]["selector"] not in [one["spec"]["selector"] for one in of_kind.get("PodDisruptionBudget", [])]:
+        yield f"{name}: no PodDisruptionBudget"
+    if "topologySpreadConstraints" not in pod:
+        yield f"{name}: its pods are not spread over machines"
+    for container in pod["containers"]:
+        if "preStop" not in container.get("lifecycle", {}):
+            yield f"{name}: container {container['name']}: no preStop: calls come in while it drains"
+
+
 def _environment(name, container, of_kind):
     """ConfigMaps that are not there, and variables that stand before what they refer to: those are not expanded."""
     maps = {_name(document): document.get("data", {}) for document in of_kind.get("ConfigMap", [])}
@@ -113,5 +130,3 @@ def _hardening(name, pod):
         for probe in ["startupProbe", "readinessProbe", "livenessProbe"]:
             if probe not in container:
                 yield f"{where}: no {probe}"
-        if "preStop" not in container.get("lifecycle", {}):
-            yield f"{where}: no preStop: calls come in while it drains"

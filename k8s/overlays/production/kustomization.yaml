@@ -15,6 +15,12 @@ configMapGenerator:
       - EARLYBIRD_AUTH__ISSUER=https://login.example.com/
       - EARLYBIRD_AUTH__AUDIENCE=earlybird
       - EARLYBIRD_AUTH__JWKS_FILE=/etc/earlybird/auth/jwks.json
+      # The roles in those tokens. API keys need none of these settings.
+      - EARLYBIRD_AUTH__ROLE_NAMES__BUYER=tickets-buyer
+      - EARLYBIRD_AUTH__ROLE_NAMES__BFF=tickets-shop
+      - EARLYBIRD_AUTH__ROLE_NAMES__CASHIER=tickets-cashier
+      - EARLYBIRD_AUTH__ROLE_NAMES__ADMIN=tickets-admin
+      - EARLYBIRD_AUTH__ROLE_NAMES__HOUSE=tickets-house
       - NODE_SCHEME=https
       - EARLYBIRD_TLS__CERT_FILE=/etc/earlybird/tls/tls.crt
       - EARLYBIRD_TLS__KEY_FILE=/etc/earlybird/tls/tls.key

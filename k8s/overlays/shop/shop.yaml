@@ -2,6 +2,8 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: earlybird-shop
+  labels:
+    app.kubernetes.io/name: earlybird-shop
 spec:
   replicas: 2
   selector:
@@ -12,13 +14,24 @@ spec:
       labels: *shop
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "9091"}
     spec:
+      serviceAccountName: earlybird
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
         runAsGroup: 65532
+        fsGroup: 65532
         seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: {matchLabels: *shop}
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: {matchLabels: *shop}
       containers:
         - name: shop
           image: earlybird
@@ -26,9 +39,16 @@ spec:
           env:
             # The authority of the nodes' certificates, beside the image's own.
             - {name: SSL_CERT_DIR, value: "/etc/ssl/certs:/etc/earlybird/ca"}
+            - name: TOSS_CLIENT_KEY
+              valueFrom:
+                secretKeyRef: {name: earlybird-shop, key: toss-client-key}
           ports:
             - {name: http, containerPort: 8000}
             - {name: status, containerPort: 9091}
+          # The proxy sends requests until it learns that the pod has left the Service. SIGTERM comes after this pause.
+          lifecycle:
+            preStop:
+              sleep: {seconds: 5}
           # A new pod must reach a node. Later it stays ready without one, to tell buyers what is wrong.
           startupProbe:
             httpGet: {path: /readyz, port: status}
@@ -54,7 +74,7 @@ spec:
         - name: config
           configMap: {name: earlybird-shop-config}
         - name: secrets
-          secret: {secretName: earlybird-shop}
+          secret: {secretName: earlybird-shop, defaultMode: 0440}
         - name: ca
           secret:
             secretName: earlybird-tls
@@ -64,6 +84,8 @@ apiVersion: v1
 kind: Service
 metadata:
   name: earlybird-shop
+  labels:
+    app.kubernetes.io/name: earlybird-shop
 spec:
   selector:
     app.kubernetes.io/name: earlybird-shop
@@ -71,10 +93,25 @@ spec:
     - {name: http, port: 8000, targetPort: http}
     - {name: status, port: 9091, targetPort: status}
 ---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: earlybird-shop
+  labels:
+    app.kubernetes.io/name: earlybird-shop
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: earlybird-shop
+---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: earlybird-shop
+  labels:
+    app.kubernetes.io/name: earlybird-shop
 spec:
   podSelector:
     matchLabels:
