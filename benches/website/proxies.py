@@ -36,7 +36,7 @@ def prepare_caddy(folder: Path, ports: ProxyPorts) -> list[str]:
     text = (folder / "Caddyfile").read_text()
     text = re.sub(rf"(?m)^(\w+\.{DOMAIN}) {{", rf"{scheme}://\1:{ports.front} {{\n bind 127.0.0.1\n {tls}", text)
     text = text.replace(":8000", f":{ports.shops[0]}").replace(":8080", f":{ports.nodes[0]}")
-    (folder / "Caddyfile").write_text("{\n admin off\n auto_https off\n}\n" + text)
+    (folder / "Caddyfile").write_text(text.replace("\n{\n", "\n{\n admin off\n auto_https off\n", 1))
     return ["env", f"XDG_DATA_HOME={folder}", f"XDG_CONFIG_HOME={folder}", "caddy", "run", "--config", "Caddyfile"]
 
 
