@@ -20,6 +20,7 @@ test("the page leads from the package to a paid ticket at the door", { skip: !ca
   const run = (...command) => execFileSync(command[0], command.slice(1), { cwd: ROOT, env });
   run("scripts/ensure-dpkg.sh");
   run("scripts/ensure-program.sh", "caddy");
+  run("scripts/ensure-program.sh", "pgbackrest");
   run("scripts/ensure-venv.sh", "smtp", "node/tests/it/mail/requirements.txt");
   run("packaging/pack.sh", PROGRAMS, folder);
   const [machine, journey] = ["machine.sh", "journey.mjs"].map(name => join(import.meta.dirname, "going-live", name));

@@ -4,6 +4,7 @@ mod live;
 
 use std::fs::{self, File};
 use std::io::Write as _;
+use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use jiff::tz::TimeZone;
@@ -76,7 +77,10 @@ pub(super) fn init(output: Output, folder: Option<&Path>, site: Option<LiveSite<
         Failure::failed(format!("cannot create the folder {}: {error}", folder.display()))
     })?;
     for (path, content) in contents {
-        File::create_new(path)
+        // The operator enters passwords into the settings.
+        let mode = if files.settings.contains(path) { 0o600 } else { 0o666 };
+        let created = File::options().write(true).create_new(true).mode(mode).open(path);
+        created
             .and_then(|mut file| file.write_all(content.as_bytes()))
             .map_err(|error| Failure::failed(format!("cannot write {}: {error}", path.display())))?;
     }

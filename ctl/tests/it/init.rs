@@ -1,6 +1,7 @@
 //! `init`, which needs no node. `make test-packages` applies its sample to one.
 
 use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
 
 use super::{DONE, UNREACHABLE, USAGE, check, check_unsent, run};
 
@@ -41,6 +42,8 @@ fn live_settings_have_the_domain_and_one_provider() {
         let path = folder.path().to_str().unwrap();
         let output = run(&["init", path, "--live", "--domain", "Hall.Example", "--provider", provider]);
         assert_eq!(output.status.code(), Some(DONE));
+        let backup_settings = fs::metadata(folder.path().join("pgbackrest.conf")).unwrap();
+        assert_eq!(backup_settings.permissions().mode() & 0o777, 0o600);
         for name in ["earlybird.toml", "shop.toml", "Caddyfile", "nginx.conf"] {
             let text = fs::read_to_string(folder.path().join(name)).unwrap();
             assert!(text.contains("tickets.hall.example") && text.contains(provider), "{text}");

@@ -10,10 +10,10 @@ sudoedit() { ls "$@" >/dev/null; }
 
 earlybirdctl() { command earlybirdctl --yes "$@"; }
 
-# PostgreSQL and Caddy are installed already, so only the database server's first start is left to do for them.
+# The other packages are installed already, so only the database server's first start is left to do for them.
 apt() {
   dpkg --install "$2"
-  pg_createcluster --start --datadir /run/database/main "$(find /usr/lib/postgresql -maxdepth 1 -printf '%P\n' | sort -V | tail -1)" main
+  pg_createcluster --start "$(find /usr/lib/postgresql -maxdepth 1 -printf '%P\n' | sort -V | tail -1)" main
 }
 
 # Starts each named unit's command as the unit's user, or stops it. The command locks its process id's file while it runs.

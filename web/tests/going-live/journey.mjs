@@ -13,12 +13,19 @@ import { start } from "../sales.mjs";
 import { openScanner, scan } from "../scanner.mjs";
 import { STRIPE_SCRIPT } from "../stripe-script.mjs";
 
-const PAGE = readFileSync(new URL("../../../docs/operations/going-live.md", import.meta.url), "utf8");
+const [POSTGRES] = readdirSync("/usr/lib/postgresql").sort((one, other) => other - one);
+/** The manual is for Debian 12, which has PostgreSQL 15. */
+const forThisPostgres = text => text.replaceAll(/\b15(?=[ /](main|lost))/g, POSTGRES);
+const PAGES = new URL("../../../docs/operations/", import.meta.url);
+const readPage = name => forThisPostgres(readFileSync(new URL(name, PAGES), "utf8"));
+const PAGE = readPage("going-live.md");
 const blocks = Array.from(PAGE.matchAll(/^```sh\n(.*?)^```/gms), ([, block]) => block);
-const [install, configure, addSecrets, launch, check, invite, putOnSale, backUp] = blocks;
+const [install, configure, addSecrets, launch, backUp, check, invite, putOnSale] = blocks;
 const ROOT_CERTIFICATE = "/var/lib/caddy/.local/share/caddy/pki/authorities/local/root.crt";
 // Chromium has a list of authorities of its own. `doctor` verifies the certificates.
 const BROWSER = { ignoreHTTPSErrors: true };
+/** What no log may contain. */
+const secrets = ["open sesame", "sk_test_simulator", "whsec_simulator"];
 
 function attempt(block) {
   const script = `. "${join(import.meta.dirname, "commands.sh")}"\n${block}`;
@@ -35,11 +42,12 @@ function run(block) {
 
 function edit(file, from, to) {
   const text = readFileSync(file, "utf8");
-  assert.ok(text.includes(from), `${file} lacks ${from}`);
+  assert.ok(text.replace(from, "") !== text, `${file} lacks ${from}`);
   writeFileSync(file, text.replace(from, to));
 }
 
-const writeSecrets = secrets => Object.entries(secrets).map(([name, text]) => writeFileSync(`/etc/earlybird/${name}`, `${text}\n`));
+const writeSecrets = files =>
+  Object.entries(files).map(([name, text]) => writeFileSync(`/etc/earlybird/${name}`, `${text}\n`));
 const press = (page, name) => page.getByRole("button", { name }).first().click();
 
 async function setUp() {
@@ -50,7 +58,12 @@ async function setUp() {
   edit("/etc/earlybird/earlybird.toml", "USER@smtp.invalid:587", `box%40hall@127.0.0.1:${inbox.port}`);
   edit("/etc/earlybird/earlybird.toml", "[payments.stripe]", `[payments.stripe]\nbase_url = "${provider.url}"`);
   edit("/etc/earlybird/shop.toml", 'stripe_key = ""', 'stripe_key = "pk_test_simulator"');
-  edit("/etc/caddy/Caddyfile", "# The proxy's", "{\nlocal_certs\nskip_install_trust\n}\n# The proxy's");
+  edit("/etc/caddy/Caddyfile", "\n{\n", "\n{\nlocal_certs\nskip_install_trust\n");
+  appendFileSync("/etc/earlybird/earlybird.toml", '[log]\nlevel = "debug"\n');
+  // A folder takes the place of the bucket.
+  edit("/etc/pgbackrest.conf", /repo1-type=s3.*repo1-path=/s, "repo1-path=/var/backups/bucket");
+  edit("/etc/pgbackrest.conf", "repo1-cipher-pass=", "repo1-cipher-pass=passphrase");
+  edit("/etc/pgbackrest.conf", "15/main", forThisPostgres("15/main"));
   assert.match(attempt(check).text, /PROBLEM +settings .*smtp-password/);
 
   run(addSecrets);
@@ -58,10 +71,13 @@ async function setUp() {
   const mistakes = attempt(check);
   assert.equal(mistakes.status, 1);
   for (const line of [/ok +database +PostgreSQL/, /PROBLEM +mail .*535/, /PROBLEM +payments +the provider refuses/, /warning +node/, /PROBLEM +shop/]) assert.match(mistakes.text, line);
+  assert.match(mistakes.text, /warning +backup/);
   assert.doesNotMatch(mistakes.text, /mistyped/);
   writeSecrets({ "smtp-password": "open sesame", "stripe-secret-key": "sk_test_simulator" });
 
   run(launch);
+  await eventually("node", () => /ok +node/.test(attempt(check).text));
+  run(backUp);
   await eventually("authority", () => existsSync(ROOT_CERTIFICATE));
   await eventually("untrusted certificate", () => /PROBLEM +shop .*certificate/.test(attempt(check).text));
   appendFileSync("/etc/ssl/certs/ca-certificates.crt", readFileSync(ROOT_CERTIFICATE));
@@ -84,7 +100,9 @@ async function buyTicket(browser, inbox) {
   await page.getByRole("heading", { name: "Booking confirmed" }).waitFor();
   assert.deepEqual(page.faults, []);
   const mail = await inbox.take("buyer@example.com", /Your booking/);
-  const other = await openPage(browser, mail.text.match(/https:\S+/)[0], BROWSER);
+  const [link] = mail.text.match(/https:\S+/);
+  secrets.push(new URL(link).searchParams.get("secret"));
+  const other = await openPage(browser, link, BROWSER);
   await other.getByRole("link", { name: "Show tickets" }).waitFor();
   const statusOf = async (url, options) => (await page.request.fetch(url, options)).status();
   const time = Math.floor(Date.now() / 1000);
@@ -97,19 +115,55 @@ async function buyTicket(browser, inbox) {
   return execFileSync("zbarimg", ["--quiet", "--raw", "-Sdisable", "-Sqrcode.enable", "ticket.png"], { encoding: "utf8" }).trim();
 }
 
-/** Runs the commands of backup.md. The next daily backup must be of the restored database. */
-async function restore() {
-  const page = readFileSync(new URL("../../../docs/operations/backup.md", import.meta.url), "utf8");
-  const anHourAgo = new Date(Date.now() - 3_600_000).toISOString();
-  const findBlock = text => page.split(/^```(?:sh)?\n/m).find(block => block.includes(text)).replace("earlybird-1.dump", "earlybird-?.dump").replace("2026-12-17T20:00:00Z", anHourAgo);
-  run(findBlock("pg_restore"));
-  run(findBlock("first_number ="));
-  await eventually("reconciliation", () => /0 repaired, 0 left/.test(attempt(findBlock("earlybird reconcile")).text));
-  assert.match(run(findBlock("psql lost")), /ctoken_.* REFUNDED .* buyer@example.com/);
-  run("earlybirdctl --token-file operator.key contacts update after-the-restore --name Ann");
-  run(backUp);
-  run("cat /var/backups/earlybird-?.dump | pg_restore --file restored.sql");
-  assert.match(readFileSync("restored.sql", "utf8"), /after-the-restore/);
+const listLogs = () => readdirSync("/var/log").filter(name => /^(earlybird|caddy).*log$/.test(name));
+
+function checkLogs() {
+  const keys = ["operator.key", "/etc/earlybird/shop.token"].map(file => readFileSync(file, "utf8").trim());
+  for (const name of listLogs()) {
+    const log = readFileSync(`/var/log/${name}`, "utf8");
+    for (const secret of [...secrets, ...keys]) assert.ok(!log.includes(secret), `${name} has ${secret}`);
+  }
+}
+
+function findBackupBlock(text) {
+  const block = readPage("backup.md").split(/^```(?:sh)?\n/m).find(each => each.includes(text));
+  return block.replace("2026-12-17T20:00:00Z", new Date(Date.now() - 3_600_000).toISOString());
+}
+
+const reconcile = () =>
+  eventually("reconciliation", () => /0 repaired, 0 left/.test(attempt(findBackupBlock("earlybird reconcile")).text));
+
+/** The only full copy is older than the sale, so everything comes from the archived log. */
+async function loseDatabaseAndRestore() {
+  const ctl = "earlybirdctl --token-file operator.key";
+  const readKey = "earlybirdctl --token-file former.key list";
+  const config = "--config /etc/earlybird/earlybird.toml";
+  run(`sudo -u earlybird earlybird keys create former --role admin ${config} > former.key`);
+  await eventually("new key", () => attempt(readKey).status === 0);
+  run(`${ctl} contacts update kept --name Kept-Name; ${ctl} contacts update erased --name Erased-Name`);
+  // This stands in for the minute of archive_timeout.
+  const archive = "sudo -u postgres pgbackrest --stanza earlybird check";
+  run(`${archive}; ${ctl} keys revoke former; ${ctl} contacts erase erased --wait; ${archive}`);
+  assert.match(run("sudo -u postgres psql -Atc 'SHOW archive_timeout'"), /^1min$/m);
+  run(`pg_ctlcluster ${POSTGRES} main stop --mode immediate; rm -r /var/lib/postgresql/${POSTGRES}/main/*`);
+
+  run(findBackupBlock("earlybird restore"));
+  await reconcile();
+  assert.notEqual(attempt(readKey).status, 0);
+  const data = run("sudo -u earlybird pg_dump --data-only earlybird | grep -aoE '(Kept|Erased)-Name' | sort -u");
+  assert.deepEqual(data.match(/\w+-Name/g), ["Kept-Name"]);
+  run("/etc/cron.daily/earlybird");
+
+  run("chmod 0 /var/backups/bucket");
+  run("sudo -u postgres psql -c 'CREATE TABLE t (); DROP TABLE t; SELECT pg_switch_wal()'");
+  await eventually("failing backup", () => /PROBLEM +backup/.test(attempt(check).text));
+}
+
+async function dumpAndRestore() {
+  run(findBackupBlock("pg_dump --format"));
+  run(findBackupBlock("pg_restore"));
+  await reconcile();
+  assert.match(run(findBackupBlock("psql lost")), /ctoken_.* REFUNDED .* buyer@example.com/);
 }
 
 async function followPage() {
@@ -136,8 +190,9 @@ async function followPage() {
   const { totals } = await (await fetch(`${provider.url}/sim/ledger`)).json();
   assert.deepEqual([totals.captured_amount, totals.refunded_amount], [90_000, 90_000]);
 
-  run(backUp);
-  await restore();
+  checkLogs();
+  await loseDatabaseAndRestore();
+  await dumpAndRestore();
 }
 
 try {
@@ -146,6 +201,6 @@ try {
   process.exit(0);
 } catch (error) {
   console.error(error);
-  for (const name of readdirSync("/var/log").filter(name => /^(earlybird|caddy).*log$/.test(name))) console.error(name, readFileSync(`/var/log/${name}`, "utf8").slice(-2_000));
+  for (const name of listLogs()) console.error(name, readFileSync(`/var/log/${name}`, "utf8").slice(-2_000));
   process.exit(1);
 }

@@ -14,7 +14,8 @@ for folder in etc usr var; do
 done
 mount -t tmpfs -o mode=755 tmpfs /run
 rm -rf /etc/postgresql/* /etc/earlybird /var/lib/caddy/.local
-install -d -o postgres -g postgres /run/postgresql /run/database
+mount -t tmpfs tmpfs /var/lib/postgresql
+install -d -o postgres -g postgres /run/postgresql /var/lib/postgresql /var/backups/bucket
 ip link set lo up
 # The unit of Caddy gives it this right.
 echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start

@@ -1,10 +1,11 @@
 //! The settings that the page "Going live" installs.
 
-const TEMPLATES: [(&str, &str); 4] = [
+const TEMPLATES: [(&str, &str); 5] = [
     ("earlybird.toml", include_str!("earlybird.toml.in")),
     ("shop.toml", include_str!("shop.toml.in")),
     ("Caddyfile", include_str!("Caddyfile.in")),
     ("nginx.conf", include_str!("nginx.conf.in")),
+    ("pgbackrest.conf", include_str!("pgbackrest.conf.in")),
 ];
 
 #[derive(Clone, Copy)]
@@ -15,7 +16,7 @@ pub(in crate::commands) struct LiveSite<'a> {
 
 impl LiveSite<'_> {
     /// The name and the content of each file. A template's line that begins with `@toss@` or `@stripe@` is for that provider only.
-    pub(super) fn write_settings(self) -> [(&'static str, String); 4] {
+    pub(super) fn write_settings(self) -> [(&'static str, String); TEMPLATES.len()] {
         let own_mark = format!("@{}@", self.provider);
         TEMPLATES.map(|(name, template)| {
             let lines =
