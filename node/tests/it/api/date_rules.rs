@@ -167,6 +167,27 @@ async fn unstated_terms_are_safe_and_stated_or_copied_ones_stay() {
 }
 
 #[tokio::test]
+async fn update_turns_off_no_safe_term_that_it_leaves_unset() {
+    let house = House::open().await;
+    let priced = |name: &str, amount: i64| {
+        let price = json!({"category": "Stalls", "amount_minor": amount});
+        json!({"name": name, "prices": [price]})
+    };
+    let terms = json!({"ticket_types": [priced("Carer", 0), priced("Child", 500)]});
+    create(&house, "aida", terms).await.unwrap();
+    for policy in [json!({"fee_basis_points": 500}), Value::Null] {
+        let terms =
+            json!({"refund_policy": policy, "ticket_types": [priced("Carer", 0), priced("Child", 0)]});
+        let updated = update(&house, "aida", "refundPolicy,ticketTypes", terms).await.unwrap();
+        assert_eq!(updated["refund_policy"]["remaining_seats_must_qualify"], true);
+        assert_eq!([0, 1].map(|index| &updated["ticket_types"][index]["box_office_only"]), [true, true]);
+    }
+    let terms = json!({"refund_policy": {"remaining_seats_must_qualify": false}});
+    let updated = update(&house, "aida", "refundPolicy", terms).await.unwrap();
+    assert_eq!(updated["refund_policy"]["remaining_seats_must_qualify"], false);
+}
+
+#[tokio::test]
 async fn date_that_nobody_could_pay_needs_the_own_payment_service() {
     let mut house = House::open().await;
     let refusal = "performance.currency_code: the payment provider charges only KRW, USD, JPY";

@@ -61,19 +61,24 @@ pub(super) fn fill_in_from_seller(
     StartMove { cause: MoveCause::Copy, zone, now }.move_times(&v1::Performance::default(), terms, wrong);
 }
 
-/// Gives safe values to the unstated terms of a new performance, of new ticket types, and of a performance that gains
-/// resale. `before` is none for a new performance. A stated `return_policy` stays, also an empty one.
+/// Gives safe values to the unstated terms of a new performance, of ticket types that become free, and of a performance
+/// that gains resale. An update keeps a safe value that it does not state. `before` is none for a new performance. A
+/// stated `return_policy` stays, also an empty one.
 pub(super) fn fill_in_safe_terms(before: Option<&v1::Performance>, terms: &mut v1::Performance) {
-    if before.is_none() {
+    let must_qualify = before.is_none_or(|before| {
+        before.refund_policy.as_ref().is_some_and(v1::RefundPolicy::remaining_seats_must_qualify)
+    });
+    if must_qualify {
         terms.refund_policy.get_or_insert_default();
     }
     if let Some(policy) = &mut terms.refund_policy {
-        policy.remaining_seats_must_qualify.get_or_insert(before.is_none());
+        policy.remaining_seats_must_qualify.get_or_insert(must_qualify);
     }
     let known_types = before.map_or(&[][..], |before| &before.ticket_types);
     for ticket_type in &mut terms.ticket_types {
-        let is_new = known_types.iter().all(|known| known.name != ticket_type.name);
-        let is_restricted = is_new && is_free_for_all(ticket_type);
+        let known = known_types.iter().find(|known| known.name == ticket_type.name);
+        let was_given_away = known.is_some_and(|known| is_free_for_all(known) && !known.box_office_only());
+        let is_restricted = is_free_for_all(ticket_type) && !was_given_away;
         ticket_type.box_office_only.get_or_insert(is_restricted);
     }
     if terms.resale_policy.is_some() && before.is_none_or(|before| before.resale_policy.is_none()) {

@@ -8,7 +8,7 @@ use earlybird_proto::masked::split_path;
 use earlybird_proto::time::duration_ms;
 use earlybird_proto::v1;
 
-use super::super::defaults::{fill_in_safe_terms, is_free_for_all};
+use super::super::defaults::fill_in_safe_terms;
 use super::super::limits::{check_limits, wire_limits};
 use super::super::refund_steps::{count_days_at_seller, count_days_in_zone};
 use super::super::relative_times::{list_slots, read_times};
@@ -60,9 +60,6 @@ pub(super) fn put_stated_values(
     });
     let stated_times = stated.relative_times.iter().filter(|entry| is_stated(find_owner_of_time(entry)));
     put_relative_times(before, &mut terms, stated_times.cloned().collect());
-    if let Some(before) = before {
-        keep_unset_switches(before, &mut terms);
-    }
     if touches("refund_policy") || terms.name.is_empty() {
         let known = before.and_then(|before| before.refund_policy.as_ref()).filter(|_| hall_zone.is_empty());
         if let (Some(policy), Some(known)) = (&mut terms.refund_policy, known)
@@ -111,20 +108,6 @@ fn put_relative_times(
         }
     }
     terms.relative_times.extend(entries);
-}
-
-/// A switch that a stated table or list leaves unset keeps its value. Otherwise an edit would undo its safe default.
-fn keep_unset_switches(before: &v1::Performance, terms: &mut v1::Performance) {
-    if let (Some(policy), Some(known)) = (&mut terms.refund_policy, &before.refund_policy) {
-        policy.remaining_seats_must_qualify =
-            policy.remaining_seats_must_qualify.or(known.remaining_seats_must_qualify);
-    }
-    for stated in terms.ticket_types.iter_mut().filter(|stated| stated.box_office_only.is_none()) {
-        if is_free_for_all(stated) {
-            let known = before.ticket_types.iter().find(|known| known.name == stated.name);
-            stated.box_office_only = known.and_then(|known| known.box_office_only);
-        }
-    }
 }
 
 /// The paths of the stated times that are not relative. They keep their values when the start moves.
