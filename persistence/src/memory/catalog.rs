@@ -34,6 +34,29 @@ impl CatalogTables {
         }
         Ok(())
     }
+
+    pub(super) fn create_performances(
+        &mut self,
+        performances: &[NewPerformance],
+    ) -> Result<Vec<CreateOutcome<PerformanceRow>>, StoreError> {
+        let mut created = BTreeMap::new();
+        let mut outcomes = Vec::new();
+        for new in performances {
+            let find = |table| find_clash(table, &new.id, new, |row| (row.request_id, row.fingerprint));
+            if let Some(clash) = find(&self.performances).or_else(|| find(&created)) {
+                outcomes.push(clash);
+                continue;
+            }
+            self.require_venue(&new.venue)?;
+            if self.venue_changes.get(&new.venue).is_some_and(|venue| venue.is_deleted) {
+                return Err(StoreError::Invalid { what: "the venue was deleted".into() });
+            }
+            created.insert(new.id.clone(), new.clone());
+            outcomes.push(CreateOutcome::Created);
+        }
+        self.performances.extend(created);
+        Ok(outcomes)
+    }
 }
 
 /// The outcome of a creation whose request id or name is taken. `None` if both are free.
@@ -94,27 +117,7 @@ impl CatalogStore for MemoryStore {
         performances: &[NewPerformance],
     ) -> Result<Vec<CreateOutcome<PerformanceRow>>, StoreError> {
         check_batch_size(performances)?;
-        self.write("create_performances", |tables, _| {
-            let catalog = &mut tables.catalog;
-            let mut created = BTreeMap::new();
-            let mut outcomes = Vec::new();
-            for new in performances {
-                let find = |table| find_clash(table, &new.id, new, |row| (row.request_id, row.fingerprint));
-                if let Some(clash) = find(&catalog.performances).or_else(|| find(&created)) {
-                    outcomes.push(clash);
-                    continue;
-                }
-                catalog.require_venue(&new.venue)?;
-                if catalog.venue_changes.get(&new.venue).is_some_and(|venue| venue.is_deleted) {
-                    return Err(StoreError::Invalid { what: "the venue was deleted".into() });
-                }
-                created.insert(new.id.clone(), new.clone());
-                outcomes.push(CreateOutcome::Created);
-            }
-            catalog.performances.extend(created);
-            Ok(outcomes)
-        })
-        .await
+        self.write("create_performances", |tables, _| tables.catalog.create_performances(performances)).await
     }
 
     async fn performance(&self, id: &PerformanceId) -> Result<Option<PerformanceRow>, StoreError> {

@@ -7,7 +7,8 @@ use async_trait::async_trait;
 use crate::admin_changes::ChangeOutcome;
 use crate::base::error::StoreError;
 use crate::base::ids::{PerformanceId, ShowId, UnixMillis};
-use crate::base::requests::RequestId;
+use crate::base::requests::{CreateOutcome, RequestId};
+use crate::catalog::{NewPerformance, PerformanceRow};
 use crate::shows::{LISTED_SALES_MAX, ListedSaleRow, ListingCursor, ShowChange, ShowRow, ShowStore};
 
 use super::MemoryStore;
@@ -71,6 +72,26 @@ impl ShowStore for MemoryStore {
                 for (_, request) in tables.shows.requests.extract_if(.., |(at, _)| *at < oldest) {
                     tables.change_requests.forget(request);
                 }
+            }
+            Ok(outcome)
+        })
+        .await
+    }
+
+    async fn create_date_of_shows(
+        &self,
+        date: &NewPerformance,
+        shows: &[ShowChange],
+    ) -> Result<Option<CreateOutcome<PerformanceRow>>, StoreError> {
+        self.write("create_date_of_shows", |tables, _| {
+            let outcome = tables.catalog.create_performances(std::slice::from_ref(date))?.pop();
+            if outcome == Some(CreateOutcome::Created) {
+                let mut changed = tables.shows.clone();
+                if !shows.iter().all(|change| changed.change(change)) {
+                    tables.catalog.performances.remove(&date.id);
+                    return Ok(None);
+                }
+                tables.shows = changed;
             }
             Ok(outcome)
         })

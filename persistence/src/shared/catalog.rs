@@ -1,11 +1,8 @@
 //! Venues and performances.
 
-use std::collections::BTreeSet;
-
 use async_trait::async_trait;
 use sqlx::{AssertSqlSafe, Connection as _, Row as _};
 
-use crate::admin_changes::queries;
 use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating};
 use crate::base::error::StoreError;
 use crate::base::ids::{PerformanceId, UnixMillis, VenueId};
@@ -13,7 +10,7 @@ use crate::base::json_rows::encode_rows;
 use crate::base::requests::{CreateOutcome, RequestId};
 use crate::catalog::{
     CancellationRow, CatalogStore, CurrentPerformance, NewPerformance, NewVenue, PerformanceChangesRow,
-    PerformanceEnd, PerformanceFacts, PerformanceRow, VenueRow, check_batch_size, rows,
+    PerformanceEnd, PerformanceFacts, PerformanceRow, VenueRow, check_batch_size, queries, rows,
 };
 use crate::journal::JournalStore as _;
 use crate::shared::replays::confirm_earlier;
@@ -81,7 +78,7 @@ for_both_stores!(
             check_batch_size(performances)?;
             let outcomes = on!(self.writers, |connection| async {
                 let mut transaction = connection.begin().await?;
-                let outcomes = create_performances(&mut transaction, performances).await;
+                let outcomes = queries::create_performances(&mut transaction, performances).await;
                 if outcomes.is_ok() {
                     transaction.commit().await?;
                 } else {
@@ -198,53 +195,5 @@ for_both_stores!(
             let found = run!(self.readers, query.fetch_all)?;
             Ok(found.into_iter().map(rows::performance_changes).collect())
         }
-    }
-
-    /// Creates performances, unless the venue of a new one was deleted.
-    async fn create_performances(
-        connection: &mut SqlConnection,
-        performances: &[NewPerformance],
-    ) -> Result<Vec<CreateOutcome<PerformanceRow>>, StoreError> {
-        let mut outcomes = Vec::with_capacity(performances.len());
-        let mut venues = BTreeSet::new();
-        for new in performances {
-            let outcome = create_performance(connection, new).await?;
-            if outcome == CreateOutcome::Created {
-                venues.insert(&new.venue);
-            }
-            outcomes.push(outcome);
-        }
-        // A new row locks its venue. A deletion has ended before, and is seen here, or it waits and then finds the row.
-        for venue in venues {
-            let changes = queries::venue_changes(connection, venue, venue).await?;
-            if changes.iter().any(|venue| venue.is_deleted) {
-                return Err(StoreError::Invalid { what: "the venue was deleted".into() });
-            }
-        }
-        Ok(outcomes)
-    }
-
-    async fn create_performance(
-        connection: &mut SqlConnection,
-        new: &NewPerformance,
-    ) -> Result<CreateOutcome<PerformanceRow>, StoreError> {
-        let done = sqlx::query(include_str!("../../sql/shared/create_performance.sql"))
-            .bind(new.id.as_str())
-            .bind(i32::from(new.bucket.number()))
-            .bind(new.venue.as_str())
-            .bind(&new.request_id.0[..])
-            .bind(new.fingerprint.0.cast_signed())
-            .bind(&new.body[..])
-            .bind(saturating(new.created_at.0))
-            .execute(&mut *connection)
-            .await?;
-        if done.rows_affected() == 1 {
-            return Ok(CreateOutcome::Created);
-        }
-        let RequestId(request_id) = new.request_id;
-        let sql = include_str!("../../sql/shared/performance_by_request.sql");
-        let earlier = sqlx::query_as(sql).bind(&request_id[..]).fetch_optional(connection).await?;
-        let earlier = earlier.map(rows::performance).transpose()?;
-        Ok(CreateOutcome::of_conflict(earlier, |row| row.fingerprint == new.fingerprint))
     }
 );

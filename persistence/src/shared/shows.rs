@@ -11,6 +11,9 @@ use crate::admin_changes::ChangeOutcome;
 use crate::base::columns::{page_limit, saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{PerformanceId, Sequence, ShowId, UnixMillis};
+use crate::base::requests::CreateOutcome;
+use crate::catalog::{NewPerformance, PerformanceRow};
+use crate::journal::JournalStore as _;
 use crate::shared::replays::confirm_change;
 use crate::shows::{LISTED_SALES_MAX, queries};
 use crate::shows::{ListedSaleRow, ListingCursor, ShowChange, ShowRow, ShowStore};
@@ -57,6 +60,27 @@ for_both_stores!(
                 outcome
             })?;
             confirm_change(self, outcome).await
+        }
+
+        async fn create_date_of_shows(
+            &self,
+            date: &NewPerformance,
+            shows: &[ShowChange],
+        ) -> Result<Option<CreateOutcome<PerformanceRow>>, StoreError> {
+            let outcome = on!(self.workers, |connection| async {
+                let mut transaction = connection.begin().await?;
+                let outcome = write_date(&mut transaction, date, shows).await;
+                if matches!(outcome, Ok(Some(CreateOutcome::Created))) {
+                    transaction.commit().await?;
+                } else {
+                    transaction.rollback().await?;
+                }
+                outcome
+            })?;
+            if matches!(outcome, Some(CreateOutcome::Replayed(_))) {
+                self.confirm_commits().await?;
+            }
+            Ok(outcome)
         }
 
         async fn show(&self, id: &ShowId) -> Result<Option<ShowRow>, StoreError> {
@@ -126,6 +150,22 @@ for_both_stores!(
             let count: i64 = run!(self.readers, query.fetch_one)?;
             unsigned(count, performance.as_str())
         }
+    }
+
+    async fn write_date(
+        connection: &mut SqlConnection,
+        date: &NewPerformance,
+        shows: &[ShowChange],
+    ) -> Result<Option<CreateOutcome<PerformanceRow>>, StoreError> {
+        let outcome = queries::create_performances(connection, std::slice::from_ref(date)).await?.pop();
+        if outcome == Some(CreateOutcome::Created) {
+            for change in shows {
+                if write_change(connection, change).await? != ChangeOutcome::Made {
+                    return Ok(None);
+                }
+            }
+        }
+        Ok(outcome)
     }
 
     async fn write_change(

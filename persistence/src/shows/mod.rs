@@ -10,6 +10,8 @@ use bytes::Bytes;
 use crate::admin_changes::{ChangeOutcome, ChangeRequest};
 use crate::base::error::StoreError;
 use crate::base::ids::{PerformanceId, Sequence, ShowId, UnixMillis};
+use crate::base::requests::CreateOutcome;
+use crate::catalog::{NewPerformance, PerformanceRow};
 
 /// The most sales of one [`ShowStore::put_listed_sales`].
 pub const LISTED_SALES_MAX: usize = 1_000;
@@ -60,6 +62,18 @@ pub trait ShowStore: Debug + Send + Sync {
     /// # Errors
     /// [`StoreError::Unavailable`]: repeat it with the same request id.
     async fn change_show(&self, change: &ShowChange) -> Result<ChangeOutcome, StoreError>;
+
+    /// Creates a performance as [`CatalogStore`](crate::CatalogStore) does, and changes its shows in the same
+    /// transaction. The shows change only if it is created now. None if a show is not at the revision that its change
+    /// follows, and then nothing is written. Each change needs a new request id.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`]: repeat it with the same `date`. [`StoreError::Invalid`] without its venue.
+    async fn create_date_of_shows(
+        &self,
+        date: &NewPerformance,
+        shows: &[ShowChange],
+    ) -> Result<Option<CreateOutcome<PerformanceRow>>, StoreError>;
 
     /// The show of that name, unless it was deleted.
     ///

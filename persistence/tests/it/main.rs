@@ -336,6 +336,7 @@ conformance! {
         },
         shows::{
             a_show_changes_once_for_each_request,
+            a_date_is_created_with_all_its_shows_or_not_at_all,
             what_is_told_of_a_sale_is_the_latest,
             seats_of_orders_are_counted,
             no_change_is_missed_by_who_follows,

@@ -4,12 +4,12 @@ use std::collections::HashMap;
 
 use bytes::Bytes;
 use earlybird_persistence::{
-    ChangeOutcome, ChangeRequest, Fingerprint, LISTED_SALES_MAX, ListedSaleRow, ListingCursor, Sequence,
-    ShowChange, ShowRow, Store, StoreError, UnixMillis,
+    ChangeOutcome, ChangeRequest, CreateOutcome, Fingerprint, LISTED_SALES_MAX, ListedSaleRow, ListingCursor,
+    Sequence, ShowChange, ShowRow, Store, StoreError, UnixMillis,
 };
 use sqlx::Connection as _;
 
-use crate::support::{Fixture, request_id};
+use crate::support::{Fixture, performance, request_id, venue};
 
 const AT: u64 = 1_700_000_000_000;
 
@@ -71,6 +71,27 @@ pub(crate) async fn a_show_changes_once_for_each_request(fixture: &Fixture) {
     later.request.at = UnixMillis(AT + 25 * 3_600_000);
     assert_eq!(outcome(&later).await, ChangeOutcome::Made);
     assert_eq!(outcome(&change("tosca", 1, None, b"tosca")).await, ChangeOutcome::Made);
+}
+
+pub(crate) async fn a_date_is_created_with_all_its_shows_or_not_at_all(fixture: &Fixture) {
+    let store = &fixture.store;
+    store.create_venue(&venue("hall", 1, 1)).await.unwrap();
+    for (id, request) in [("carmen", 2), ("season", 3)] {
+        store.change_show(&change(id, request, None, b"before")).await.unwrap();
+    }
+    let date = performance("sunday", "hall", 4, 1);
+    let create = async |request: u8, revisions: [u64; 2]| {
+        let carmen = change("carmen", request, Some(revisions[0]), b"after");
+        let season = change("season", request + 1, Some(revisions[1]), b"after");
+        store.create_date_of_shows(&date, &[carmen, season]).await.unwrap()
+    };
+    let read_revision = async |id: &str| store.show(&id.into()).await.unwrap().unwrap().revision;
+
+    assert_eq!(create(10, [1, 7]).await, None);
+    assert_eq!((store.performance(&date.id).await.unwrap(), read_revision("carmen").await), (None, 1));
+    assert_eq!(create(20, [1, 1]).await, Some(CreateOutcome::Created));
+    assert_eq!(create(30, [2, 2]).await, Some(CreateOutcome::Replayed(date.clone())));
+    assert_eq!([read_revision("carmen").await, read_revision("season").await], [2, 2]);
 }
 
 pub(crate) async fn what_is_told_of_a_sale_is_the_latest(fixture: &Fixture) {

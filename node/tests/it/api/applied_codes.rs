@@ -1,5 +1,6 @@
 //! The rooms, codes and ballots of a show, through `ApplyShow` and through their own methods.
 
+use earlybird_persistence::testing::execute_on_file;
 use earlybird_proto::Reason;
 use earlybird_proto::v1::allotments_client::AllotmentsClient;
 use earlybird_proto::v1::ballots_client::BallotsClient;
@@ -222,6 +223,20 @@ async fn only_a_copy_joins_the_codes_that_name_every_date_of_its_show() {
     house.assert_scopes(&dates).await;
     house.set_show_dates(&[&dates[..], &["carmen"]].concat(), "").await.expect("a further date");
     house.assert_scopes(&dates).await;
+}
+
+#[tokio::test]
+async fn copy_whose_show_cannot_be_written_is_not_on_sale() {
+    let mut house = House::with_run().await;
+    house.server.kill9().await;
+    let refusal = "CREATE TRIGGER refuse BEFORE UPDATE ON shows BEGIN SELECT RAISE(ABORT, 'refused'); END";
+    let file = house.server.store().replace("sqlite://", "");
+    execute_on_file(file.as_ref(), refusal).await.expect("the store is free");
+    let house = house.restart().await;
+    house.copy_first_date(at(3, 19, 30)).await.expect_err("the show cannot be written");
+    let request = v1::GetPerformanceRequest { name: format!("performances/{THIRD}") };
+    let found = CatalogClient::new(house.server.channel()).get_performance(request).await;
+    assert_eq!(failure(found).1, Reason::PerformanceNotFound);
 }
 
 #[tokio::test]

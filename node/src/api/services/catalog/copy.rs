@@ -1,8 +1,9 @@
-//! Adds a date with the terms of another. Each step can be repeated, and the shows come last.
+//! Adds a date with the terms of another.
 
 use std::collections::HashSet;
 use std::sync::Arc;
 
+use earlybird_core::catalog::{FoundPerformance, ListedPerformance, PerformanceChanges};
 use earlybird_core::runtime::time::to_calendar;
 use earlybird_engine::Timestamp;
 use earlybird_persistence::{Fingerprint, PerformanceId, RequestId};
@@ -38,13 +39,7 @@ impl Api {
     ) -> Result<v1::Performance, Problem> {
         let catalog = CatalogService::new(Arc::clone(&self.node));
         let original = PerformanceId::from(caller.see_performance("name", &request.name)?);
-        let copy = catalog.create_copy(caller, &original, request).await?;
-        let id = PerformanceId::from(names::performance("name", &copy.name)?);
-        let changes = self.node.catalog.changes(&id, &id).await?;
-        if !changes.iter().any(|(_, changes)| changes.is_deleted) {
-            catalog.join_shows(caller, &original, &id).await?;
-        }
-        Ok(copy)
+        catalog.create_copy(caller, &original, request).await
     }
 }
 
@@ -84,7 +79,6 @@ impl CatalogService {
         if let Some(first) = self.find_first_creation(&id, stamp).await? {
             return Ok(first);
         }
-        self.require_room_in_shows(caller, original).await?;
         let mut found = vec![wire_performance(original.as_str(), info.venue.as_str(), &info.spec)];
         self.show_stored_changes(&mut found, original, original).await?;
         let present = found.pop().ok_or_else(|| performance_not_found(original))?;
@@ -108,8 +102,17 @@ impl CatalogService {
         wrong.into_result(Reason::InvalidPerformance)?;
         let wanted = [(PerformanceId::from(id.as_str()), info.venue.clone(), start)];
         let claim = HallClaim::take(&self.node, &wanted, &HashSet::new()).await?;
-        let created =
-            self.check_and_create((id, info.venue.clone()), copy, Some(stamp), Violations::default()).await;
+        let creating = async {
+            let (row, spec) = self
+                .check_creation((id, info.venue.clone()), copy, Some(stamp), Violations::default())
+                .await?;
+            let listed = ListedPerformance { id: row.id.clone(), venue: row.venue.clone(), spec };
+            let changes = PerformanceChanges::default();
+            let date = FoundPerformance { listed, changes, is_cancelled: false, ordered_seats: 0 };
+            let outcome = self.store_copy(caller, original, (&row, &date)).await?;
+            self.finish_creation(&row, &date.listed.spec, outcome).await
+        };
+        let created = creating.await;
         claim.release_after(&self.node, &created).await;
         created
     }

@@ -2,7 +2,7 @@
 
 use earlybird_core::catalog::{BodyError, PerformanceSpec, VenueBytes as _, VenueSummary};
 use earlybird_core::runtime::time::to_store;
-use earlybird_engine::{SeatIndex, Timestamp};
+use earlybird_engine::SeatIndex;
 use earlybird_persistence::{
     Bucket, CreateOutcome, Fingerprint, NewPerformance, NewVenue, PerformanceId, PerformanceRow, RequestId,
     StoreError, VenueId, VenueRow,
@@ -189,7 +189,14 @@ impl CatalogService {
         {
             return Ok(first);
         }
-        self.check_and_create((request.performance_id, venue), performance, stamp, wrong).await
+        let (row, spec) =
+            self.check_creation((request.performance_id, venue), performance, stamp, wrong).await?;
+        let created = self.node.store.create_performance(&row).await.map_err(|error| match error {
+            // Somebody has deleted it since it was read.
+            StoreError::Invalid { .. } => venue_not_found(&row.venue),
+            error => Problem::from(error),
+        });
+        self.finish_creation(&row, &spec, created?).await
     }
 
     /// The answer to a request that has created this performance before.
@@ -206,14 +213,15 @@ impl CatalogService {
         }
     }
 
-    /// Without a `stamp`, `wrong` has a violation already.
-    pub(super) async fn check_and_create(
+    /// Checks a new performance, adds it to its waiting rooms, and returns what is to be stored. Without a `stamp`,
+    /// `wrong` has a violation already.
+    pub(super) async fn check_creation(
         &self,
         (name, venue): (String, VenueId),
         mut performance: v1::Performance,
         stamp: Option<(RequestId, Fingerprint)>,
         mut wrong: Violations,
-    ) -> Result<v1::Performance, Problem> {
+    ) -> Result<(NewPerformance, PerformanceSpec), Problem> {
         let id = PerformanceId::from(name.as_str());
         let imported = self.find_venue(&venue).await?;
         let layout = imported.venue.layout.0.clone();
@@ -235,43 +243,26 @@ impl CatalogService {
             require_same_sign_in(&self.node, &id, &spec.settings, &[]).await?;
             join_rooms(&self.node, &id, &rooms).await?;
         }
-        self.store_performance(name, venue, spec, request_id, fingerprint, now).await
+        let bucket = Bucket::new(earlybird_cluster::bucket_of(&name)).ok_or_else(internal_error)?;
+        let body = spec.encode().map_err(|error| encoding_failed(&error))?.into();
+        let created_at = to_store(now);
+        Ok((NewPerformance { id, bucket, venue, request_id, fingerprint, body, created_at }, spec))
     }
 
-    async fn store_performance(
+    /// Answers the request whose write had this outcome.
+    pub(super) async fn finish_creation(
         &self,
-        id: String,
-        venue: VenueId,
-        spec: PerformanceSpec,
-        request_id: RequestId,
-        fingerprint: Fingerprint,
-        now: Timestamp,
+        NewPerformance { id, venue, .. }: &NewPerformance,
+        spec: &PerformanceSpec,
+        outcome: CreateOutcome<PerformanceRow>,
     ) -> Result<v1::Performance, Problem> {
-        let bucket = Bucket::new(earlybird_cluster::bucket_of(&id)).ok_or_else(internal_error)?;
-        let body = spec.encode().map_err(|error| encoding_failed(&error))?.into();
-        let id = PerformanceId::from(id);
-        let created_at = to_store(now);
-        let new = NewPerformance {
-            id: id.clone(),
-            bucket,
-            venue: venue.clone(),
-            request_id,
-            fingerprint,
-            body,
-            created_at,
-        };
-        let created = self.node.store.create_performance(&new).await.map_err(|error| match error {
-            // Somebody has deleted it since it was read.
-            StoreError::Invalid { .. } => venue_not_found(&venue),
-            error => Problem::from(error),
-        });
-        match created? {
+        match outcome {
             CreateOutcome::Created => {
                 if spec.settings.allotments().iter().any(|allotment| allotment.release_at().is_some()) {
                     // Only a loaded performance has timers. If another node owns it, the first call there starts them.
-                    let _ = self.node.directory.get_shard(&id).await;
+                    let _ = self.node.directory.get_shard(id).await;
                 }
-                Ok(wire_performance(id.as_str(), venue.as_str(), &spec))
+                Ok(wire_performance(id.as_str(), venue.as_str(), spec))
             }
             CreateOutcome::Replayed(row) => answer_creation_again(&row),
             CreateOutcome::RequestIdReused => Err(Problem::request_id_reused()),

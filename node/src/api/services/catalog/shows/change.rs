@@ -39,7 +39,7 @@ pub(in crate::api::services::catalog) const FIELDS: [&str; 10] = [
 ];
 
 /// How often a change without an `etag` begins anew because somebody else was faster.
-const TRIES_MAX: usize = 10;
+pub(super) const TRIES_MAX: usize = 10;
 
 impl CatalogService {
     pub(in crate::api::services) async fn create_show(
@@ -68,7 +68,7 @@ impl CatalogService {
         Err(Problem::new(Reason::ShowExists, message))
     }
 
-    /// Every method adds a date to a show through this function, which also gives the date to the show's codes. With a
+    /// Every stored date joins a show through this function, which also gives the date to the show's codes. With a
     /// `copier`, the new dates are copies, and also join the codes that name every other date of the show.
     pub(in crate::api::services::catalog) async fn change_show(
         &self,
@@ -231,7 +231,7 @@ fn parse_running_time(wire: &v1::Show) -> Result<Option<Millis>, String> {
 
 /// What the codes of a show gain by a change of its dates; none if it gains no date. For `are_copies`, see
 /// [`CatalogService::change_show`].
-fn find_extension(
+pub(super) fn find_extension(
     id: &ShowId,
     before: &[ShowDate],
     after: &[ShowDate],

@@ -2,13 +2,15 @@
 
 use std::collections::{HashMap, HashSet};
 
-use earlybird_core::catalog::{CategorySeats, FoundPerformance, ListedSale, ShowDate, find_performances};
+use earlybird_core::catalog::{
+    CategorySeats, FoundPerformance, ListedSale, PerformanceInfo, ShowDate, find_performances,
+};
 use earlybird_engine::{Allotment, Sequence};
-use earlybird_persistence::{PerformanceId, VenueId};
+use earlybird_persistence::{NewPerformance, PerformanceId, VenueId};
 use earlybird_proto::v1;
 
 use super::CatalogService;
-use crate::api::errors::Problem;
+use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
 use crate::api::wire::violations::Violations;
 
@@ -80,6 +82,18 @@ impl CatalogService {
             }
         }
         Ok(dates)
+    }
+
+    /// A date that is about to be stored as `row`.
+    pub(super) async fn describe_new_date(
+        &self,
+        row: &NewPerformance,
+        date: &FoundPerformance,
+    ) -> Result<ShowDate, Problem> {
+        let info = PerformanceInfo::from_row(row, &self.find_venue(&row.venue).await?.venue);
+        let info = info.map_err(|error| Problem::new(Reason::Internal, error.to_string()))?;
+        let date = self.describe_date(date, Sequence(0), &CategorySeats::count(&info.layout)).await;
+        Ok(ShowDate { venue_name: self.name_of_venue(&row.venue).await?, ..date })
     }
 
     async fn describe_date(
