@@ -26,7 +26,14 @@ before(async () => {
   browser = await openBrowser();
   beacon = await openBeacon();
   address = `127.0.0.1:${await findFreePort()}`;
-  house = await openHouse({ settings: { EARLYBIRD_CONSOLE__LISTEN: address, EARLYBIRD_WAITING_ROOMS__BEACON_URL: beacon.url, EARLYBIRD_WAITING_ROOMS__BEACON_PUBLIC_KEY: beacon.publicKey } });
+  const settings = {
+    EARLYBIRD_CONSOLE__LISTEN: address,
+    EARLYBIRD_WAITING_ROOMS__BEACON_URL: beacon.url,
+    EARLYBIRD_WAITING_ROOMS__BEACON_PUBLIC_KEY: beacon.publicKey,
+    EARLYBIRD_WAITING_ROOMS__BEACON_GENESIS_TIME: "1700000000",
+    EARLYBIRD_WAITING_ROOMS__BEACON_PERIOD: "1s",
+  };
+  house = await openHouse({ settings });
   rooms = house.client(WaitingRooms);
   await house.catalog.updateSeller({ seller: { timeZone: "Europe/Berlin" }, updateMask: { paths: ["time_zone"] }, requestId: randomUUID() });
   page = await openPage(browser, `http://${address}/#/on-sale`, { timezoneId: "America/Chicago" });

@@ -43,15 +43,9 @@ pub fn connect_provider(pool: &ProviderPool) -> anyhow::Result<Transport> {
 /// # Errors
 /// The machine's certificate authorities cannot be read.
 pub(crate) fn connect_beacon(config: &WaitingRoomsConfig) -> anyhow::Result<Option<Beacon>> {
-    let Some((url, public_key)) = config.beacon() else { return Ok(None) };
+    let Some((url, chain)) = config.beacon() else { return Ok(None) };
     let connector = configure_tcp(HttpConnector::new(), &url, BEACON_CONNECT_TIMEOUT)?;
-    let chain = config.beacon_chain();
-    if chain.is_none() {
-        tracing::warn!(
-            "draws trust the relay for the beacon's schedule; set waiting_rooms.beacon_genesis_time and beacon_period"
-        );
-    }
-    Ok(Some(Beacon::new(&url, public_key, chain, into_transport(configure_pool().build(connector)))))
+    Ok(Some(Beacon::new(&url, chain, into_transport(configure_pool().build(connector)))))
 }
 
 pub(crate) struct ReceiverConnections;

@@ -27,13 +27,13 @@ pub struct WaitingRoomsConfig {
 }
 
 impl WaitingRoomsConfig {
-    /// The beacon's URL and public key; none if draws are local. The configuration must have passed its check.
-    pub fn beacon(&self) -> Option<(Url, Vec<u8>)> {
-        parse_key_url(&self.beacon_url).ok().zip(self.parse_key().ok())
+    /// The beacon's URL and chain; none if draws are local. The configuration must have passed its check.
+    pub fn beacon(&self) -> Option<(Url, Chain)> {
+        parse_key_url(&self.beacon_url).ok().zip(self.beacon_chain())
     }
 
-    /// The chain with its known or configured schedule; none if only the relay can tell the schedule.
-    pub fn beacon_chain(&self) -> Option<Chain> {
+    /// The chain with its known or configured schedule.
+    fn beacon_chain(&self) -> Option<Chain> {
         let public_key = self.parse_key().ok()?;
         Chain::find_known(&public_key).or_else(|| self.configured_chain(public_key))
     }
@@ -44,7 +44,9 @@ impl WaitingRoomsConfig {
     }
 
     fn check_schedule(&self, checks: &mut Checks) {
-        if self.beacon_genesis_time == 0 && self.beacon_period.is_zero() {
+        // A relay that could choose the schedule could pass off an old round as a future one.
+        let needs_schedule = self.parse_key().is_ok_and(|key| Chain::find_known(&key).is_none());
+        if self.beacon_genesis_time == 0 && self.beacon_period.is_zero() && !needs_schedule {
             return;
         }
         let (genesis_key, period_key) = ("waiting_rooms.beacon_genesis_time", "waiting_rooms.beacon_period");
@@ -129,8 +131,7 @@ mod tests {
     fn a_url_alone_means_quicknet() {
         assert_eq!(WaitingRoomsConfig::default().beacon(), None);
         let config = WaitingRoomsConfig { beacon_url: "https://relay.example".into(), ..Default::default() };
-        assert_eq!(config.beacon().unwrap().1, Chain::quicknet().public_key);
-        assert_eq!(config.beacon_chain(), Some(Chain::quicknet()));
+        assert_eq!(config.beacon().unwrap().1, Chain::quicknet());
     }
 
     #[test]
@@ -142,10 +143,10 @@ mod tests {
             beacon_genesis_time,
             beacon_period: Duration::from_millis(period_ms),
         };
-        assert_eq!(config(&own_key, 0, 0).beacon_chain(), None);
         assert_eq!(config(&own_key, 100, 2_000).beacon_chain().unwrap().time_of(2), 102);
         assert_eq!(list_faults(config(&own_key, 100, 2_000)), "");
         for (config, fault) in [
+            (config(&own_key, 0, 0), "beacon_genesis_time must be"),
             (config(&own_key, 100, 0), "beacon_period must be"),
             (config(&own_key, 100, 1_500), "whole seconds"),
             (config(&own_key, 100, 3_601_000), "up to an hour"),

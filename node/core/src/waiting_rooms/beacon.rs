@@ -1,5 +1,5 @@
 //! The client of a drand relay. The relay is not trusted: the public key and the schedule come from the configuration, and every
-//! signature is checked. Only for an unknown chain without a configured schedule does the node use the schedule of the relay.
+//! signature is checked.
 
 use std::time::Duration;
 
@@ -28,9 +28,8 @@ const RESPONSE_BYTES_MAX: usize = 16 * 1024;
 pub struct Beacon {
     /// The chain's URL, without a final slash.
     url: String,
-    public_key: Vec<u8>,
-    /// The known or configured schedule.
-    chain: Option<Chain>,
+    /// The known or configured key and schedule.
+    chain: Chain,
     transport: Transport,
 }
 
@@ -60,8 +59,8 @@ struct PublishedRound {
 }
 
 impl Beacon {
-    pub fn new(url: &Url, public_key: Vec<u8>, chain: Option<Chain>, transport: Transport) -> Self {
-        Self { url: url.as_str().trim_end_matches('/').to_owned(), public_key, chain, transport }
+    pub fn new(url: &Url, chain: Chain, transport: Transport) -> Self {
+        Self { url: url.as_str().trim_end_matches('/').to_owned(), chain, transport }
     }
 
     /// Checks that the relay serves the configured chain, with its schedule.
@@ -73,8 +72,10 @@ impl Beacon {
             let cause = "version 2 of drand's API is not supported; use the relay's address followed by the chain hash";
             return Err(self.fault("info", cause));
         }
-        let served = self.fetch_chain().await?;
-        let Some(chain) = self.chain.as_ref().filter(|chain| **chain != served) else { return Ok(()) };
+        let (chain, served) = (&self.chain, self.fetch_chain().await?);
+        if *chain == served {
+            return Ok(());
+        }
         let cause = format!(
             "the relay gives genesis_time {} and period {}, but the chain has {} and {}",
             served.genesis_s, served.period_s, chain.genesis_s, chain.period_s
@@ -89,10 +90,10 @@ impl Beacon {
             return Err(self
                 .fault("info", format!("the scheme is {:?}, but only {SCHEME} is supported", info.scheme)));
         }
-        if HEX.decode(info.public_key.as_bytes()).ok().as_ref() != Some(&self.public_key) {
+        if HEX.decode(info.public_key.as_bytes()).ok().as_ref() != Some(&self.chain.public_key) {
             return Err(self.fault("info", "the chain's public key is not waiting_rooms.beacon_public_key"));
         }
-        Ok(Chain { public_key: self.public_key.clone(), genesis_s: info.genesis_time, period_s: info.period })
+        Ok(Chain { genesis_s: info.genesis_time, period_s: info.period, ..self.chain.clone() })
     }
 
     /// Chooses the first round that is published at least ten seconds after this call returns. `now` is the time of the call.
@@ -101,8 +102,9 @@ impl Beacon {
     /// The relay does not answer, or serves another chain.
     pub async fn announce(&self, now: Timestamp) -> Result<v1::BeaconRound, BeaconFault> {
         let began = Instant::now();
-        let served = self.fetch_chain().await?;
-        let chain = self.chain.clone().unwrap_or(served);
+        // An announcement cannot be taken back, so the relay must serve this chain first.
+        self.fetch_chain().await?;
+        let chain = self.chain.clone();
         let earliest_ms = now.0 + (began.elapsed() + NOTICE).as_millis() as u64;
         let round = chain.first_round_from(earliest_ms.div_ceil(1_000));
         let seconds = i64::try_from(chain.time_of(round)).unwrap_or(i64::MAX);
@@ -183,8 +185,7 @@ mod tests {
         });
         Beacon::new(
             &"http://127.0.0.1/chain/".parse().unwrap(),
-            TestBeacon::new(1).public_key(),
-            None,
+            Chain { public_key: TestBeacon::new(1).public_key(), genesis_s: 1_000, period_s: 3 },
             into_transport(relay),
         )
     }
@@ -205,7 +206,7 @@ mod tests {
     #[tokio::test]
     async fn a_relay_cannot_move_the_schedule() {
         let chain = Chain { public_key: TestBeacon::new(1).public_key(), genesis_s: 100, period_s: 3 };
-        let beacon = Beacon { chain: Some(chain), ..relay_that_sends(&info(1, SCHEME)) };
+        let beacon = Beacon { chain, ..relay_that_sends(&info(1, SCHEME)) };
         assert_eq!(beacon.announce(Timestamp(999_001)).await.unwrap().round, 305);
         let fault = beacon.check_relay().await.unwrap_err();
         assert!(!fault.is_outage && fault.cause.contains("genesis_time 1000"), "{fault}");
