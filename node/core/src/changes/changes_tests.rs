@@ -366,6 +366,19 @@ async fn a_node_has_places_for_so_many_readers() {
     assert!(read().await.is_ok());
 }
 
+#[tokio::test]
+async fn a_payment_whose_order_cannot_be_read_is_incomplete() {
+    let mut journals = Journals::new().await;
+    journals.write("a", [held(1, "ann", &[1]), begun(1, 1), paid(1)]).await;
+    let mut reader = journals.changes().read("", ChangeFilter::default(), false).await.unwrap();
+    let mut incomplete = Vec::new();
+    while let Some(batch) = reader.next().await.unwrap() {
+        let changes = batch.changes.into_iter().map(|message| Change::decode(message).unwrap());
+        incomplete.extend(changes.filter(|change| change.incomplete).map(|change| change.r#type()));
+    }
+    assert_eq!(incomplete, [Type::Paid]);
+}
+
 /// The webhooks of that performance wait, and no others.
 #[tokio::test]
 async fn the_node_reads_past_a_damaged_row() {

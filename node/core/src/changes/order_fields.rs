@@ -39,7 +39,8 @@ fn is_of_door(kind: Type) -> bool {
 impl Changes {
     /// Fills in the changes that have such fields. Without any, the store is not asked.
     ///
-    /// A damaged order or venue leaves its fields empty, so that it does not stop the feed of all performances.
+    /// A damaged order marks its changes as incomplete, and a damaged venue leaves their labels empty. Neither stops
+    /// the feed of all performances.
     ///
     /// # Errors
     /// The store does not answer.
@@ -78,6 +79,7 @@ impl Changes {
                 }
                 let Some(order) = parse_order_name(&change.order).and_then(|key| orders.get(&key)) else {
                     tracing::warn!(order = change.order, "the order of a change is missing or damaged");
+                    change.incomplete = true;
                     continue;
                 };
                 copy_order_fields(change, order, venue);
@@ -133,6 +135,7 @@ fn copy_order_fields(change: &mut Change, order: &OrderSummary, venue: Option<&S
     if change.r#type() == Type::Refunded {
         let Some(refund) = order.refunds.iter().find(|refund| refund.refund == change.refund) else {
             tracing::warn!(order = change.order, refund = change.refund, "the refund of a change is missing");
+            change.incomplete = true;
             return;
         };
         change.seats.clone_from(&refund.seats);
