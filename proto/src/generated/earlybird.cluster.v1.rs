@@ -16,6 +16,9 @@ pub struct ReadClaimsResponse {
     /// An encoded `earlybird.v1.BuyerClaims`.
     #[prost(bytes = "vec", tag = "1")]
     pub claims: ::prost::alloc::vec::Vec<u8>,
+    /// The buckets whose claims may be missing: those of other nodes, and those that are moving or being loaded.
+    #[prost(uint32, repeated, tag = "2")]
+    pub unread_buckets: ::prost::alloc::vec::Vec<u32>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HandOverRequest {

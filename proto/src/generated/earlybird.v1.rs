@@ -676,7 +676,7 @@ pub struct RefundPolicy {
     /// A buyer may keep only seats that could be bought without those that go back: no companion seat without its
     /// wheelchair place, and no discount below its coupon's `spend_min_minor`. Otherwise the refund fails with
     /// `REFUND_NOT_ALLOWED`, whose metadata `seats` names the seats that must go back too. It also applies to a buyer's
-    /// exchange. If it is not set, it is true in a new performance, and false in an update.
+    /// exchange. If it is not set, it is true in a new performance, and an update keeps its value.
     #[prost(bool, optional, tag = "8")]
     pub remaining_seats_must_qualify: ::core::option::Option<bool>,
     /// What is kept of what was paid for the seats, and never more than that; nothing when not set.
@@ -789,8 +789,8 @@ pub struct TicketType {
     /// One price for each category that is sold so; the others are not. At least one.
     #[prost(message, repeated, tag = "2")]
     pub prices: ::prost::alloc::vec::Vec<Price>,
-    /// Whether only the box office may sell it. If it is not set, it is true for a new type that has a price of 0 and no
-    /// `grades`, and otherwise false.
+    /// Whether only the box office may sell it. If it is not set, it is true for a type that has a price of 0 and no
+    /// `grades`, unless buyers can already take that type for nothing. Otherwise it is false.
     #[prost(bool, optional, tag = "3")]
     pub box_office_only: ::core::option::Option<bool>,
     /// The grades that may buy it; at most 100, or empty for every buyer. The box office may sell it to any buyer.
@@ -8239,7 +8239,7 @@ pub mod admin_client {
             crate::unary_client::decode_reply(reply.await)
         }
         /// Creates a further date with the present terms of a performance. Its times move as in a postponement. The copy joins the original's
-        /// shows, and the campaigns and access codes that name all dates of such a show. After an unknown outcome, a retry completes these steps.
+        /// shows, and the campaigns and access codes that name all dates of such a show. It never exists without them.
         ///
         /// Errors: those of `CreatePerformance`; `INVALID_ARGUMENT` (`INVALID_FIELD`) if the original has no start,
         /// and (`INVALID_PERFORMANCE`) if another performance of the venue has the new one.
@@ -11617,6 +11617,10 @@ pub struct Change {
     /// Of a group's `WAITING`, `LEFT` and `OFFERED`: the number of its seats.
     #[prost(uint32, tag = "30")]
     pub count: u32,
+    /// Whether the database's row of the order or its refund is damaged. The buyer, the seats, the amount and the taxes
+    /// are then unknown, and an `amount_minor` of 0 does not mean that no money has moved.
+    #[prost(bool, tag = "31")]
+    pub incomplete: bool,
 }
 /// Nested message and enum types in `Change`.
 pub mod change {

@@ -110,8 +110,10 @@ impl Peer for PeerService {
         request: Request<ReadClaimsRequest>,
     ) -> Result<Response<ReadClaimsResponse>, Status> {
         let claims = self.directory.read_claims(request.get_ref()).await;
-        let claims = claims.map_err(|cause| Status::unavailable(format!("{cause:?}")))?;
-        Ok(Response::new(ReadClaimsResponse { claims: claims.encode_to_vec() }))
+        let read = claims.map_err(|cause| Status::unavailable(format!("{cause:?}")))?;
+        let unread = Bucket::all().filter(|bucket| !read.buckets.contains(bucket));
+        let unread_buckets = unread.map(|bucket| bucket.number().into()).collect();
+        Ok(Response::new(ReadClaimsResponse { claims: read.claims.encode_to_vec(), unread_buckets }))
     }
 
     async fn forget_entrant(

@@ -3133,7 +3133,7 @@ pub mod admin_server {
             request: tonic::Request<crate::v1::GetSaleFiguresRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::SaleFigures>, tonic::Status>> + Send;
         /// Creates a further date with the present terms of a performance. Its times move as in a postponement. The copy joins the original's
-        /// shows, and the campaigns and access codes that name all dates of such a show. After an unknown outcome, a retry completes these steps.
+        /// shows, and the campaigns and access codes that name all dates of such a show. It never exists without them.
         ///
         /// Errors: those of `CreatePerformance`; `INVALID_ARGUMENT` (`INVALID_FIELD`) if the original has no start,
         /// and (`INVALID_PERFORMANCE`) if another performance of the venue has the new one.

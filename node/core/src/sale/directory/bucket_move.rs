@@ -71,6 +71,8 @@ impl Directory {
     ) {
         // Before the bucket is served: its performances begin with this time at the earliest.
         self.handed_over_at.lock().insert(bucket, sealed.at);
+        let arriving = BTreeSet::from([bucket]);
+        self.begin_load(&arriving);
         let is_news = self.epochs.write().add_owned(bucket, epoch);
         // Removed only now that the epoch is known: in between, an activation would find the bucket neither owned nor expected.
         self.expected.lock().remove(&bucket);
@@ -78,12 +80,13 @@ impl Directory {
         if !is_news && self.epoch(bucket) != Some(epoch) {
             // This message is late: the bucket has moved on to another node.
             tracing::debug!(%bucket, "a bucket has moved on before its handoff was reported");
-            return;
+        } else {
+            self.activate_performances(sealed.performances).await;
+            if is_unread {
+                self.load_buckets(arriving.clone());
+            }
         }
-        self.activate_performances(sealed.performances).await;
-        if is_unread {
-            self.load_buckets(BTreeSet::from([bucket]));
-        }
+        self.end_load(&arriving);
     }
 
     /// The epoch of a bucket that this node owns. Waits a moment for a bucket that was announced: other nodes may read from the

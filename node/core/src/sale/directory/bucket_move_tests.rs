@@ -232,6 +232,24 @@ async fn what_was_decided_after_the_new_owner_prepared_itself_is_there() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_hold_is_among_the_claims_at_every_moment_of_a_handoff() {
+    let stage = Stage::with(|_| Trouble::LosesReceive).await;
+    let request = ReadClaimsRequest { buyer: "buyer-7".into(), ..Default::default() };
+    let (handing, id) = (stage.hand_over(), stage.shard.performance().id.as_str());
+    loop {
+        let has_arrived = stage.new.directory.active_shard(id).is_some();
+        let claims = stage.old.cluster.collect_claims(&stage.old.directory, &request).await;
+        assert!(claims.as_ref().is_ok_and(|claims| claims.holds.len() == 1), "{claims:?}");
+        if has_arrived {
+            break;
+        }
+        tokio::task::yield_now().await;
+    }
+    handing.await.expect("it ends").expect("it is handed over");
+    stage.assert_moved().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_bucket_whose_owner_was_not_told_is_served_all_the_same() {
     let stage = Stage::with(|_| Trouble::LosesReceive).await;
     stage.hand_over().await.expect("it ends").expect("it is handed over");

@@ -95,16 +95,25 @@ impl Directory {
     /// begun. A performance that somebody asks for does not wait for the others. Returns at once; a bucket counts as unread until
     /// all are loaded.
     pub(super) fn load_buckets(&self, buckets: BTreeSet<Bucket>) {
-        for bucket in &buckets {
-            *self.unread.lock().entry(*bucket).or_default() += 1;
-        }
+        self.begin_load(&buckets);
         let Some(directory) = self.itself.upgrade() else { return };
         tokio::spawn(async move {
             directory.activate_awake_performances(&buckets).await;
-            directory.unread.lock().retain(|bucket, loads| {
-                *loads -= usize::from(buckets.contains(bucket));
-                *loads > 0
-            });
+            directory.end_load(&buckets);
+        });
+    }
+
+    /// Counts buckets as unread until [`Directory::end_load`].
+    pub(super) fn begin_load(&self, buckets: &BTreeSet<Bucket>) {
+        for bucket in buckets {
+            *self.unread.lock().entry(*bucket).or_default() += 1;
+        }
+    }
+
+    pub(super) fn end_load(&self, buckets: &BTreeSet<Bucket>) {
+        self.unread.lock().retain(|bucket, loads| {
+            *loads -= usize::from(buckets.contains(bucket));
+            *loads > 0
         });
     }
 

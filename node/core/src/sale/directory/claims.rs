@@ -1,9 +1,10 @@
 //! Reads a buyer's holds, waitlist entries and received tickets in the performances of this node. A performance with a hold is always in memory.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use earlybird_engine::{BuyerId, Millis, State};
-use earlybird_persistence::{PerformanceId, StoreError};
+use earlybird_persistence::{Bucket, Epoch, PerformanceId, StoreError};
 use earlybird_proto::cluster::ReadClaimsRequest;
 use earlybird_proto::names::{of_ballot, of_hold, of_order, organiser_of};
 use earlybird_proto::{time, v1};
@@ -16,11 +17,22 @@ const DURABLE_WITHIN: Duration = Duration::from_secs(2);
 /// A recipient who arrives after the start still needs to find the ticket.
 const OVER_AFTER: Millis = Millis(24 * 3_600_000);
 
+pub(crate) struct ClaimsOfBuckets {
+    pub claims: v1::BuyerClaims,
+    /// The buckets whose claims are complete. Those of other buckets may be outdated.
+    pub buckets: BTreeSet<Bucket>,
+}
+
 impl Directory {
     pub(crate) async fn read_claims(
         &self,
         request: &ReadClaimsRequest,
-    ) -> Result<v1::BuyerClaims, Unavailable> {
+    ) -> Result<ClaimsOfBuckets, Unavailable> {
+        // Without a valid lease, other nodes may own the buckets by now.
+        if !self.parts.lease.is_valid() {
+            return Err(Unavailable::Store);
+        }
+        let loaded_before = self.list_loaded_buckets();
         let is_wanted =
             |id: &str| request.organiser.is_empty() || organiser_of(id) == Some(&request.organiser);
         for id in
@@ -45,7 +57,16 @@ impl Directory {
                 claims.received_tickets.extend(found.received_tickets);
             }
         }
-        Ok(claims)
+        let loaded = self.list_loaded_buckets();
+        let buckets = loaded.intersection(&loaded_before).map(|(bucket, _)| *bucket).collect();
+        Ok(ClaimsOfBuckets { claims, buckets })
+    }
+
+    /// The buckets that this node serves, and whose performances are all in memory or at rest.
+    fn list_loaded_buckets(&self) -> BTreeSet<(Bucket, Epoch)> {
+        let is_loaded =
+            |bucket| !self.is_moving(bucket) && !self.is_unread(bucket) && !self.is_leased_by_crash(bucket);
+        self.owned_buckets().into_iter().filter(|(bucket, _)| is_loaded(*bucket)).collect()
     }
 
     /// Without this check, an account page would load every performance that its buyer has ever waited for.

@@ -49,6 +49,7 @@ use crate::runtime::clock::{Clock, millis};
 use crate::runtime::machine::Machine;
 use activation::TURNS;
 pub(crate) use bucket_move::SealedBucket;
+pub(crate) use claims::ClaimsOfBuckets;
 pub(crate) use read_ahead::READ_AHEAD_MAX;
 use read_ahead::ReadAheadStates;
 pub(crate) use room_calls::ROOM_CALL_MAX;

@@ -66,8 +66,7 @@ impl Api {
         let mut claims = v1::BuyerClaims::default();
         buyers.extend(of_claims.iter().map(|row| row.key.buyer.clone()));
         for buyer in &buyers {
-            // A performance that cannot be read must not hide the orders.
-            let all = self.list_claims(caller, buyer).await.unwrap_or_default();
+            let all = self.list_claims(caller, buyer).await?;
             self.add_claims(&visitor, buyer, all, &mut claims).await?;
         }
         buyers.extend(of_orders.iter().map(|row| row.key.buyer.clone()));

@@ -4,14 +4,18 @@ use std::time::{Duration, Instant};
 
 use earlybird_persistence::testing::skips_postgres;
 use earlybird_proto::Reason;
+use earlybird_proto::v1::order_contacts_client::OrderContactsClient;
 use earlybird_proto::v1::session_request::Command;
 use earlybird_proto::v1::session_response::Result as Reply;
-use earlybird_proto::v1::{Hold, HoldAck, HoldSeatsRequest, SeatMap, SessionRequest, SessionResponse};
+use earlybird_proto::v1::{
+    Hold, HoldAck, HoldSeatsRequest, ListVisitorOrdersRequest, SeatMap, SessionRequest, SessionResponse,
+    Visitor,
+};
 use rush::session::SessionClient;
-use tonic::Status;
+use tonic::{Code, Status};
 
 use super::{Cluster, RECOVERY_BOUND, disperse};
-use crate::chaos::house::{Client, reason, request_id};
+use crate::chaos::house::{Client, connect, reason, request_id};
 use crate::chaos::{eventually, time_limit};
 
 /// For how long the node stands still.
@@ -157,4 +161,26 @@ async fn a_session_answers_for_a_frozen_owner_at_the_deadline() {
         assert_eq!(held.seats, hold.seats);
     }
     cluster.judge(servers, Vec::new()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_visitors_list_is_complete_or_unavailable_while_a_node_is_frozen() {
+    if skips_postgres().expect("PostgreSQL may be left out") {
+        return;
+    }
+    let cluster = Cluster::of(2).await.manual();
+    let servers = cluster.start_dealt().await;
+    // Each node owns one of the two dates.
+    for performance in ["aida", "boheme"] {
+        cluster.client(0).hold(performance, "ann", &[BEFORE], TIMEOUT).await.expect("a free seat");
+    }
+    servers[1].freeze();
+    let visitor = Some(Visitor { account_id: "ann".into(), ..Default::default() });
+    let list = async || {
+        let mut client = OrderContactsClient::new(connect(&cluster.sites[0].endpoint()));
+        let listed = client.list_visitor_orders(ListVisitorOrdersRequest { visitor: visitor.clone() }).await;
+        listed.inspect_err(|status| assert_eq!(status.code(), Code::Unavailable, "{status}")).ok()
+    };
+    let listed = eventually("the other node has taken over", list).await.into_inner();
+    assert_eq!(listed.claims.expect("claims").holds.len(), 2);
 }
