@@ -59,6 +59,16 @@ test("seats are yours once they are paid for, although the map is behind", async
   assert.deepEqual([buyer.hold, buyer.notice, [...buyer.bought]], [undefined, null, [0, 1]]);
 });
 
+test("a hold appears once the node answers again", async t => {
+  t.mock.method(globalThis, "setTimeout", setImmediate);
+  holds = [hold(1, [0])];
+  api.seating.listHolds = () => Promise.reject(new Error("no connection"));
+  await assert.rejects(buyer.refresh());
+  api.seating.listHolds = answer;
+  await pass(5_000);
+  assert.deepEqual(buyer.hold?.seats, [0]);
+});
+
 test("a payment on another page is followed by the map", async () => {
   await holdTwo();
   [holds, now] = [[hold(1, [0, 1], 2)], 5_000];

@@ -1,6 +1,7 @@
 // What is sold, as a page has it: the hall that the node has, at the prices that count now.
 
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { beforeEach, mock, test } from "node:test";
 import { SeatState } from "../api/earlybird/v1/seating_pb.js";
@@ -92,4 +93,29 @@ test("an open map follows pauses, new prices and the end of the sale", async () 
   assert.ok(sale.isCancelled);
   assert.equal(sale.prices[0].amount, 2_000);
   assert.deepEqual([sale.amountOf(0), sale.amountOf(1)], [70, sale.prices[sale.hall.category[1]].amount]);
+});
+
+test("a map replaces a silent stream, and reads new prices again until the node answers", async t => {
+  const [sale, stop] = [await open(), new AbortController()];
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const pass = async (seconds, isDone = () => false) => {
+    for (let second = 0; second < seconds && !isDone(); second++) {
+      await new Promise(setImmediate);
+      t.mock.timers.tick(1_000);
+    }
+  };
+  performance = { ...performance, etag: "1", prices: pricesOf(plan, 2_000n) };
+  const failing = t.mock.method(api.catalog, "getPerformance", () => Promise.reject(new Error("no connection")));
+  const watch = t.mock.method(api.seating, "watchSeatMap", async function* ({ resumeVersion }, { signal }) {
+    const value = { version: 1n, generation: 1n, performanceEtag: "1", states: new Uint8Array(seats.length) };
+    if (!resumeVersion) yield { update: { case: "snapshot", value } };
+    await once(signal, "abort");
+  });
+  void sale.follow(stop.signal, () => {});
+  await pass(600);
+  assert.ok(watch.mock.callCount() > 1, "the stream is opened anew");
+  failing.mock.restore();
+  await pass(600, () => sale.prices[0].amount === 2_000);
+  stop.abort();
+  assert.equal(sale.prices[0].amount, 2_000);
 });

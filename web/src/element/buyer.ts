@@ -54,6 +54,8 @@ const OFFERS_RETRY_MS = { first: 200, next: 1_000 };
 const LAPSE_GRACE_MS = 300;
 /** The node is asked again so often. A payment may take days, if it is a bank transfer, and the map shows its end. */
 const ASK_MS = { usual: 1_000, paying: 10_000 };
+/** The pause before the claims are read again, after the node has not answered. */
+const READ_AGAIN_MS = 5_000;
 /** So long after its deadline nobody else can have bought a seat. */
 const RESALE_MS = 5_000;
 
@@ -79,6 +81,8 @@ export class Buyer {
   private pricedBy: string;
   /** A refresh that has not begun. */
   private coming: Promise<void> | null = null;
+  /** When a failed refresh is repeated. Otherwise the buyer's own hold would look like that of another. */
+  private readAgainAt = Infinity;
 
   constructor(
     private readonly api: Api,
@@ -115,7 +119,12 @@ export class Buyer {
   refresh(): Promise<void> {
     this.coming ??= this.enqueue(() => {
       this.coming = null;
-      return this.read();
+      this.readAgainAt = Infinity;
+      return this.read().catch((failure: Failure) => {
+        // A new token brings its own refresh.
+        if (failure.isTransient && !failure.isTokenRefused) this.readAgainAt = performance.now() + READ_AGAIN_MS;
+        throw failure;
+      });
     });
     return this.coming;
   }
@@ -161,7 +170,7 @@ export class Buyer {
     this.tickedAt = now;
     const { etag } = this.sale.performance;
     // What is held costs what it costs now.
-    if (etag !== this.pricedBy && this.claims.size) void this.refresh().catch(() => {});
+    if ((etag !== this.pricedBy && this.claims.size) || now >= this.readAgainAt) void this.refresh().catch(() => {});
     this.pricedBy = etag;
     for (const claim of [...this.claims.values()]) {
       if (this.sale.pause?.holdsWait) claim.endsAt += passedMs;

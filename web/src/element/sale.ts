@@ -26,6 +26,8 @@ const COLORS_MAX = 32;
 /** A hall that has not come by then is on a slow network. */
 const IDLE_MS = 200;
 const RETRY_MS = { first: 200, max: 5_000 };
+/** A node that hangs keeps its streams open, so a stream that has been silent for this long is opened anew. */
+const SILENCE_MS = 30_000;
 /** A page that has given no better token by then has none. */
 const REFUSALS_MAX = 6;
 /** Some nodes are a moment behind with what an administrator has changed, or cannot be reached. The pauses double. */
@@ -76,6 +78,8 @@ export class Sale {
   private pollMs: number;
   /** The seats that were refused as taken, each with the time until which a poll may still show it as free. */
   private readonly refused = new Map<number, number>();
+  /** Whether the terms have changed, and all attempts to read the new ones have failed. */
+  private hasOldTerms = false;
   private readonly loadedAt = performance.now();
   private onChange?: (seats: number[]) => void;
   /** The `etag` that the performance has, which may be newer than what was read. */
@@ -225,11 +229,19 @@ export class Sale {
       const request = { performance: this.performance.name, resumeVersion: this.version, resumeGeneration: this.generation, canPoll: this.server !== null };
       let liveSince = 0;
       const onHeader = () => (liveSince = this.liveSince = performance.now());
+      const stream = new AbortController();
+      const endStream = (): void => stream.abort();
+      signal.addEventListener("abort", endStream);
+      let silence = setTimeout(endStream, SILENCE_MS);
+      const options = { signal: stream.signal, timeoutMs: 0, onHeader };
+      if (this.hasOldTerms) void this.readTerms(onChange);
       try {
-        for await (const { update } of this.api.seating.watchSeatMap(request, { signal, timeoutMs: 0, onHeader })) {
+        for await (const { update } of this.api.seating.watchSeatMap(request, options)) {
           // What another stream has told since is newer.
           if (signal.aborted) break;
           pause = RETRY_MS.first;
+          clearTimeout(silence);
+          silence = setTimeout(endStream, SILENCE_MS);
           if (update.value) this.followTerms(update.value, onChange);
           if (update.case === "snapshot") onChange(this.startOver(update.value));
           else if (update.case === "delta" && !this.apply(update.value, onChange)) break;
@@ -240,7 +252,10 @@ export class Sale {
         if (failure.reason === "OVERLOADED" && request.canPoll) this.pollMs = POLL_MS;
       } finally {
         if (this.liveSince === liveSince) this.liveSince = Infinity;
+        clearTimeout(silence);
+        signal.removeEventListener("abort", endStream);
       }
+      if (stream.signal.aborted) pause = RETRY_MS.first;
       await sleep(pause);
       pause = Math.min(pause * 2, RETRY_MS.max);
     }
@@ -283,13 +298,14 @@ export class Sale {
     this.pause = pause;
     // A cancellation cannot be undone, and a cached answer may be from before it.
     this.isCancelled ||= cancelled;
-    if (performanceEtag === this.etag) return;
+    if (performanceEtag === this.etag && !this.hasOldTerms) return;
     this.etag = performanceEtag;
     void this.readTerms(onChange);
   }
 
   /** Reads anew for how much and when the seats are sold. */
   private async readTerms(onChange: (seats: null) => void) {
+    this.hasOldTerms = false;
     for (let attempt = 1; attempt <= TERMS.attempts; attempt++) {
       const { name } = this.performance;
       const performance = this.pollMs ? (await fetchTerms(this.server, name))?.performance : await this.api.catalog.getPerformance({ name }).catch(() => null);
@@ -301,6 +317,7 @@ export class Sale {
       }
       await sleep(TERMS.retryMs * 2 ** (attempt - 1));
     }
+    this.hasOldTerms = true;
   }
 
   private startOver({ states, version, generation }: SeatsSnapshot): null {
