@@ -48,6 +48,16 @@ test("an empty node points to the first steps", async () => {
   await review(page, "today-empty");
 });
 
+test("a read without an answer is named, also where the page has no place for its error", async () => {
+  const notice = page.getByText("A part of this page could not be loaded");
+  await page.route("**/ListStaff", route => route.abort());
+  await goTo(page, "#/settings");
+  await notice.waitFor();
+  await review(page, "failed-read");
+  await page.unroute("**/ListStaff");
+  await notice.waitFor({ state: "detached" });
+});
+
 test("today's date, its takings and the next dates are shown, and not the whole run", async () => {
   await api.catalog.updateSeller({ seller: { displayName: "The Annex", timeZone: ZONE }, updateMask: { paths: ["display_name", "time_zone"] }, requestId: randomUUID() });
   await sellInventory(api, { startTime: fromNow(7_200) });

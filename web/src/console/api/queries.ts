@@ -2,7 +2,7 @@
 
 import { create } from "@bufbuild/protobuf";
 import { timestampFromMs } from "@bufbuild/protobuf/wkt";
-import { ConnectError } from "@connectrpc/connect";
+import { Code, ConnectError } from "@connectrpc/connect";
 import { QueryClient, type UseQueryOptions, type UseQueryResult, useQuery } from "@tanstack/preact-query";
 import { type Performance, type Venue, VenueSchema } from "../../../api/earlybird/v1/catalog_pb.js";
 import type { Contact } from "../../../api/earlybird/v1/contacts_pb.js";
@@ -24,6 +24,10 @@ const RECOVERY_MS = 3_000;
 
 const isTransient = (error: unknown): boolean =>
   error instanceof ConnectError && explain(error).isTransient && !explain(error).isTokenRefused;
+
+/** Whether a read has failed without a refusal, so that nobody knows its answer. */
+export const isUnanswered = (error: unknown): boolean =>
+  isTransient(error) || (error instanceof ConnectError && [Code.Internal, Code.DataLoss].includes(error.code));
 
 export const queryClient = new QueryClient({
   defaultOptions: {

@@ -9,6 +9,7 @@ import { SearchBox } from "../customers/search-box";
 import { words } from "../text/words";
 import { Alert } from "../ui/notices";
 import { Page, Tabs } from "../ui/page";
+import { FailedReads } from "./failed-reads";
 import { LanguageLink } from "./language-link";
 import { navigate, type PageProps, type Route, type SectionName, useAddress } from "./route";
 import { ROUTES } from "./routes";
@@ -70,6 +71,7 @@ export function Shell(): JSX.Element {
         {caller.subject && <SignOut />}
       </header>
       <main ref={main} tabIndex={-1}>
+        <FailedReads />
         {open?.route.tab && tabs.length > 1 && (
           <div class="section-tabs">
             <Tabs label={words.pagesOfSection} tabs={tabs} />

@@ -65,6 +65,10 @@ export const words = {
   noAnswer: t("The server does not answer.", "서버가 응답하지 않습니다."),
   notLoaded: (cause: string): string => t(`Could not load this: ${cause}`, `불러오지 못했습니다: ${cause}`),
   stale: (cause: string): string => t(`This may be out of date: ${cause}`, `최신 정보가 아닐 수 있습니다: ${cause}`),
+  incomplete: t(
+    "A part of this page could not be loaded, so something may be missing or out of date.",
+    "페이지의 일부를 불러오지 못했습니다. 빠졌거나 최신이 아닌 내용이 있을 수 있습니다.",
+  ),
   pageFailed: t("This page has failed. Reload it.", "페이지에 오류가 발생했습니다. 새로 고치세요."),
   refused: (cause: string): string => t(cause, `입력값을 확인하세요: ${cause}`),
 
