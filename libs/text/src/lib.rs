@@ -1,5 +1,6 @@
 //! Text as people type and save it. The server and `earlybirdctl` share these rules.
 
+pub mod banks;
 pub mod buyers;
 pub mod codes;
 pub mod colours;

@@ -7,6 +7,7 @@ use earlybird_core::mail::{Letter, LetterLine, LetterOrder, LetterPerformance, L
 use earlybird_print::TicketPage;
 use earlybird_proto::v1::mail_message::Kind;
 use earlybird_templates::{Language, fill_in};
+use earlybird_text::banks::find_bank;
 use earlybird_text::colours::{choose_text_colour, parse_colour};
 use earlybird_text::phones::keep_digits;
 use minijinja::value::Serde;
@@ -238,7 +239,7 @@ impl<'l> LetterWriter<'l> {
         let bank = fill_in(
             &self.language.templates,
             "formats.bank",
-            context! { code => account.bank_code.as_str() },
+            context! { code => account.bank_code.as_str(), bank => Serde(find_bank(&account.bank_code)) },
         )?;
         Ok(vec![
             self.row("bank", bank)?,

@@ -6,6 +6,7 @@ use earlybird_engine::{
 };
 use earlybird_persistence::RefundAccount;
 use earlybird_proto::v1;
+use earlybird_text::banks::{BANKS, find_bank};
 use earlybird_text::names::{Matching, comparison_key};
 use uuid::Uuid;
 
@@ -30,7 +31,6 @@ const SETTLE_WITHIN_MAX: Millis = Millis(31 * 24 * 3_600_000);
 const RECEIPT_URL_BYTES_MAX: usize = 1_000;
 const REASON_CHARS_MAX: usize = 200;
 const OPTIONAL_TEXT_CHARS_MAX: usize = 200;
-const BANK_CODE_CHARS_MAX: usize = 20;
 const ACCOUNT_DIGITS_MAX: usize = 20;
 const HOLDER_CHARS_MAX: usize = 60;
 /// The length of a UUID with its hyphens.
@@ -406,11 +406,12 @@ pub fn period(
 /// `INVALID_FIELD` for the first part that is invalid.
 pub fn refund_account(wire: v1::RefundAccount) -> Result<RefundAccount, Problem> {
     let v1::RefundAccount { bank_code, account_number, holder_name } = wire;
-    let is_code = bank_code.bytes().all(|byte| byte.is_ascii_alphanumeric());
-    if !is_code || !(1..=BANK_CODE_CHARS_MAX).contains(&bank_code.len()) {
-        let what = format!("must have 1 to {BANK_CODE_CHARS_MAX} ASCII letters and digits");
+    let Some(bank) = find_bank(&bank_code) else {
+        let known = Vec::from_iter(BANKS.iter().map(|bank| format!("{} ({})", bank.english, bank.code)));
+        let what =
+            format!("must be the code, or the English or Korean name, of one of: {}", known.join(", "));
         return Err(Problem::invalid_field("refund_account.bank_code", what));
-    }
+    };
     let is_number = account_number.bytes().all(|byte| byte.is_ascii_digit());
     if !is_number || !(1..=ACCOUNT_DIGITS_MAX).contains(&account_number.len()) {
         let what = format!("must have 1 to {ACCOUNT_DIGITS_MAX} digits, without spaces or hyphens");
@@ -423,7 +424,7 @@ pub fn refund_account(wire: v1::RefundAccount) -> Result<RefundAccount, Problem>
         return Err(Problem::invalid_field("refund_account.holder_name", what));
     }
     Ok(RefundAccount {
-        bank_code: bank_code.into(),
+        bank_code: bank.code.as_str().into(),
         account_number: account_number.into(),
         holder_name: holder_name.into(),
     })
@@ -560,11 +561,11 @@ mod tests {
             let (bank_code, account_number) = (bank_code.to_owned(), account_number.to_owned());
             v1::RefundAccount { bank_code, account_number, holder_name: holder_name.to_owned() }
         };
-        let kept = refund_account(account("20", "00123456789", "김토스")).expect("it is fit");
-        assert_eq!(&*kept.account_number, "00123456789");
+        let kept = refund_account(account("우리은행", "00123456789", "김토스")).expect("it is fit");
+        assert_eq!((&*kept.bank_code, &*kept.account_number), ("20", "00123456789"));
         for (field, bad) in [
             ("bank_code", account("", "1", "Ann")),
-            ("bank_code", account("우리", "1", "Ann")),
+            ("bank_code", account("999", "1", "Ann")),
             ("bank_code", account(&"2".repeat(21), "1", "Ann")),
             ("account_number", account("20", "", "Ann")),
             ("account_number", account("20", "123-45", "Ann")),
