@@ -14,11 +14,12 @@ async function countDown(timeLeftMs) {
     await new Promise(resolve => setTimeout(resolve, 250));
   }
   // A pause of the sale extends the time.
-  const answer = await fetch(`/turn/${seatMap.getAttribute("performance")}`).then(response => response.json()).catch(() => null);
+  const response = await fetch(`/turn/${seatMap.getAttribute("performance")}`).catch(() => null);
+  const answer = await response?.json().catch(() => null);
   if (answer?.timeLeftMs > 0) return countDown(answer.timeLeftMs);
   running.hidden = true;
-  // Null: the room was removed or does not answer.
-  over.hidden = answer?.timeLeftMs === null;
+  // Without an answer, the turn may go on. The seat map learns the truth when the buyer reserves.
+  over.hidden = answer?.timeLeftMs !== 0;
 }
 
 if (!running.hidden) void countDown(Number(turn.dataset.timeLeft));

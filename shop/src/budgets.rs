@@ -11,6 +11,7 @@ use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
 use quick_cache::sync::Cache;
 use tokio::sync::Mutex;
 
+use crate::node::Outcome;
 use crate::settings::Settings;
 
 const CLIENTS_MAX: usize = 100_000;
@@ -52,34 +53,35 @@ impl Budgets {
 
     /// Counts a guest for at least this long. Returns false if the owner has too many others. A guest whose time is over makes room only
     /// if it `is_idle`, because an offer, a deposit or a pause keeps seats for longer than a hold.
-    pub(crate) async fn count_guest<F: Future<Output = bool>>(
+    pub(crate) async fn count_guest<F: Future<Output = Outcome<bool>>>(
         &self,
         owner: &BudgetOwner,
         guest: &str,
         time: Range<Instant>,
         is_idle: impl Fn(String) -> F,
-    ) -> bool {
+    ) -> Outcome<bool> {
         let Ok(guests) =
             self.guests.get_or_insert_with(owner, || Ok::<_, Infallible>(ActiveGuests::default()));
         let mut guests = guests.lock().await;
         if let Some((_, until)) = guests.iter_mut().find(|(known, _)| **known == *guest) {
             *until = time.end.max(*until);
-            return true;
+            return Ok(true);
         }
         if guests.len() < self.guests_max {
             guests.push((guest.into(), time.end));
-            return true;
+            return Ok(true);
         }
         for (other, until) in
             guests.iter_mut().filter(|(_, until)| *until <= time.start).take(IDLE_CHECKS_MAX)
         {
+            let has_left = is_idle(other.to_string()).await?;
             *until = time.end;
-            if is_idle(other.to_string()).await {
+            if has_left {
                 *other = guest.into();
-                return true;
+                return Ok(true);
             }
         }
-        false
+        Ok(false)
     }
 
     /// Counts a request for a code. The error is the time until the next one is allowed.
@@ -111,7 +113,10 @@ mod tests {
             for guest in guests {
                 let time = start + MINUTE * minute..start + MINUTE * (minute + 30);
                 admitted += u32::from(
-                    budgets.count_guest(&owner, &guest.to_string(), time, |other| ready(other != "1")).await,
+                    budgets
+                        .count_guest(&owner, &guest.to_string(), time, |other| ready(Ok(other != "1")))
+                        .await
+                        .unwrap(),
                 );
             }
             admitted
@@ -123,6 +128,18 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn guest_whose_claims_are_unknown_keeps_its_place() {
+        let budgets = Budgets::new(&Settings { guests_per_client_max: 1, ..Settings::default() });
+        let (owner, now) = (BudgetOwner::Client(Ipv4Addr::LOCALHOST.into()), Instant::now());
+        let count = async |guest: &str, is_idle: Outcome<bool>| {
+            budgets.count_guest(&owner, guest, now..now, |_| ready(is_idle.clone())).await.ok()
+        };
+        assert_eq!(count("first", Ok(true)).await, Some(true));
+        assert_eq!(count("second", Err(tonic::Status::unavailable("").into())).await, None);
+        assert_eq!(count("second", Ok(true)).await, Some(true));
+    }
+
+    #[tokio::test]
     async fn memory_is_bounded_and_a_busy_client_is_not_forgotten() {
         let (budgets, now) = (Budgets::new(&Settings::default()), Instant::now());
         let mut admitted = 0;
@@ -130,9 +147,10 @@ mod tests {
             let client = IpAddr::from(Ipv4Addr::from_bits(if number % 100 == 0 { 0 } else { number }));
             let is_counted = budgets
                 .count_guest(&BudgetOwner::Client(client), &number.to_string(), now..now + MINUTE, |_| {
-                    ready(true)
+                    ready(Ok(true))
                 })
-                .await;
+                .await
+                .unwrap();
             admitted += usize::from(is_counted && client.is_unspecified());
             assert!(budgets.count_code(client, false).is_ok() || client.is_unspecified());
         }

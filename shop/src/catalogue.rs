@@ -123,7 +123,8 @@ impl Catalogue {
         let venue = self.venues.get(name, self.age_max * SELDOM, read).await?;
         let mut time_zone = venue.time_zone.clone();
         if time_zone.is_empty() {
-            let seller = self.sellers.read(organiser_of(id_of(&performance.name)).unwrap_or_default()).await;
+            let organiser = organiser_of(id_of(&performance.name)).unwrap_or_default();
+            let seller = self.sellers.read_or_recall(organiser).await?;
             time_zone.clone_from(&seller.shown.time_zone);
             let in_mail = if seller.stored.time_zone.is_empty() { "UTC" } else { &seller.stored.time_zone };
             if !time_zone.ends_with(in_mail) && self.warned.lock().insert(name.clone()) {

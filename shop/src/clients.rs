@@ -8,15 +8,21 @@ use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
 use http::HeaderMap;
 use ipnet::IpNet;
 
+use crate::settings::Settings;
+
 pub(crate) const FORWARDED_FOR: &str = "x-forwarded-for";
+const LOOPBACK: [&str; 2] = ["127.0.0.1", "::1"];
 
 pub(crate) struct TrustedProxies {
     ranges: Vec<IpNet>,
+    /// Whether the shop's public address is on loopback, so that browsers come without a proxy.
+    is_local: bool,
     warnings: DefaultDirectRateLimiter,
 }
 
 impl TrustedProxies {
-    pub(crate) fn parse(texts: &[String]) -> anyhow::Result<Self> {
+    pub(crate) fn new(settings: &Settings) -> anyhow::Result<Self> {
+        let texts = settings.trusted_proxies.clone().unwrap_or_else(|| LOOPBACK.map(String::from).into());
         let parse_range = |text: &String| {
             let range: Option<IpNet> =
                 text.trim().parse().ok().or_else(|| {
@@ -32,26 +38,33 @@ impl TrustedProxies {
             Ok(range)
         };
         let ranges = texts.iter().map(parse_range).collect::<anyhow::Result<_>>()?;
-        Ok(Self { ranges, warnings: RateLimiter::direct(Quota::per_minute(NonZeroU32::MIN)) })
+        let warnings = RateLimiter::direct(Quota::per_minute(NonZeroU32::MIN));
+        Ok(Self { ranges, is_local: settings.is_local(), warnings })
     }
 
-    /// Each proxy appends its peer to the header, so the first untrusted address from the right is the client. A client can write anything
-    /// to the left of it. None if a trusted proxy names nobody, because all its buyers would then share one budget.
+    /// Each proxy appends its peer to the header, so the first untrusted address from the right is the client. A client
+    /// can write anything to the left of it. A proxy that names nobody counts as one client, except in a local shop.
     pub(crate) fn find_client(&self, peer: IpAddr, headers: &HeaderMap) -> Option<IpAddr> {
         let lines = headers.get_all(FORWARDED_FOR).iter().rev();
         let mut hops =
             lines.flat_map(|line| line.as_bytes().rsplit(|byte| *byte == b',')).map(parse_hop).peekable();
         let mut client = peer.to_canonical();
         if self.is_trusted(client) && hops.peek().is_none_or(Option::is_none) {
-            self.warn(client, "is in trusted_proxies, but sends no address in X-Forwarded-For, so its clients have no budgets");
-            return None;
+            if self.is_local {
+                return None;
+            }
+            self.warn(
+                client,
+                "sends no address in X-Forwarded-For, so all buyers behind it share one budget",
+            );
         }
         for hop in hops {
             if !self.is_trusted(client) {
                 self.warn(client, "sends X-Forwarded-For, and counts as one client. If it is your proxy or CDN, add it to trusted_proxies");
                 break;
             }
-            client = hop?;
+            let Some(hop) = hop else { break };
+            client = hop;
         }
         Some(match client {
             IpAddr::V4(_) => client,
@@ -88,7 +101,9 @@ mod tests {
 
     #[test]
     fn client_is_the_first_untrusted_address_from_the_right() {
-        let proxies = TrustedProxies::parse(&["127.0.0.1".into(), "198.51.100.0/24".into()]).unwrap();
+        let trusted_proxies = Some(vec!["127.0.0.1".into(), "198.51.100.0/24".into()]);
+        let settings = Settings { trusted_proxies, url: "https://a.example".into(), ..Settings::default() };
+        let proxies = TrustedProxies::new(&settings).unwrap();
         for (peer, lines, expected) in [
             ("192.0.2.1", &[][..], Some("192.0.2.1")),
             ("192.0.2.1", &["192.0.2.2"], Some("192.0.2.1")),
@@ -98,8 +113,8 @@ mod tests {
             ("::ffff:127.0.0.1", &["::ffff:192.0.2.2"], Some("192.0.2.2")),
             ("127.0.0.1", &["[2001:db8:1:2:3::4]:443"], Some("2001:db8:1:2::")),
             ("127.0.0.1", &["127.0.0.1"], Some("127.0.0.1")),
-            ("127.0.0.1", &["192.0.2.9, unknown"], None),
-            ("127.0.0.1", &[], None),
+            ("127.0.0.1", &["192.0.2.9, unknown"], Some("127.0.0.1")),
+            ("127.0.0.1", &[], Some("127.0.0.1")),
         ] {
             let mut headers = HeaderMap::new();
             for line in lines {

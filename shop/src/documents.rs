@@ -1,15 +1,18 @@
 //! The venue's Markdown files: terms, privacy notice and descriptions of events. They are read on use, so an edit needs no restart.
 
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use earlybird_text::file::read_text_file;
-use pulldown_cmark::{Event, Options, Parser, html};
+use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd, html};
 use tonic::Status;
+use url::{ParseError, Url};
 
 use crate::cookies::hash;
 use crate::node::Outcome;
 
 pub(crate) const FILE_BYTES_MAX: u64 = 1 << 20;
+const LINK_SCHEMES: [&str; 4] = ["https", "http", "mailto", "tel"];
 
 pub(crate) enum Document<'s> {
     File(PathBuf),
@@ -41,8 +44,16 @@ pub(crate) fn find_document(folder: Option<&Path>, name: &str, language: &str) -
     list_file_names(name, language)
         .into_iter()
         .map(|file| folder.join(file))
-        .find(|path| path.is_file())
+        .find(|path| may_exist(path))
         .map(Document::File)
+}
+
+/// A file that cannot be examined counts, and so does a broken link. Its read then fails, which stops the checkout.
+fn may_exist(path: &Path) -> bool {
+    match path.symlink_metadata() {
+        Ok(metadata) => !metadata.is_dir(),
+        Err(error) => !matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory),
+    }
 }
 
 fn read_document(document: &Document<'_>) -> Outcome<String> {
@@ -78,14 +89,64 @@ pub(crate) fn render_plain_text(text: &str) -> minijinja::Value {
     minijinja::Value::from_safe_string(page)
 }
 
-/// HTML in the file stays text.
+/// HTML in the file stays text. A link or a picture with a scheme outside [`LINK_SCHEMES`] leaves only its text.
 pub(crate) fn render_document(document: &Document<'_>) -> Outcome<minijinja::Value> {
-    let text = read_document(document)?;
-    let events = Parser::new_ext(&text, Options::ENABLE_TABLES).map(|event| match event {
-        Event::Html(markup) | Event::InlineHtml(markup) => Event::Text(markup),
-        other => other,
+    let (text, mut are_open_links_kept) = (read_document(document)?, Vec::new());
+    let events = Parser::new_ext(&text, Options::ENABLE_TABLES).filter_map(|event| match event {
+        Event::Html(markup) | Event::InlineHtml(markup) => Some(Event::Text(markup)),
+        Event::Start(Tag::Link { ref dest_url, .. } | Tag::Image { ref dest_url, .. }) => {
+            let is_kept = is_safe_link(dest_url);
+            are_open_links_kept.push(is_kept);
+            is_kept.then_some(event)
+        }
+        Event::End(TagEnd::Link | TagEnd::Image) => are_open_links_kept.pop()?.then_some(event),
+        other => Some(other),
     });
     let mut page = String::new();
     html::push_html(&mut page, events);
     Ok(minijinja::Value::from_safe_string(page))
+}
+
+/// The parser finds the scheme as a browser does. A link without one leads to the shop itself, or to the web.
+fn is_safe_link(address: &str) -> bool {
+    match Url::parse(address) {
+        Ok(url) => LINK_SCHEMES.contains(&url.scheme()),
+        Err(error) => error == ParseError::RelativeUrlWithoutBase,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn render(text: &str) -> String {
+        render_document(&Document::Stored(text)).unwrap().to_string()
+    }
+
+    #[test]
+    fn only_web_mail_and_phone_links_are_kept() {
+        for address in
+            ["https://a.example/", "HTTP://a.example", "mailto:a@b.example", "tel:+8221", "/privacy", "#a"]
+        {
+            assert_eq!(render(&format!("[x]({address})")), format!("<p><a href=\"{address}\">x</a></p>\n"));
+        }
+        for text in [
+            "[x](javascript:alert(1))",
+            "[x](< JaVa&#9;Script:alert(1)>)",
+            "[x](data:text/html,a)",
+            "![x](file:///a.png)",
+            "[x]\n\n[x]: vbscript:a",
+        ] {
+            assert_eq!(render(text), "<p>x</p>\n", "{text}");
+        }
+        assert_eq!(render("<javascript:a>"), "<p>javascript:a</p>\n");
+        assert_eq!(render("[![x](data:a)](/a)"), "<p><a href=\"/a\">x</a></p>\n");
+    }
+
+    #[test]
+    fn broken_link_to_the_terms_is_a_failure_and_not_their_absence() {
+        let folder = tempfile::tempdir().unwrap();
+        std::os::unix::fs::symlink("unmounted/terms.md", folder.path().join("terms.md")).unwrap();
+        assert!(read_version(&find_document(Some(folder.path()), "terms", "en").unwrap()).is_err());
+    }
 }

@@ -30,7 +30,6 @@ pub(crate) fn check_files(shop: &Shop) -> FileFindings {
     findings.check_languages(shop);
     let Some(folder) = &shop.settings.files_dir else { return findings };
     findings.check_templates(shop);
-    DOCUMENTS.iter().for_each(|name| findings.check_translations(shop, folder, name));
     let mut language_files = BTreeMap::new();
     for (name, path) in findings.list_folder(folder) {
         let lower = name.to_lowercase();
@@ -132,21 +131,6 @@ impl FileFindings {
         self.faults.dedup();
     }
 
-    /// Terms in only some languages would let the other buyers pay without accepting any.
-    fn check_translations(&mut self, shop: &Shop, folder: &Path, name: &str) {
-        let (served, missing): (Vec<_>, Vec<_>) = shop
-            .texts
-            .languages()
-            .map(|language| language.tag)
-            .partition(|tag| find_document(Some(folder), name, tag).is_some());
-        if !served.is_empty() && !missing.is_empty() {
-            self.warn(
-                &folder.join(format!("{name}.md")),
-                &format!("missing, so pages in {} have no such file", missing.join(", ")),
-            );
-        }
-    }
-
     fn check_languages(&mut self, shop: &Shop) {
         let wanted = shop.settings.language.to_lowercase();
         if shop.texts.choose(&[&wanted]).tag.split('-').next() != wanted.split(['-', '_']).next() {
@@ -236,13 +220,21 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn missing_translation_and_unused_folder_are_named() {
-        let (shop, folder) = open(&[("terms.ko.md", b"a")]);
+    async fn unused_folder_is_named() {
+        let (shop, folder) = open(&[]);
         std::fs::create_dir(folder.path().join("templates")).unwrap();
         let FileFindings { faults, warnings } = check_files(&shop);
         assert_eq!(faults, [""; 0]);
-        assert!(warnings[0].contains("terms.md: missing, so pages in en"), "{warnings:?}");
-        assert!(warnings[1].contains("templates: not used"), "{warnings:?}");
+        assert!(warnings[0].contains("templates: not used"), "{warnings:?}");
+    }
+
+    #[tokio::test]
+    async fn terms_in_one_language_bind_the_buyers_of_all() {
+        let (shop, _folder) = open(&[("terms.ko.md", b"a")]);
+        let visit = Visit::new(Arc::new(shop), "/", &http::HeaderMap::new(), Form::parse(b"language=en"));
+        assert!(
+            matches!(visit.find_document("terms"), Some(Document::File(path)) if path.ends_with("terms.ko.md"))
+        );
     }
 
     #[tokio::test]

@@ -1,8 +1,9 @@
 //! The functions and filters of the shop's templates.
 
 use earlybird_templates::{fill_in, group_digits, split_money, split_time, to_zoned_datetime};
+use earlybird_text::banks::{BANKS, find_bank};
 use earlybird_text::money::format_amount;
-use minijinja::value::Kwargs;
+use minijinja::value::{Kwargs, Serde};
 use minijinja::{AutoEscape, Environment, Error, Output, State, Value, context};
 
 pub(crate) fn add_filters(templates: &mut Environment<'static>) {
@@ -22,6 +23,10 @@ pub(crate) fn add_filters(templates: &mut Environment<'static>) {
         let key = if name.is_empty() { "standard" } else { name };
         fill_in(state.env(), &format!("types.{key}"), context! {}).unwrap_or_else(|_| name.to_owned())
     });
+    templates.add_filter("bank", |state: &State<'_, '_>, code: &str| {
+        fill_in(state.env(), "formats.bank", context! { code, bank => Serde(find_bank(code)) })
+    });
+    templates.add_function("bank_codes", || Vec::from_iter(BANKS.iter().map(|bank| bank.code.clone())));
     templates.add_function("uuid", || uuid::Uuid::new_v4().to_string());
 }
 

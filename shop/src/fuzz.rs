@@ -7,6 +7,7 @@ use crate::clients::{FORWARDED_FOR, TrustedProxies};
 use crate::cookies::{Cookies, Signer};
 use crate::form::Form;
 use crate::openid::read_claims;
+use crate::settings::Settings;
 
 /// Reads the bytes as a form, as cookies, as a forwarding header, as a signed value and as an ID token.
 ///
@@ -20,7 +21,7 @@ pub fn check_request(bytes: &[u8]) {
     let headers = HeaderMap::from_iter(HeaderValue::from_bytes(bytes).map(|line| (COOKIE, line)));
     assert!(Cookies::new(&headers, false).get("guest").is_none_or(|value| !value.contains([';', ' '])));
     let (proxy, client) = ([127, 0, 0, 1].into(), [192, 0, 2, 1].into());
-    let proxies = TrustedProxies::parse(&["127.0.0.1".into()]).expect("an address");
+    let proxies = TrustedProxies::new(&Settings::default()).expect("the defaults are valid");
     if let Ok(line) = HeaderValue::from_bytes(bytes) {
         let mut headers = HeaderMap::new();
         headers.append(FORWARDED_FOR, line);

@@ -14,6 +14,8 @@ mod budgets;
 mod cache;
 mod catalogue;
 mod clients;
+mod connections;
+mod content_policy;
 mod cookies;
 mod documents;
 mod file_check;

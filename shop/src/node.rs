@@ -67,6 +67,11 @@ impl ShopError {
         self.is_passing() || matches!(self.code, Code::DeadlineExceeded | Code::Cancelled)
     }
 
+    /// Whether the node has given no answer, as opposed to a refusal. No page may put a default in its place.
+    pub(crate) fn is_unanswered(&self) -> bool {
+        self.is_temporary() || self.is_outcome_unknown()
+    }
+
     fn is_passing(&self) -> bool {
         self.reason == Reason::Overloaded
             || self.code == Code::Unavailable
@@ -85,6 +90,14 @@ impl From<Status> for ShopError {
 }
 
 impl std::error::Error for ShopError {}
+
+/// Separates a refusal, which a page explains, from a missing answer, which the caller passes on with `?`.
+pub(crate) fn require_answer<T>(outcome: Outcome<T>) -> Outcome<Result<T, ShopError>> {
+    match outcome {
+        Err(error) if error.is_unanswered() => Err(error),
+        answer => Ok(answer),
+    }
+}
 
 #[derive(Clone)]
 pub struct NodeClient {
@@ -111,6 +124,11 @@ impl NodeClient {
     /// The node refuses, or does not answer in time.
     pub async fn call<R: Rpc>(&self, request: R) -> Outcome<R::Response> {
         self.call_within(request, CALL_TIME_MAX).await
+    }
+
+    /// Calls a method whose refusal the page explains: see [`require_answer`].
+    pub(crate) async fn ask<R: Rpc>(&self, request: R) -> Outcome<Result<R::Response, ShopError>> {
+        require_answer(self.call(request).await)
     }
 
     pub(crate) async fn call_within<R: Rpc>(&self, request: R, time_max: Duration) -> Outcome<R::Response> {

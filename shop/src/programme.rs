@@ -92,7 +92,7 @@ async fn add_venues(catalogue: &Catalogue, performances: Vec<v1::Performance>) -
         let key = (performance.venue.clone(), organiser_of(id_of(&performance.name)).map(str::to_owned));
         if !first_events.contains_key(&key) {
             let first = match catalogue.add_venue(Arc::clone(&performance)).await {
-                Err(error) if error.is_temporary() => return Err(error),
+                Err(error) if error.is_unanswered() => return Err(error),
                 // A venue that the node refuses to show must not hide the other events.
                 read => read.inspect_err(|error| tracing::warn!("{} is not listed: {error}", key.0)).ok(),
             };

@@ -32,6 +32,35 @@ pub(crate) struct Route {
     pub(crate) handle: fn(&Visit) -> BoxFuture<'_, Outcome<Answer>>,
 }
 
+/// What a route needs of the seller's profile.
+#[derive(Clone, Copy)]
+pub(crate) enum SellerNeed {
+    Nothing,
+    /// The name and the look, which may be old while the node does not answer.
+    Brand,
+    /// The present terms.
+    Terms,
+}
+
+impl Route {
+    /// Whether the page leads to the sign-out, so that its failure must offer another way to leave the browser.
+    pub(crate) fn offers_leaving(&self) -> bool {
+        self.path == "/orders" || self.audience == Audience::SignedIn
+    }
+
+    pub(crate) fn need_of_seller(&self) -> SellerNeed {
+        match self.path.split('/').nth(1).unwrap_or_default() {
+            _ if self.audience == Audience::Leaving => SellerNeed::Nothing,
+            "terms" | "pay" | "paid" | "choice" | "contact" => SellerNeed::Terms,
+            "feed.json" | "sitemap.xml" | "robots.txt" | "pictures" | "seller-style" | "payment-keys" => {
+                SellerNeed::Nothing
+            }
+            "session" | "turn" | "returned" => SellerNeed::Nothing,
+            _ => SellerNeed::Brand,
+        }
+    }
+}
+
 const GET: bool = false;
 const POST: bool = true;
 

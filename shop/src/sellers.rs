@@ -4,16 +4,20 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_proto::v1;
+use tokio::time::timeout;
+use tonic::Code;
 
 use crate::cache::Cache;
-use crate::node::NodeClient;
+use crate::node::{NodeClient, Outcome, ShopError};
 use crate::settings::{Settings, find_system_time_zone};
 
 /// A profile is kept this many times longer than seat counts.
 const SELDOM: u32 = 5;
-/// Pages that need no node must not wait long for one.
-const READ_TIME_MAX: Duration = Duration::from_secs(1);
+/// After this time, a page goes on with the profile that the shop has read last.
+const REFRESH_TIME_MAX: Duration = Duration::from_secs(1);
 const KNOWN_MAX: usize = 1_024;
+/// A longer name is no organiser's, and must not become the key of a cache.
+const ORGANISER_BYTES_MAX: usize = 64;
 
 pub(crate) struct ShownSeller {
     /// `logo` is a path of the shop.
@@ -44,21 +48,35 @@ impl SellerCache {
         }
     }
 
-    /// An empty `organiser` is that of the shop's key, or else the house.
-    pub(crate) async fn read(&self, organiser: &str) -> Arc<ShownSeller> {
+    /// The present profile. An empty `organiser` is that of the shop's key, or else the house.
+    pub(crate) async fn read(&self, organiser: &str) -> Outcome<Arc<ShownSeller>> {
+        if organiser.len() > ORGANISER_BYTES_MAX {
+            return Err(ShopError::not_found());
+        }
         let read = async {
             let request = v1::GetSellerRequest { organiser: organiser.into(), as_shown: true };
-            let stored = self.node.call_within(request, READ_TIME_MAX).await?;
+            let stored = match self.node.call(request).await {
+                // The shop's key is another organiser's.
+                Err(error) if error.code == Code::PermissionDenied && !organiser.is_empty() => {
+                    return Err(ShopError::not_found());
+                }
+                stored => stored?,
+            };
             self.last_known.insert(organiser.to_owned(), Arc::new(self.apply_defaults(stored.clone())));
             Ok(self.apply_defaults(stored))
         };
-        self.fresh.get(organiser, self.age_max, read).await.unwrap_or_else(|_| self.recall(organiser))
+        self.fresh.get(organiser, self.age_max, read).await
     }
 
-    /// Without a call of the node.
-    pub(crate) fn recall(&self, organiser: &str) -> Arc<ShownSeller> {
-        let known = self.last_known.get(organiser).or_else(|| self.last_known.get(""));
-        known.unwrap_or_else(|| Arc::new(self.apply_defaults(v1::Seller::default())))
+    /// For the name, the logo and the time zone, which may be old while the node does not answer. Terms may not.
+    pub(crate) async fn read_or_recall(&self, organiser: &str) -> Outcome<Arc<ShownSeller>> {
+        let Some(known) = self.last_known.get(organiser) else { return self.read(organiser).await };
+        Ok(timeout(REFRESH_TIME_MAX, self.read(organiser)).await.ok().and_then(Result::ok).unwrap_or(known))
+    }
+
+    /// For the frame of pages that must work without a node, such as the one that retries.
+    pub(crate) fn recall_house(&self) -> Arc<ShownSeller> {
+        self.last_known.get("").unwrap_or_else(|| Arc::new(self.apply_defaults(v1::Seller::default())))
     }
 
     fn apply_defaults(&self, stored: v1::Seller) -> ShownSeller {

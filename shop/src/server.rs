@@ -10,7 +10,6 @@ use axum::body::{Body, to_bytes};
 use axum::extract::{ConnectInfo, Request, State};
 use axum::response::Response;
 use axum::routing::{MethodFilter, on};
-use axum::serve::ListenerExt as _;
 use earlybird_proto::Reason;
 use http::header::{
     CONTENT_SECURITY_POLICY, HOST, ORIGIN, REFERRER_POLICY, SET_COOKIE, STRICT_TRANSPORT_SECURITY,
@@ -22,12 +21,15 @@ use minijinja::context;
 use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::{Instant, timeout};
+use tokio_util::sync::CancellationToken;
 use tonic::Code;
 
 use crate::access::PAYER_ONLY;
 use crate::answer::Answer;
 use crate::assets::find_file;
 use crate::catalogue::performance_of;
+use crate::connections::serve_connections;
+use crate::content_policy::write_policy;
 use crate::file_check::{FileFindings, check_files};
 use crate::form::{Form, add_query};
 use crate::node::{Outcome, ShopError};
@@ -42,12 +44,12 @@ use crate::visit::Visit;
 
 /// Without optimisation, as in `make shop`, nested templates need more than the usual 2 MiB.
 const STACK_BYTES: usize = 32 << 20;
+/// For a form and for a query.
 const FORM_BYTES_MAX: usize = 10_000;
+/// Paths become keys of caches. No page has a longer one.
+const PATH_BYTES_MAX: usize = 300;
 const FORM_TIME_MAX: Duration = Duration::from_secs(10);
 const STOP_TIME_MAX: Duration = Duration::from_secs(10);
-const TOSS_HOSTS: &str = "https://*.tosspayments.com https://toss.im https://*.toss.im";
-const STRIPE_PAGES: &str = "https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com";
-const STRIPE_API: &str = "https://api.stripe.com";
 
 pub struct ShopServer(Arc<Shop>);
 
@@ -67,13 +69,8 @@ impl ShopServer {
         if !self.0.settings.name.is_empty() {
             tracing::warn!("name: is deprecated. Remove it, and run: earlybirdctl seller --name TEXT");
         }
-        if self.0.proxies.is_none() {
-            let cause = if self.0.settings.sign_in == SignInRule::Off {
-                "sign_in is off"
-            } else {
-                "trusted_proxies is not set"
-            };
-            tracing::warn!("{cause}, so clients have no budgets for guests and sign-in codes");
+        if self.0.settings.sign_in == SignInRule::Off {
+            tracing::warn!("sign_in is off, so clients have no budgets for guests");
         }
     }
 
@@ -95,7 +92,11 @@ impl ShopServer {
             let status = TcpListener::bind(status_listen)
                 .await
                 .with_context(|| format!("cannot listen on {status_listen}"))?;
-            tokio::spawn(axum::serve(status, route_status(Arc::clone(&shop))?).into_future());
+            tokio::spawn(serve_connections(
+                status,
+                route_status(Arc::clone(&shop))?,
+                CancellationToken::new(),
+            ));
         }
         let polled = Arc::clone(&shop);
         tokio::spawn(async move {
@@ -103,17 +104,12 @@ impl ShopServer {
                 bank.poll().await;
             }
         });
-        let (stopping, stopped) = tokio::sync::oneshot::channel::<()>();
-        let listener = listener.tap_io(|stream| drop(stream.set_nodelay(true)));
-        let serving = axum::serve(
-            listener,
-            build_router(Arc::clone(&shop)).into_make_service_with_connect_info::<SocketAddr>(),
-        )
-        .with_graceful_shutdown(async { drop(stopped.await) });
-        let serving = tokio::spawn(serving.into_future());
+        let stopping = CancellationToken::new();
+        let serving =
+            tokio::spawn(serve_connections(listener, build_router(Arc::clone(&shop)), stopping.clone()));
         announce(url);
         stop.await;
-        drop(stopping);
+        stopping.cancel();
         drop(timeout(STOP_TIME_MAX, serving).await);
         Ok(())
     }
@@ -195,7 +191,7 @@ async fn answer(shop: Arc<Shop>, route: Option<&'static Route>, head: Parts, bod
     let fields = if is_post {
         timeout(FORM_TIME_MAX, to_bytes(body, FORM_BYTES_MAX)).await.ok().and_then(Result::ok)
     } else {
-        Some(query.to_owned().into())
+        (query.len() <= FORM_BYTES_MAX).then(|| query.to_owned().into())
     };
     let mut visit = Visit::new(
         Arc::clone(&shop),
@@ -209,21 +205,19 @@ async fn answer(shop: Arc<Shop>, route: Option<&'static Route>, head: Parts, bod
     {
         visit.client = proxies.find_client(peer.ip(), &head.headers);
     }
-    if route.is_some_and(|route| route.audience != Audience::Leaving) {
-        visit.find_seller().await;
-    }
-    let outcome = match route {
+    let outcome = match route.filter(|_| path.len() <= PATH_BYTES_MAX) {
         None => Err(ShopError::not_found()),
         // Another site's form comes without the buyer's cookie, which a new one must not replace.
         Some(_) if is_foreign => visit.tell(StatusCode::FORBIDDEN, "foreign", context! {}),
         Some(_) if fields.is_none() => {
-            visit.tell(StatusCode::PAYLOAD_TOO_LARGE, "form_too_large", context! {})
+            let status = if is_post { StatusCode::PAYLOAD_TOO_LARGE } else { StatusCode::URI_TOO_LONG };
+            visit.tell(status, "form_too_large", context! {})
         }
         Some(route) => {
             let priority = Priority::of_request(is_post, route.path, visit.form.find("offer").is_some());
             match shop.queues.wait_for_place(priority).await {
                 Some(place) => place.run(Box::pin(admit(&mut visit, route))).await,
-                None => show_retry(&visit, is_post),
+                None => show_retry(&visit, route),
             }
         }
     };
@@ -241,6 +235,7 @@ async fn answer(shop: Arc<Shop>, route: Option<&'static Route>, head: Parts, bod
 }
 
 async fn admit(visit: &mut Visit, route: &Route) -> Outcome<Answer> {
+    visit.find_seller(route.need_of_seller()).await?;
     if !matches!(route.audience, Audience::Public | Audience::Leaving) {
         visit.query = if route.is_post { String::new() } else { visit.form.without_language() };
         visit.typed = visit.recall_typed(route.is_post);
@@ -293,45 +288,10 @@ fn explain_failure(visit: &Visit, route: Option<&Route>, error: &ShopError) -> O
         "{}: {error}",
         route.map(|route| route.path).filter(|path| path.contains("{token}")).unwrap_or(&visit.path)
     );
-    let may_leave =
-        route.is_some_and(|route| route.path == "/orders" || route.audience == Audience::SignedIn);
-    // Reads and the steps of a purchase are safe to repeat. An identity provider's code works once.
-    let may_repeat = |route: &&Route| {
-        route.path.contains("{hold}")
-            || ["/sign-in", "/sign-in/code"].contains(&route.path)
-            || route.path.starts_with("/cancel-payment/")
-            || !route.is_post && !may_leave && !route.path.contains("openid")
-    };
-    if let Some(route) = route.filter(may_repeat).filter(|_| error.is_temporary()) {
-        return show_retry(visit, route.is_post);
+    if let Some(route) = route.filter(|_| error.is_temporary()) {
+        return show_retry(visit, route);
     }
+    let may_leave = route.is_some_and(Route::offers_leaving);
     let note = error.is_outcome_unknown().then_some("unreachable");
     visit.tell(StatusCode::SERVICE_UNAVAILABLE, "failed", context! { note, may_leave })
-}
-
-/// The provider's window needs its own hosts, and styles in its markup. Only the pages that open it allow them.
-fn write_policy(shop: &Shop, path: &str) -> String {
-    let (Settings { browsers, pictures, payment_hosts, .. }, keys) =
-        (&shop.settings, shop.choose_account(path).keys);
-    let is_checkout = path.starts_with("/pay/");
-    let provider = match keys.stripe_key.is_empty() {
-        false => (is_checkout || path.starts_with("/payment/")).then_some([STRIPE_PAGES, STRIPE_API]),
-        true => (is_checkout && !keys.toss_client_key.is_empty()).then_some([TOSS_HOSTS; 2]),
-    };
-    let images = format!("img-src 'self' {pictures}");
-    let (base, images) = (
-        "default-src 'none'; base-uri 'none'; frame-ancestors 'none'; form-action 'self'; font-src 'self'",
-        images.trim_end(),
-    );
-    match provider {
-        None => {
-            format!("{base}; script-src 'self'; style-src 'self'; {images}; connect-src 'self' {browsers}")
-        }
-        Some(hosts) => {
-            let [pages, api] = hosts.map(|own| format!("{own} {payment_hosts}").trim_end().to_owned());
-            format!(
-                "{base}; script-src 'self' {pages}; style-src 'self' 'unsafe-inline'; {images} {pages}; connect-src 'self' {api}; frame-src {pages}"
-            )
-        }
-    }
 }

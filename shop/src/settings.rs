@@ -63,7 +63,7 @@ pub struct Settings {
     pub secret_file: Option<PathBuf>,
     #[serde(deserialize_with = "read_providers")]
     pub openid: Vec<OpenIdSettings>,
-    /// None turns the budgets off.
+    /// None stands for the loopback addresses.
     pub trusted_proxies: Option<Vec<String>>,
     pub guests_per_client_max: usize,
     pub codes_per_client_max: u32,
@@ -263,6 +263,11 @@ impl Settings {
                 "secret_file: is needed for sign-in. Create it with: openssl rand -hex 32"
             );
             ensure!(self.mailed_codes || !self.openid.is_empty(), "sign_in: needs mailed_codes or [openid]");
+            ensure!(
+                self.trusted_proxies.is_some() || is_loopback(&self.host),
+                "trusted_proxies: is needed, because host (HOST) is not a loopback address. \
+                 List the addresses of your proxies, or write trusted_proxies = [] if buyers connect directly"
+            );
         }
         ensure!(
             (1..=1_000_000).contains(&self.codes_per_client_max),
@@ -280,6 +285,11 @@ impl Settings {
         }
         self.check_payments(simulator)?;
         Ok(self)
+    }
+
+    /// Whether only this machine can open the shop's public address, as in a trial.
+    pub(crate) fn is_local(&self) -> bool {
+        Url::parse(&self.url).is_ok_and(|url| url.host_str().is_some_and(is_loopback))
     }
 
     fn has_file(&self, name: &str) -> bool {
@@ -315,6 +325,11 @@ impl Settings {
             _ => Ok(()),
         }
     }
+}
+
+pub(crate) fn is_loopback(host: &str) -> bool {
+    let address = host.trim_matches(['[', ']']).parse::<std::net::IpAddr>();
+    host == "localhost" || address.is_ok_and(|address| address.to_canonical().is_loopback())
 }
 
 /// Names all removed keys of the file at once. A syntax error is left to the reading of the settings.

@@ -67,7 +67,7 @@ impl Shop {
         );
         let texts = read_texts(settings.files_dir.as_deref())?;
         let cache_age_max = Duration::from_millis(settings.cache_ms.into());
-        let proxies = settings.trusted_proxies.as_deref().map(TrustedProxies::parse).transpose()?;
+        let proxies = TrustedProxies::new(&settings)?;
         let files = load_files(&settings)?;
         Ok(Self {
             house_keys: settings.house_keys(),
@@ -83,7 +83,7 @@ impl Shop {
                 .map(|openid| IdentityProvider::new(openid, &settings.url))
                 .collect::<anyhow::Result<_>>()?,
             // Without sign-in, a guest past the budget could not buy at all.
-            proxies: proxies.filter(|_| settings.sign_in != SignInRule::Off),
+            proxies: (settings.sign_in != SignInRule::Off).then_some(proxies),
             budgets: Budgets::new(&settings),
             texts,
             built_in_texts: Texts::built_in(&BUILT_IN_TEXTS),

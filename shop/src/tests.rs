@@ -56,6 +56,7 @@ async fn wrong_settings_are_refused_with_their_key() {
         ("toss_client_key = 'live_gck_1'", "cannot be combined"),
         ("trusted_proxies = ['proxy.example']", "not an IP address"),
         ("trusted_proxies = ['0.0.0.0/0']", "every client"),
+        ("sign_in = 'optional'\nsecret_file = 'short'\nhost = '0.0.0.0'", "trusted_proxies: is needed"),
         ("guests_per_client_max = 0", "1 to 1,000"),
         ("codes_per_client_max = 0", "1 to 1,000,000"),
         ("[[openid]]\nscope = []", "line 2: scope: no such key; did you mean \"scopes\"?"),

@@ -6,8 +6,15 @@ use anyhow::ensure;
 use earlybird_templates::{BuiltInTexts, Texts};
 
 /// No page uses these texts, but a venue's copy of a released language file has them.
-const REMOVED_TEXTS: [&str; 4] =
-    ["words.apply_first", "words.no_coupon", "failures.OLDER_NODES", "seat_map.failures_OLDER_NODES"];
+const REMOVED_TEXTS: [&str; 7] = [
+    "words.apply_first",
+    "words.no_coupon",
+    "failures.EXCHANGE_UNKNOWN",
+    "failures.OLDER_NODES",
+    "failures.OUTCOME_UNKNOWN",
+    "failures.REFUND_UNKNOWN",
+    "seat_map.failures_OLDER_NODES",
+];
 
 macro_rules! embed_templates {
     ($($name:literal),*) => {

@@ -8,7 +8,7 @@ use earlybird_proto::names::organiser_of;
 use earlybird_proto::v1;
 use earlybird_templates::{Language, fill_in};
 use earlybird_text::buyers::GUEST_ID_DIGITS;
-use http::header::{ACCEPT_LANGUAGE, CACHE_CONTROL, VARY};
+use http::header::{ACCEPT_LANGUAGE, CACHE_CONTROL};
 use http::{HeaderMap, StatusCode};
 use minijinja::value::Serde;
 use minijinja::{Value, context};
@@ -19,6 +19,7 @@ use crate::cookies::{Cookies, YEAR_S, draw_secret, hash};
 use crate::documents::{Document, find_document};
 use crate::form::{Form, add_query};
 use crate::node::{Outcome, ShopError};
+use crate::routes::SellerNeed;
 use crate::sellers::ShownSeller;
 use crate::settings::SignInRule;
 use crate::shop::Shop;
@@ -72,7 +73,7 @@ impl Visit {
         let guest_secret = cookies.get("guest").map_or_else(draw_secret, str::to_owned);
         let guest = derive_guest_id(&guest_secret);
         Self {
-            seller: shop.catalogue.sellers.recall(""),
+            seller: shop.catalogue.sellers.recall_house(),
             shop,
             client: None,
             path: path.to_owned(),
@@ -89,7 +90,7 @@ impl Visit {
     }
 
     /// The seller of the performance, the show or the ballot in the path, or else the house.
-    pub(crate) async fn find_seller(&mut self) {
+    pub(crate) async fn find_seller(&mut self, need: SellerNeed) -> Outcome<()> {
         let id = self
             .path
             .split('/')
@@ -97,7 +98,13 @@ impl Visit {
             .nth(1);
         let organiser =
             if self.path == "/terms" { self.form.find("organiser") } else { id.and_then(organiser_of) };
-        self.seller = self.shop.catalogue.sellers.read(organiser.unwrap_or_default()).await;
+        let (sellers, organiser) = (&self.shop.catalogue.sellers, organiser.unwrap_or_default());
+        self.seller = match need {
+            SellerNeed::Nothing => return Ok(()),
+            SellerNeed::Brand => sellers.read_or_recall(organiser).await?,
+            SellerNeed::Terms => sellers.read(organiser).await?,
+        };
+        Ok(())
     }
 
     /// The resource in the path, such as `performances/a/holds/1`.
@@ -147,10 +154,12 @@ impl Visit {
             .then(|| add_query("/sign-in", &[("next", next)]))
     }
 
+    /// The terms or the privacy notice. Another language's file stands in, so that no buyer pays without terms.
     pub(crate) fn find_document(&self, name: &str) -> Option<Document<'_>> {
-        let terms = &self.seller.stored.terms;
-        find_document(self.shop.settings.files_dir.as_deref(), name, &self.language.tag)
+        let (folder, terms) = (self.shop.settings.files_dir.as_deref(), &self.seller.stored.terms);
+        find_document(folder, name, &self.language.tag)
             .or((name == "terms" && !terms.is_empty()).then_some(Document::Stored(terms)))
+            .or_else(|| self.shop.texts.languages().find_map(|other| find_document(folder, name, &other.tag)))
     }
 
     pub(crate) fn translate(&self, name: &str, values: Value) -> Outcome<String> {
@@ -198,10 +207,8 @@ impl Visit {
         write: impl Future<Output = Outcome<Answer>>,
     ) -> Outcome<Answer> {
         let age_max = self.shop.cache_age_max;
-        let write = async {
-            let rule = format!("public, max-age=0, s-maxage={}", age_max.as_secs());
-            Ok(write.await?.with(CACHE_CONTROL, &rule).with(VARY, "accept-encoding, accept-language, cookie"))
-        };
+        // A CDN must not keep the page, because some ignore `Vary` and would serve one language to all.
+        let write = async { Ok(write.await?.with(CACHE_CONTROL, "private, no-cache")) };
         let page = self
             .shop
             .public_pages

@@ -179,7 +179,9 @@ export class HttpBrowser {
 
   /** Reloads the page of a payment while it asks for that. Only the crowds of a soak keep the page's pace. */
   async waitForPayment(page) {
-    const seconds = page.path.startsWith("payment/") && /http-equiv="refresh" content="(\d+)"/.exec(page.text)?.[1];
+    const seconds = page.path.startsWith("paid/")
+      ? page.headers.get("refresh")
+      : page.path.startsWith("payment/") && /http-equiv="refresh" content="(\d+)"/.exec(page.text)?.[1];
     if (!seconds) return page;
     await sleep(chooseSize(250, seconds * 1_000));
     return this.waitForPayment(await this.open(page.url));

@@ -119,9 +119,12 @@ export async function startShop(program, args, env) {
 /**
  * Starts node, provider and shop, with a folder for their files and another one for their programs. `config` is the shop's settings file.
  * By default the shop caches nothing, so that a test sees its changes at once. `nodeSettings` gives further variables of the node.
- * `url` and `browsersUrl` are the addresses of proxies.
+ * `url` and `browsersUrl` are the addresses of proxies. `reachNode` gives the address at which the shop calls the node.
  */
-export async function openHouse({ folder, programs, port, tossClientKey, stripe, store = `sqlite://${folder}/earlybird.db`, config = "cache_ms = 0", nodeSettings = () => ({}), url = `http://127.0.0.1:${port}`, browsersUrl }) {
+export async function openHouse({
+  folder, programs, port, tossClientKey, stripe, store = `sqlite://${folder}/earlybird.db`, config = "cache_ms = 0",
+  nodeSettings = () => ({}), url = `http://127.0.0.1:${port}`, browsersUrl, reachNode = address => address,
+}) {
   const provider = await start(join(programs, stripe ? "stripe-sim" : "toss-sim"), ["--listen", "127.0.0.1:0"], join(folder, "provider.json"), { RUST_LOG: "error" });
   const startNode = ports =>
     start(join(programs, "earlybird"), ["serve", "--grpc-listen", ports.grpc, "--http-listen", "127.0.0.1:0", "--store", store], join(folder, "node.json"), {
@@ -135,7 +138,14 @@ export async function openHouse({ folder, programs, port, tossClientKey, stripe,
   let node = await startNode({ grpc: await findFreeAddress(), browsers: await findFreeAddress() });
   await writeFile(join(folder, "shop.toml"), config);
   const flags = ["--config", join(folder, "shop.toml"), ...(tossClientKey || stripe?.key ? [] : ["--simulate-payments", stripe ? "stripe" : "toss"])];
-  const variables = { NODE: `http://${node.grpc}`, BROWSERS: browsersUrl ?? `http://${node.browsers}`, SHOP_URL: browsersUrl ? url : "", PORT: port, TOSS_CLIENT_KEY: tossClientKey ?? "", STRIPE_KEY: stripe?.key ?? "" };
+  const variables = {
+    NODE: await reachNode(`http://${node.grpc}`),
+    BROWSERS: browsersUrl ?? `http://${node.browsers}`,
+    SHOP_URL: browsersUrl ? url : "",
+    PORT: port,
+    TOSS_CLIENT_KEY: tossClientKey ?? "",
+    STRIPE_KEY: stripe?.key ?? "",
+  };
   const openShop = () => startShop(join(programs, "earlybird-shop"), flags, variables);
   let shop = await openShop();
   return {
@@ -147,8 +157,9 @@ export async function openHouse({ folder, programs, port, tossClientKey, stripe,
     provider: provider.url,
     api: new Earlybird(`http://${node.grpc}`),
     readShopLog: () => shop.readLog(),
-    async killAndRestartShop() {
+    async killAndRestartShop(changeConfig = text => text) {
       await shop.stop("SIGKILL");
+      await writeFile(join(folder, "shop.toml"), changeConfig(config));
       shop = await openShop();
     },
     async withoutNode(work) {

@@ -146,13 +146,22 @@ test("a client that floods gets a retry time, and leaves codes for other buyers 
   }
 });
 
+test("a shop that names no proxies trusts the one on its own machine", async t => {
+  const shop = await openMailingShop();
+  t.after(() => shop.close());
+  const performance = await shop.sellDate();
+  const arrive = () => new HttpBrowser(shop).from("192.0.2.1").open(`session/${performance}`);
+  const pages = await Promise.all(range(9).map(arrive));
+  assert.equal(pages.filter(({ path }) => path === "sign-in").length, 3);
+});
+
 test("only Caddy and its CDN name clients", async t => {
   const [CDN, port] = ["127.0.0.9", await findFreePort()];
   const shop = await openMailingShop({ more: `trusted_proxies = ["127.0.0.1", "${CDN}"]` });
   t.after(() => shop.close());
   const [performance, file] = [await shop.sellDate(), join(shop.folder, "Caddyfile")];
-  const [proxy] = /reverse_proxy 127.0.0.1:8000 \{[^}]*\}/.exec(await readFile(join(house.folder, "live/Caddyfile"), "utf8"));
-  const edited = proxy.replace("8000", new URL(shop.url).port).replace(/# (trusted_proxies).*/, `$1 ${CDN}`);
+  const [, site] = /^tickets\.\S+ \{\n(.*?)^\}/ms.exec(await readFile(join(house.folder, "live/Caddyfile"), "utf8"));
+  const edited = site.replaceAll(":8000", `:${new URL(shop.url).port}`).replace("192.0.2.0/24", CDN);
   await writeFile(file, `{\nadmin off\n}\nhttp://127.0.0.1:${port} {\nbind 127.0.0.1\n${edited}\n}`);
   const caddy = spawn("caddy", ["run", "--config", file, "--adapter", "caddyfile"], { stdio: "ignore", env: { PATH: process.env.PATH, HOME: shop.folder } });
   await once(caddy, "spawn");
@@ -164,7 +173,6 @@ test("only Caddy and its CDN name clients", async t => {
   try {
     await eventually("Caddy", () => fetch(front).catch(() => null));
     assert.equal(await countTokens(shop.url, "127.0.0.1"), 9);
-    await eventually("a warning", () => shop.readShopLog().includes("its clients have no budgets"));
     assert.equal(await countTokens(shop.url, "127.0.0.2", vary), 6);
     assert.equal(await countTokens(front, "127.0.0.3", vary), 6);
     assert.equal(await countTokens(front, CDN, vary), 9);

@@ -81,3 +81,11 @@ test("searches at one time each get their own dates and language", async () => {
   const facts = pages.map(html => [html.match(/href="[^"]*tosca-\d+"/g).length, html.includes("May 2035")]);
   assert.deepEqual(facts, [[30, true], [1, true], [30, false]]);
 });
+
+test("a search uses ten words and 200 characters, and a query has a limit", async () => {
+  const search = words => new HttpBrowser(shop).open(`/?${new URLSearchParams({ q: words })}`);
+  assert.match((await search(`${"tosca ".repeat(10)}unknown`)).words, /Tosca/);
+  assert.match((await search(`tosca${" ".repeat(200)}unknown`)).words, /Tosca/);
+  assert.match((await search(`${"tosca ".repeat(9)}unknown`)).words, /No events match/);
+  assert.equal((await search("a ".repeat(30_000))).status, 414);
+});

@@ -143,7 +143,7 @@ test("a return from the provider pays only a hold whose contact is stored, also 
   assert.equal((await comeBack()).path, `pay/${hold}`);
   assert.deepEqual((await house.api.orders.listOrders({ parent })).orders, []);
   await buyer.open(`contact/${hold}`, contact);
-  await house.withoutNode(house.killAndRestartShop);
+  await house.withoutNode(() => house.killAndRestartShop());
   const { path: name } = await comeBack();
   await house.inbox.take("jo@example.com", /Your booking/);
   assert.match((await house.api.orderContacts.getOrderContact({ name })).termsVersion, /^terms\.md.[0-9a-f]{16}$/);

@@ -33,6 +33,7 @@ async function writeVenueFiles(folder) {
   await mkdir(join(folder, "shop/public"));
   const files = {
     "shop.secret": "a secret of more than thirty-two bytes\n",
+    "shop.token": "unchecked\n",
     "members.csv": `member_id,grade,email\nm-1,vip,${MEMBER}\n`,
     "shop/terms.md": "\ufeff## Tickets\r\n\r\nNo resale.\r\n",
     "shop/privacy.md": "We keep your address.",
@@ -113,7 +114,7 @@ test("a member signs in on a phone, queues, pays with 3-D Secure, gets the mail,
   await inspect("terms", "Tickets");
 
   const shared = await fetch(`${house.url}/events/gala`);
-  assert.deepEqual([shared.headers.get("cache-control"), shared.headers.getSetCookie()], ["public, max-age=0, s-maxage=1", []]);
+  assert.deepEqual([shared.headers.get("cache-control"), shared.headers.getSetCookie()], ["private, no-cache", []]);
   assert.match(await (await fetch(`http://${status}/metrics`)).text(), /earlybird_shop_requests_total\{route="\/events\/\{performance\}",status="200"\} 1/);
   const readChecks = () => Promise.all(["healthz", "readyz"].map(async path => (await fetch(`http://${status}/${path}`)).status));
   assert.deepEqual(await readChecks(), [200, 200]);

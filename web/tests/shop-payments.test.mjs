@@ -108,6 +108,6 @@ test("an order that awaited a deposit stays in the list when its event is cancel
   const [buyer, order] = await payTwoSeats(performance, "bank transfer");
   assert.equal(order.heading, "Awaiting your bank transfer");
   await house.api.admin.cancelPerformance({ name: performance, reason: "storm" });
-  const cancelled = await buyer.waitForHeading(order, "Order cancelled");
+  const cancelled = await buyer.waitForHeading(await buyer.open(order.url), "Order cancelled");
   assert.match((await buyer.follow(cancelled, "My tickets")).words, /Order cancelled.*Reason: storm/);
 });

@@ -235,7 +235,7 @@ test("the shop and its seat map speak Korean", async () => {
   await page.getByRole("button", { name: "2석 자동 배정" }).waitFor();
 });
 
-test("axe finds nothing on the page that cancels an order", async () => {
+test("an account number is copied, its page follows the order, and axe finds nothing", async () => {
   const terms = { depositTtl: { seconds: 3_600n } };
   const performance = await sell(house.api, join(PLANS, "club.json"), "deposit", "Deposit", terms);
   const buyer = new HttpBrowser(house);
@@ -244,6 +244,16 @@ test("axe finds nothing on the page that cancels an order", async () => {
   await buyer.showIn(page, `cancel/${order.path}`);
   await page.getByRole("heading", { name: "Cancel this order?" }).waitFor();
   await checkPage(page);
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  await page.getByRole("link", { name: "Keep order" }).click();
+  await page.getByRole("button", { name: "Copy the account number" }).click();
+  await page.getByRole("button", { name: "Copied" }).waitFor();
+  const { virtualAccount } = await house.api.orders.getOrder({ name: order.path });
+  assert.equal(await page.evaluate(() => navigator.clipboard.readText()), virtualAccount.accountNumber);
+  await checkPage(page);
+  await buyer.waitForHeading(await buyer.open(`cancel/${order.path}`, {}), "Order cancelled");
+  await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+  await page.getByRole("heading", { name: "Order cancelled" }).waitFor();
 });
 
 test("seats that a coupon pays for are taken for nothing", async () => {

@@ -10,6 +10,7 @@ mod mailbox;
 mod programs;
 mod samples;
 
+use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -42,7 +43,8 @@ fn read_variable(name: &str) -> Option<String> {
 async fn run(plans: &[String]) -> anyhow::Result<()> {
     let folder: PathBuf = Path::new(CHECKOUT).join("target/shop");
     drop(std::fs::remove_dir_all(&folder));
-    std::fs::create_dir_all(&folder)?;
+    // The folder gets the shop's secret and the node's database.
+    std::fs::DirBuilder::new().recursive(true).mode(0o700).create(&folder)?;
     let port: u16 = read_variable("PORT")
         .map_or(Ok(8000), |port| port.parse())
         .map_err(|_| anyhow::anyhow!("PORT must be a port number"))?;

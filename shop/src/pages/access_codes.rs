@@ -11,7 +11,7 @@ use crate::answer::Answer;
 use crate::catalogue::{list_coming_phases, performance_of};
 use crate::cookies::{YEAR_S, hash};
 use crate::form::add_query;
-use crate::node::Outcome;
+use crate::node::{Outcome, require_answer};
 use crate::visit::Visit;
 
 /// The cookie keeps the codes of this many performances, which fits its 4 KB.
@@ -57,20 +57,25 @@ pub(super) async fn has_useful_codes(visit: &Visit, performance: &v1::Performanc
         }
 }
 
-pub(super) async fn find_access(visit: &Visit, buyer: &str, performance: &v1::Performance) -> Access {
+pub(super) async fn find_access(
+    visit: &Visit,
+    buyer: &str,
+    performance: &v1::Performance,
+) -> Outcome<Access> {
     if !takes_codes(performance) {
-        return Access::default();
+        return Ok(Access::default());
     }
-    let mut access = check_kept_code(visit, buyer, &performance.name).await;
+    let mut access = check_kept_code(visit, buyer, &performance.name).await?;
     if access.grade.is_empty() && buyer != visit.guest && asks_for_grade(performance) {
-        access.grade = read_grade(visit, buyer).await;
+        access.grade = read_grade(visit, buyer).await?;
     }
-    access
+    Ok(access)
 }
 
-pub(super) async fn read_grade(visit: &Visit, buyer: &str) -> String {
-    let member = visit.shop.node.call(v1::GetMemberRequest { member_id: buyer.into() }).await;
-    member.map(|member| member.grade).unwrap_or_default()
+/// Empty for a buyer who is no member.
+pub(super) async fn read_grade(visit: &Visit, buyer: &str) -> Outcome<String> {
+    let member = visit.shop.node.ask(v1::GetMemberRequest { member_id: buyer.into() }).await?;
+    Ok(member.map(|member| member.grade).unwrap_or_default())
 }
 
 /// Whether this browser has a code for the performance that this id has entered. A personal code works for no other.
@@ -91,10 +96,10 @@ pub(super) async fn enter_code_as(visit: &Visit, buyer: &str) -> Outcome<Answer>
             keep_code(visit, performance, "");
             None
         }
-        1..=CODE_CHARS_MAX => match apply_access_code(visit, buyer, &code).await {
+        1..=CODE_CHARS_MAX => match require_answer(apply_access_code(visit, buyer, &code).await)? {
             Err(error)
                 if error.reason == "ACCESS_CODE_INVALID"
-                    && keep_promo_code(visit, buyer, &code).await.is_ok() =>
+                    && require_answer(keep_promo_code(visit, buyer, &code).await)?.is_ok() =>
             {
                 None
             }
@@ -123,15 +128,15 @@ pub(super) async fn apply_access_code(visit: &Visit, buyer: &str, code: &str) ->
 
 /// The code may have been revoked. A performance without an entry gets one try with the latest code, so a buyer types a code once for all
 /// dates of a show.
-async fn check_kept_code(visit: &Visit, buyer: &str, performance: &str) -> Access {
+async fn check_kept_code(visit: &Visit, buyer: &str, performance: &str) -> Outcome<Access> {
     let codes = read_codes(visit);
     let own = codes.iter().find(|(name, _)| name == performance);
     let Some((_, code)) =
         own.or_else(|| codes.iter().find(|(_, code)| !code.is_empty())).filter(|(_, code)| !code.is_empty())
     else {
-        return Access::default();
+        return Ok(Access::default());
     };
-    match redeem(visit, buyer, performance, code).await {
+    Ok(match require_answer(redeem(visit, buyer, performance, code).await)? {
         Ok(grade) => {
             keep_code(visit, performance, code);
             Access { code: code.clone(), grade, is_withdrawn: false }
@@ -150,7 +155,7 @@ async fn check_kept_code(visit: &Visit, buyer: &str, performance: &str) -> Acces
             Access { is_withdrawn: own.is_some(), ..Access::default() }
         }
         Err(_) => Access { code: own.map(|(_, code)| code.clone()).unwrap_or_default(), ..Access::default() },
-    }
+    })
 }
 
 async fn redeem(visit: &Visit, buyer: &str, performance: &str, code: &str) -> Outcome<String> {

@@ -12,7 +12,7 @@ use super::sign_in::{read_address, request_code, require_codes, sign_out};
 use crate::access::list_orders;
 use crate::answer::Answer;
 use crate::form::add_query;
-use crate::node::{Outcome, ShopError};
+use crate::node::{Outcome, ShopError, require_answer};
 use crate::visit::Visit;
 
 const SAVED: &str = "/account?saved=1";
@@ -35,9 +35,8 @@ pub(crate) async fn save_account(visit: &Visit) -> Outcome<Answer> {
     let is_new = |email: &String| visit.verified_email().is_some_and(|verified| verified != email_key(email));
     let Some(email) = read_email(visit).filter(is_new) else { return Ok(Answer::go_to(SAVED)) };
     let Ok(signer) = require_codes(visit) else { return Ok(return_to_account("ADDRESS_FIXED")) };
-    match request_code(visit, signer, &email, v1::SignInPurpose::SignInNewAddress).await {
+    match require_answer(request_code(visit, signer, &email, v1::SignInPurpose::SignInNewAddress).await)? {
         Ok(_) => Ok(Answer::go_to("/account/address")),
-        Err(error) if error.is_outcome_unknown() => Err(error),
         Err(error) => Ok(return_to_account(if error.reason == Reason::LimitReached {
             "TOO_MANY_SIGN_INS"
         } else {
@@ -59,7 +58,7 @@ pub(crate) async fn change_address(visit: &Visit) -> Outcome<Answer> {
         email: read_address(visit)?,
         code: visit.form.text("code").into(),
     };
-    match visit.shop.node.call_once(request).await {
+    match require_answer(visit.shop.node.call_once(request).await)? {
         Ok(session) => {
             visit.open_session(session);
             Ok(Answer::go_to(SAVED))
@@ -67,7 +66,6 @@ pub(crate) async fn change_address(visit: &Visit) -> Outcome<Answer> {
         Err(error) if error.reason == Reason::SignInCodeInvalid || error.reason == Reason::InvalidField => {
             Ok(Answer::go_to(&add_query(&visit.path, &[("failure", "SIGN_IN_CODE_INVALID")])))
         }
-        Err(error) if error.is_outcome_unknown() => Err(error),
         Err(error) => Ok(return_to_account(&error.reason)),
     }
 }

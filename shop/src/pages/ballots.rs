@@ -116,7 +116,7 @@ pub(crate) async fn change_application(visit: &Visit) -> Outcome<Answer> {
     let (ballot, buyer_id, form) = (of_ballot(id_of(&visit.path)), buyer.to_owned(), &visit.form);
     visit.shop.catalogue.read_ballot(&ballot).await?;
     if form.find("withdraw").is_some() {
-        let outcome = visit.shop.node.call(v1::WithdrawApplicationRequest { ballot, buyer_id }).await;
+        let outcome = visit.shop.node.ask(v1::WithdrawApplicationRequest { ballot, buyer_id }).await?;
         return Ok(Answer::go_to(&add_query(
             &visit.path,
             &[("failure", outcome.as_ref().err().map_or("", name_failure))],
@@ -137,8 +137,8 @@ pub(crate) async fn change_application(visit: &Visit) -> Outcome<Answer> {
     match visit
         .shop
         .node
-        .call(v1::ApplyRequest { ballot, buyer_id, seats, choices, grade: String::new() })
-        .await
+        .ask(v1::ApplyRequest { ballot, buyer_id, seats, choices, grade: String::new() })
+        .await?
     {
         Ok(_) => Ok(Answer::go_to(&visit.path)),
         Err(error) => write_page(visit, name_failure(&error), draft).await,
@@ -161,32 +161,27 @@ pub(crate) async fn send_record(visit: &Visit) -> Outcome<Answer> {
     visit.share(write).await
 }
 
-/// The visitor's applications in running ballots, each with its ballot; none if they cannot be read.
-pub(super) async fn list_applications(visit: &Visit) -> Vec<Value> {
-    let (Some(buyer), mut rows) = (find_applicant(visit), Vec::new()) else { return Vec::new() };
-    let (ballots, node) = (visit.shop.catalogue.list_ballots().await.unwrap_or_default(), &visit.shop.node);
+/// The visitor's applications in running ballots, each with its ballot.
+pub(super) async fn list_applications(visit: &Visit) -> Outcome<Vec<Value>> {
+    let (Some(buyer), mut rows) = (find_applicant(visit), Vec::new()) else { return Ok(Vec::new()) };
+    let ballots = visit.shop.catalogue.list_ballots().await?;
     let former = visit.account.as_ref().and_then(|account| account.former.as_deref());
     for buyer in if ballots.is_empty() { Vec::new() } else { [buyer].into_iter().chain(former).collect() } {
         let request =
             v1::ListApplicationsRequest { buyer_id: buyer.into(), page_size: 1_000, ..Default::default() };
-        for application in node
-            .call(request)
-            .await
-            .unwrap_or_default()
-            .applications
-            .iter()
-            .filter(|application| application.seats > 0)
-        {
-            let ballot = ballots.iter().find(|ballot| ballot.name == application.ballot);
-            rows.extend(ballot.map(|ballot| context! { ballot => show("Ballot", ballot), application => show("Application", application) }));
+        let applications = visit.shop.node.call(request).await?.applications;
+        for application in applications.iter().filter(|application| application.seats > 0) {
+            if let Some(ballot) = ballots.iter().find(|ballot| ballot.name == application.ballot) {
+                let application = show("Application", application);
+                rows.push(context! { ballot => show("Ballot", ballot), application });
+            }
         }
     }
-    rows
+    Ok(rows)
 }
 
 fn name_failure(error: &ShopError) -> &str {
     match error.reason.as_str() {
-        _ if error.is_outcome_unknown() => "OUTCOME_UNKNOWN",
         "INVALID_FIELD" => "BALLOT_CHOICE",
         "PRESALE_ONLY" => "BALLOT_MEMBERS",
         "" => "FAILED",

@@ -2,18 +2,14 @@
 //! the earlier id goes on for as long as it has something running in the performance.
 
 use std::cmp::Reverse;
-use std::time::Duration;
 
 use earlybird_proto::v1::{self, entrant::State};
 
 use super::access_codes::{has_entered_code, read_grade, takes_codes};
 use super::entrance::{admit_buyer, requires_sign_in};
 use crate::catalogue::list_coming_phases;
-use crate::node::Outcome;
+use crate::node::{Outcome, require_answer};
 use crate::visit::Visit;
-
-/// An admitted buyer must reach the seats even while the room does not answer.
-const TURN_TIME_MAX: Duration = Duration::from_secs(2);
 
 /// The running claims of an id, the most valuable first.
 #[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -34,9 +30,9 @@ pub(super) async fn choose_buyer<'v>(visit: &'v Visit, performance: &v1::Perform
         best = best.max((read_progress(visit, performance, buyer).await?, buyer));
     }
     if best.0 == Progress::default()
-        || has_presale(visit, performance).await
+        || has_presale(visit, performance).await?
         || read_progress(visit, performance, own).await? >= best.0
-        || admit_buyer(visit, best.1, performance).await.is_err()
+        || require_answer(admit_buyer(visit, best.1, performance).await)?.is_err()
     {
         return admit_buyer(visit, own, performance).await.map(|()| own);
     }
@@ -44,15 +40,15 @@ pub(super) async fn choose_buyer<'v>(visit: &'v Visit, performance: &v1::Perform
 }
 
 /// Whether the account's own grade opens the next phase, or an allotment.
-async fn has_presale(visit: &Visit, performance: &v1::Performance) -> bool {
+async fn has_presale(visit: &Visit, performance: &v1::Performance) -> Outcome<bool> {
     if !takes_codes(performance) {
-        return false;
+        return Ok(false);
     }
-    let grade = read_grade(visit, visit.buyer()).await;
+    let grade = read_grade(visit, visit.buyer()).await?;
     let has_allotment = performance.allotments.iter().any(|allotment| allotment.grades.contains(&grade));
     // An allotment is not worth a place in a queue.
-    find_phase(performance, &grade)
-        .is_some_and(|phase| phase.grades.contains(&grade) || has_allotment && phase.waiting_room.is_empty())
+    Ok(find_phase(performance, &grade)
+        .is_some_and(|phase| phase.grades.contains(&grade) || has_allotment && phase.waiting_room.is_empty()))
 }
 
 async fn read_progress(visit: &Visit, performance: &v1::Performance, buyer: &str) -> Outcome<Progress> {
@@ -70,7 +66,7 @@ async fn read_progress(visit: &Visit, performance: &v1::Performance, buyer: &str
         .collect();
     rooms.dedup();
     for room in rooms {
-        let entrant = take_turn(visit, room, buyer).await.unwrap_or_default();
+        let entrant = require_answer(take_turn(visit, room, buyer).await)?.unwrap_or_default();
         progress.is_admitted |= entrant.state() == State::Admitted;
         if matches!(entrant.state(), State::BeforeDraw | State::Waiting | State::Ready) {
             progress.queue_number.get_or_insert(Reverse(entrant.number));
@@ -92,7 +88,7 @@ pub(super) async fn read_claims(visit: &Visit, buyer: &str) -> Outcome<(bool, bo
 pub(super) async fn take_turn(visit: &Visit, room: &str, buyer: &str) -> Outcome<v1::Entrant> {
     let request =
         v1::TakeTurnRequest { name: room.into(), buyer_id: buyer.into(), performance: visit.name().into() };
-    visit.shop.node.call_within(request, TURN_TIME_MAX).await
+    visit.shop.node.call(request).await
 }
 
 /// The first phase in which a buyer of this grade can buy, or else the next phase of any grade.

@@ -16,7 +16,7 @@ use crate::access::{find_order_of_hold, open_hold};
 use crate::answer::Answer;
 use crate::catalogue::{id_of, performance_of};
 use crate::documents::read_version;
-use crate::node::Outcome;
+use crate::node::{Outcome, require_answer};
 use crate::settings::SignInRule;
 use crate::values::show;
 use crate::visit::Visit;
@@ -40,7 +40,7 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
     let (shop, buyer) = (&visit.shop, hold.buyer_id.as_str());
     let event = shop.catalogue.read_event(performance_of(&hold.name)).await?;
     let (performance, currency) = (&*event.performance, event.performance.currency_code.as_str());
-    let access = find_access(visit, buyer, performance).await;
+    let access = find_access(visit, buyer, performance).await?;
     let plain = v1::QuotePriceRequest {
         hold: hold.name.clone(),
         buyer_id: buyer.into(),
@@ -55,11 +55,10 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
     };
     let chosen = shop
         .node
-        .call(v1::QuotePriceRequest { coupon: coupon.into(), tickets: visit.form.tickets(), ..plain.clone() })
-        .await;
+        .ask(v1::QuotePriceRequest { coupon: coupon.into(), tickets: visit.form.tickets(), ..plain.clone() })
+        .await?;
     let mut quote = match &chosen {
         Ok(quote) => quote.clone(),
-        Err(error) if error.is_temporary() => return Err(error.clone()),
         // A choice that is no longer possible is left out.
         Err(error) => {
             (coupon, failure) = ("", &error.reason);
@@ -160,16 +159,17 @@ async fn claim_coupon(visit: &Visit, buyer: &str, coupon: &str, promo_code: &str
         request_id: uuid::Uuid::new_v4().to_string(),
         ..claim
     };
-    Ok(match visit.shop.node.call(claim).await {
+    Ok(match visit.shop.node.ask(claim).await? {
         Ok(claimed) => return_to_checkout(visit, &claimed.name, ""),
-        Err(error) if error.is_temporary() => return Err(error),
         Err(error) => {
             let failure = match (promo_code.is_empty(), error.reason.as_str()) {
-                (false, "PROMO_CODE_INVALID") => match apply_access_code(visit, buyer, promo_code).await {
-                    Ok(()) => "",
-                    Err(error) if error.reason == Reason::AccessCodeUsed => "ACCESS_CODE_USED",
-                    Err(_) => "PROMO_CODE_INVALID",
-                },
+                (false, "PROMO_CODE_INVALID") => {
+                    match require_answer(apply_access_code(visit, buyer, promo_code).await)? {
+                        Ok(()) => "",
+                        Err(error) if error.reason == Reason::AccessCodeUsed => "ACCESS_CODE_USED",
+                        Err(_) => "PROMO_CODE_INVALID",
+                    }
+                }
                 (false, "INVALID_FIELD") => "PROMO_CODE_INVALID",
                 (false, "LIMIT_REACHED") => "PROMO_CODE_USED",
                 (_, "") => "FAILED",
@@ -188,25 +188,30 @@ pub(super) fn return_to_checkout(visit: &Visit, coupon: &str, failure: &str) -> 
 
 /// The page for a hold that cannot be paid any more. After the back button or in a second tab, that is its order.
 pub(super) async fn leave_hold(visit: &Visit) -> Outcome<Answer> {
-    match find_order_of_hold(visit).await? { // A payment may have been declined just now, which leaves its hold.
-Some(order) if order.state() != order::State::Declined || is_active(visit, &order).await => Ok(Answer::go_to(&link_to_outcome(&order))), _ if is_booked(visit).await.unwrap_or(false) => {
-            let values = context! { note => "find_booking", sign_in => visit.offer_sign_in("/orders") };
-            visit.tell(StatusCode::OK, "paid_elsewhere", values)
-        }
-        declined if visit.shop.catalogue.read_performance(performance_of(visit.name())).await?.cancellation.is_some() => {
-visit.tell(StatusCode::OK, "failures.PERFORMANCE_CANCELLED", context! { note => declined.map(|_| "payment_failed") })
-}
-declined => visit.tell(
-            StatusCode::OK,
-            "failures.HOLD_EXPIRED",
-            context! { note => declined.map(|_| "payment_failed"), back => format!("/{}", performance_of(visit.name())) },
-        ),
+    let order = find_order_of_hold(visit).await?;
+    // A payment may have been declined just now, which leaves its hold. The page of a bank transfer tells its end.
+    if let Some(order) = &order
+        && (order.state() != order::State::Declined
+            || order.deposit_deadline.is_some()
+            || is_active(visit, order).await?)
+    {
+        return Ok(Answer::go_to(&link_to_outcome(order)));
     }
+    if require_answer(is_booked(visit).await)?.unwrap_or(false) {
+        let values = context! { note => "find_booking", sign_in => visit.offer_sign_in("/orders") };
+        return visit.tell(StatusCode::OK, "paid_elsewhere", values);
+    }
+    let (performance, note) = (performance_of(visit.name()), order.map(|_| "payment_failed"));
+    if visit.shop.catalogue.read_performance(performance).await?.cancellation.is_some() {
+        return visit.tell(StatusCode::OK, "failures.PERFORMANCE_CANCELLED", context! { note });
+    }
+    visit.tell(StatusCode::OK, "failures.HOLD_EXPIRED", context! { note, back => format!("/{performance}") })
 }
 
-async fn is_active(visit: &Visit, order: &v1::Order) -> bool {
+/// Whether the order's hold can still be paid.
+pub(super) async fn is_active(visit: &Visit, order: &v1::Order) -> Outcome<bool> {
     let request = v1::GetHoldRequest { name: order.hold.clone(), buyer_id: order.buyer_id.clone() };
-    visit.shop.node.call(request).await.is_ok_and(|hold| hold.state() == hold::State::Active)
+    Ok(visit.shop.node.ask(request).await?.is_ok_and(|hold| hold.state() == hold::State::Active))
 }
 
 /// Whether the hold in the path has become an order, whoever may open that.

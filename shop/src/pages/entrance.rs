@@ -44,7 +44,7 @@ pub(super) async fn admit_buyer(visit: &Visit, buyer: &str, performance: &v1::Pe
             require_person(visit)
         };
     }
-    if spend_budget(visit, buyer, performance, 0).await {
+    if spend_budget(visit, buyer, performance, 0).await? {
         return Ok(());
     }
     record_refusal("guests");
@@ -52,11 +52,16 @@ pub(super) async fn admit_buyer(visit: &Visit, buyer: &str, performance: &v1::Pe
 }
 
 /// A guest counts until the last hold that its token can make has ended. A duplicate account counts like a guest.
-async fn spend_budget(visit: &Visit, buyer: &str, performance: &v1::Performance, token_ms: i64) -> bool {
+async fn spend_budget(
+    visit: &Visit,
+    buyer: &str,
+    performance: &v1::Performance,
+    token_ms: i64,
+) -> Outcome<bool> {
     let owner = match (visit.client, require_person(visit)) {
         (Some(client), Err(_)) => BudgetOwner::Client(client),
         (Some(_), Ok(())) if buyer == visit.guest => BudgetOwner::Account(visit.buyer().into()),
-        _ => return true,
+        _ => return Ok(true),
     };
     let hold_ms =
         duration_ms(&performance.limits.and_then(|limits| limits.hold_total_max).unwrap_or_default());
@@ -64,15 +69,10 @@ async fn spend_budget(visit: &Visit, buyer: &str, performance: &v1::Performance,
     visit.shop.budgets.count_guest(&owner, buyer, now..now + lasts, |other| has_no_claims(visit, other)).await
 }
 
-/// True also while a node does not answer, so that an outage turns no guest away.
-async fn has_no_claims(visit: &Visit, buyer_id: String) -> bool {
-    let claims = visit
-        .shop
-        .node
-        .call_within(v1::ListBuyerClaimsRequest { buyer_id }, CLAIMS_TIME_MAX)
-        .await
-        .unwrap_or_default();
-    claims.holds.is_empty() && claims.waitlist_entries.is_empty() && claims.group_entries.is_empty()
+async fn has_no_claims(visit: &Visit, buyer_id: String) -> Outcome<bool> {
+    let claims =
+        visit.shop.node.call_within(v1::ListBuyerClaimsRequest { buyer_id }, CLAIMS_TIME_MAX).await?;
+    Ok(claims.holds.is_empty() && claims.waitlist_entries.is_empty() && claims.group_entries.is_empty())
 }
 
 /// With this token a page acts for an admitted buyer, in this performance, for some minutes.
@@ -88,7 +88,7 @@ pub(super) async fn open_session(
     };
     let session = visit.shop.node.call(request).await?;
     let remaining = session.remaining.unwrap_or_default();
-    spend_budget(visit, buyer, performance, duration_ms(&remaining)).await;
+    spend_budget(visit, buyer, performance, duration_ms(&remaining)).await?;
     Ok(json!({"buyer": buyer, "token": session.token, "lastsS": remaining.seconds}))
 }
 

@@ -13,7 +13,7 @@ use super::notice::{Notice, list_prices};
 use super::structured_data::{describe_event, write_script};
 use crate::answer::Answer;
 use crate::catalogue::{SELDOM, id_of, list_coming_phases};
-use crate::documents::{render_document, render_plain_text};
+use crate::documents::{find_document, render_document, render_plain_text};
 use crate::node::{Outcome, ShopError};
 use crate::programme::ListedDate;
 use crate::values::show;
@@ -109,7 +109,8 @@ async fn write_show_page(visit: &Visit, wanted_month: Option<Date>) -> Outcome<A
 /// The description is the venue's file for the performance, or else that for its show, or else the show's own text.
 fn describe_show(visit: &Visit, performance: Option<&str>, of_show: Option<&v1::Show>) -> Value {
     let mut names = performance.into_iter().chain(of_show.map(|show| show.name.as_str()));
-    let file = names.find_map(|name| visit.find_document(&format!("events/{}", id_of(name))));
+    let (folder, language) = (visit.shop.settings.files_dir.as_deref(), &visit.language.tag);
+    let file = names.find_map(|name| find_document(folder, &format!("events/{}", id_of(name)), language));
     let stored = of_show.map(|show| &show.description).filter(|text| !text.is_empty());
     let description = file
         .and_then(|file| render_document(&file).inspect_err(|error| tracing::error!("{error}")).ok())

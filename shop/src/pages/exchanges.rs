@@ -14,13 +14,12 @@ use crate::access::read_order;
 use crate::answer::Answer;
 use crate::cookies::derive_uuid;
 use crate::form::{add_query, join_seats};
-use crate::node::Outcome;
+use crate::node::{Outcome, require_answer};
 use crate::values::show;
 use crate::visit::Visit;
 
 /// Other seats would not help with these, or the order's page must say which seats the buyer has now.
-const FINAL_FAILURES: [&str; 5] =
-    ["EXCHANGE_UNKNOWN", "ORDER_STATE", "EXCHANGE_NOT_ALLOWED", "SALE_NOT_OPEN", "TICKET_USED"];
+const FINAL_FAILURES: [&str; 4] = ["ORDER_STATE", "EXCHANGE_NOT_ALLOWED", "SALE_NOT_OPEN", "TICKET_USED"];
 
 pub(crate) async fn show_exchange(visit: &Visit) -> Outcome<Answer> {
     let (order, event) = read_order(visit).await?;
@@ -62,11 +61,10 @@ pub(crate) async fn show_exchange(visit: &Visit) -> Outcome<Answer> {
     if visit.form.find("new").is_none() {
         // A visitor who may not buy can still exchange. All such visitors of an order share one id, so its link gives no further ids.
         let shared_id = |_| format!("viewer-{}", derive_uuid(&order.name));
-        let viewer = admit_buyer(visit, &order.alias, &event.performance)
-            .await
+        let viewer = require_answer(admit_buyer(visit, &order.alias, &event.performance).await)?
             .map_or_else(shared_id, |()| order.alias.clone());
         let session = Serde(open_session(visit, &viewer, &event.performance).await?);
-        let code = find_access(visit, &order.buyer_id, &event.performance).await.code;
+        let code = find_access(visit, &order.buyer_id, &event.performance).await?.code;
         let fee = event.performance.booking_fee_minor;
         let prices: Vec<i64> =
             old_seats.iter().map(|&seat| prices[seat as usize].saturating_add(fee)).collect();
@@ -96,7 +94,7 @@ pub(crate) async fn exchange(visit: &Visit) -> Outcome<Answer> {
     let (order, event) = read_order(visit).await?;
     let v1::Order { name, buyer_id, .. } = order.into_order();
     let (old_seats, new_seats) = (visit.form.seats("old"), visit.form.seats("new"));
-    let access_code = find_access(visit, &buyer_id, &event.performance).await.code;
+    let access_code = find_access(visit, &buyer_id, &event.performance).await?.code;
     let request_id = derive_uuid(&format!("{buyer_id}{name}{}", visit.form.text("request")));
     let request = v1::ExchangeSeatsRequest {
         name,
@@ -107,9 +105,8 @@ pub(crate) async fn exchange(visit: &Visit) -> Outcome<Answer> {
         request_id,
         ..Default::default()
     };
-    let Err(error) = visit.shop.node.call(request).await else { return Ok(return_to_order(visit, "")) };
+    let Err(error) = visit.shop.node.ask(request).await? else { return Ok(return_to_order(visit, "")) };
     let failure = match error.detail("cause") {
-        _ if error.is_outcome_unknown() => "EXCHANGE_UNKNOWN",
         _ if !error.detail("wheelchair_seats").is_empty() => "COMPANION_SEAT",
         "OTHER_PRICE" => "EXCHANGE_PRICE",
         "SEAT_REFUNDED" => "SEAT_GIVEN_BACK",

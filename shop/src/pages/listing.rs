@@ -15,11 +15,16 @@ use crate::visit::Visit;
 
 /// A row with more dates lists them in a calendar.
 const DATE_ROWS_MAX: usize = 5;
+/// The rest of a search is ignored. The node has the same limits.
+const SEARCH_CHARS_MAX: usize = 200;
+const SEARCH_WORDS_MAX: usize = 10;
 
 pub(crate) async fn show_events(visit: &Visit) -> Outcome<Answer> {
     match (visit.form.text("q"), visit.form.text("date")) {
         ("", "") => visit.share(write_list(visit, "", "")).await,
-        (search, day) => write_list(visit, search, day).await,
+        (search, day) => {
+            write_list(visit, &search.chars().take(SEARCH_CHARS_MAX).collect::<String>(), day).await
+        }
     }
 }
 
@@ -27,7 +32,8 @@ pub(crate) async fn show_events(visit: &Visit) -> Outcome<Answer> {
 async fn write_list(visit: &Visit, search: &str, day: &str) -> Outcome<Answer> {
     let shop = &visit.shop;
     let programme = shop.read_programme(shop.cache_age_max).await?;
-    let words = Vec::from_iter(search.split_whitespace().map(|word| comparison_key(word, Matching::Search)));
+    let words = search.split_whitespace().take(SEARCH_WORDS_MAX);
+    let words = Vec::from_iter(words.map(|word| comparison_key(word, Matching::Search)));
     let is_wanted = |date: &&Arc<ListedDate>| {
         (day.is_empty() || date.start.is_some_and(|start| start.date().to_string() == day))
             && date.has_words(&words)

@@ -3,6 +3,7 @@
 use earlybird_proto::v1::{self, SalesChannel, order::State};
 use minijinja::{Value, context};
 
+use super::checkout::is_active;
 use super::payment_links::{is_at_provider, link_to_outcome};
 use crate::access::{OpenedOrder, list_orders, open_order};
 use crate::answer::Answer;
@@ -15,6 +16,8 @@ use crate::visit::Visit;
 const RUNNING_MS: u64 = 12 * 3_600_000;
 /// A page reloads this long for a refund. One that takes longer may take days.
 const REFUND_WATCH_MS: u64 = 30_000;
+/// The `decline_reason` of a bank transfer that the buyer or the staff have cancelled.
+const DEPOSIT_CANCELLED: &str = "DEPOSIT_CANCELLED";
 
 type PickAction = fn(&v1::LineActions) -> &Option<v1::OrderAction>;
 
@@ -27,9 +30,10 @@ pub(crate) async fn show_orders(visit: &Visit) -> Outcome<Answer> {
     let v1::ListVisitorOrdersResponse { orders: listed, claims, .. } = list_orders(visit).await?;
     for access in listed {
         let (order, event) = OpenedOrder::load(visit, access).await?;
-        // A buyer who was about to transfer money must learn that the event is cancelled.
-        let was_called_off = order.deposit_deadline.is_some() && event.performance.cancellation.is_some();
-        if order.state() == State::Declined && !was_called_off {
+        // A buyer who was about to transfer money must learn that the account is closed.
+        let is_news = order.deposit_deadline.is_some()
+            && (order.decline_reason != DEPOSIT_CANCELLED || event.performance.cancellation.is_some());
+        if order.state() == State::Declined && !is_news {
             continue;
         }
         orders
@@ -61,7 +65,7 @@ pub(crate) async fn show_orders(visit: &Visit) -> Outcome<Answer> {
     }
     let values = context! {
         received,
-        applications => super::ballots::list_applications(visit).await,
+        applications => super::ballots::list_applications(visit).await?,
         coming => coming.into_iter().map(|(_, order)| order).collect::<Vec<_>>(),
         past => orders.into_iter().rev().map(|(_, order)| order).collect::<Vec<_>>(),
         account => minijinja::value::Serde(&visit.account),
@@ -85,8 +89,11 @@ pub(crate) async fn show_order(visit: &Visit) -> Outcome<Answer> {
         let open = visit.shop.node.call(v1::ListTransfersRequest { order: order.name.clone() }).await?;
         offered_seats.extend(open.transfers.into_iter().flat_map(|transfer| transfer.seats));
     }
+    let is_closed_account = order.state() == State::Declined && order.deposit_deadline.is_some();
     let values = context! {
         offered_seats,
+        can_pay_again => is_closed_account && order.may_refund && is_active(visit, &order).await?,
+        is_cancelling => order.state() == State::AwaitingDeposit && visit.form.find("cancelling").is_some(),
         failure => visit.form.text("failure"),
         email => order.contact.details.as_ref().filter(|_| !order.contact.mail_off).map(|details| details.email.as_str()),
         is_undeliverable => order.contact.undeliverable,
@@ -114,6 +121,13 @@ pub(super) fn describe_order(order: &OpenedOrder, event: &Event) -> Value {
     let own_seats = list_own_seats(order);
     let is_at_counter = matches!(order.channel(), SalesChannel::BoxOfficeCash | SalesChannel::BoxOfficeCard);
     let is_recent = to_ms(order.update_time).is_some_and(|ms| now_ms() < ms + REFUND_WATCH_MS);
+    let is_changing = match order.state() {
+        State::Paying => true,
+        // A transfer may take days, but the account of a cancelled event closes in a moment.
+        State::AwaitingDeposit => !is_on,
+        State::Refunding => is_recent && !is_at_counter,
+        _ => false,
+    };
     context! {
         can_transfer => !transfer.is_empty(),
         is_payer => order.may_refund,
@@ -124,7 +138,8 @@ pub(super) fn describe_order(order: &OpenedOrder, event: &Event) -> Value {
         event => event.show(),
         former_start => bought_for.filter(|former| former.start_time != performance.start_time).and_then(|former| to_ms(former.start_time)),
         has_tickets => is_on && !own_seats.is_empty() && is_paid,
-        is_changing => matches!(order.state(), State::Paying | State::AwaitingDeposit) || order.state() == State::Refunding && is_recent && !is_at_counter,
+        is_changing,
+        status => name_status(order, event),
         full_refund_close => to_ms(actions.full_refund_close_time).filter(|_| is_paid),
         can_refund => !refund.is_empty(),
         exchanges_left => if exchange.is_empty() { 0 } else { actions.exchanges_left },
@@ -132,6 +147,21 @@ pub(super) fn describe_order(order: &OpenedOrder, event: &Event) -> Value {
         receipt_url => (!is_simulated).then_some(order.receipt_url.as_str()),
         is_at_counter,
         is_paid,
+    }
+}
+
+/// The key in `[states]` that says what has happened to the order.
+fn name_status(order: &v1::Order, event: &Event) -> &'static str {
+    let is_cancelled = order.decline_reason == DEPOSIT_CANCELLED || event.performance.cancellation.is_some();
+    let is_reverted = order.refunds.iter().any(|refund| {
+        refund.reason() == v1::refund::Reason::DepositReverted && refund.state() != v1::refund::State::Failed
+    });
+    match order.state() {
+        State::Declined if is_cancelled => "CANCELLED",
+        State::Declined if order.deposit_deadline.is_some() => "DEPOSIT_EXPIRED",
+        _ if is_reverted && order.seats_left.is_empty() => "DEPOSIT_REVERTED",
+        _ if order.owed_minor != 0 => "REFUNDING",
+        state => state.as_str_name(),
     }
 }
 

@@ -60,10 +60,17 @@ pub(crate) async fn pay(visit: &Visit) -> Outcome<Answer> {
         Err(failure) => return Ok(Answer::go_to(&link_to_remedy(visit, failure))),
         Ok(()) => {}
     }
-    match begin_payment(visit, buyer, &performance, amount_minor).await {
+    let access_code = if visit.form.tickets().is_empty() {
+        String::new()
+    } else {
+        find_access(visit, &buyer, &performance).await?.code
+    };
+    match begin_payment(visit, buyer, &performance, amount_minor, access_code).await {
         Ok(order) if !is_own_browser && order.state() == State::Paid => {
             point_to_own_browser(visit, "states.PAID")
         }
+        // Only this browser has the payment key, so it has to retry.
+        Err(error) if !is_own_browser && error.is_temporary() => Err(error),
         _ if !is_own_browser => point_to_own_browser(visit, "return_to_browser"),
         Ok(order) => Ok(Answer::go_to(&link_to_outcome(&order))),
         Err(error) if error.is_outcome_unknown() || error.reason == Reason::PaymentInProgress => {
@@ -140,15 +147,11 @@ async fn begin_payment(
     buyer_id: String,
     performance: &v1::Performance,
     amount_minor: i64,
+    access_code: String,
 ) -> Outcome<v1::Order> {
     let (shop, hold, tickets) = (&visit.shop, visit.name().to_owned(), visit.form.tickets());
     let (payment_key, coupon) =
         (visit.form.text("paymentKey").to_owned(), visit.form.text("coupon").to_owned());
-    let access_code = if tickets.is_empty() {
-        String::new()
-    } else {
-        find_access(visit, &buyer_id, performance).await.code
-    };
     let request_id = derive_uuid(&format!("{buyer_id}{hold}{payment_key}"));
     let account = shop.choose_account(&visit.path);
     let order = if account.takes_online(&performance.currency_code) {

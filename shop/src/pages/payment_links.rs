@@ -25,6 +25,7 @@ pub(super) fn link_to_attempt(visit: &Visit) -> String {
 
 pub(super) fn link_to_outcome(order: &v1::Order) -> String {
     match (order.state(), order.decline_cause()) {
+        (State::Declined, _) if order.deposit_deadline.is_some() => format!("/{}", order.name),
         (State::Declined, _) if order.decline_reason == "amount_too_small" => {
             link_to_retry(order, "PAYMENT_TOO_SMALL")
         }

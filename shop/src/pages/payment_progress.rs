@@ -1,8 +1,7 @@
 //! The page of a payment until it ends: the wait, or the step at the bank. Its address names the hold, because the shop may not have
 //! learnt the order's name.
 
-use earlybird_proto::v1::order::State;
-use earlybird_proto::{Reason, v1};
+use earlybird_proto::v1::{self, order::State};
 use minijinja::context;
 
 use super::checkout::return_to_checkout;
@@ -29,7 +28,7 @@ pub(crate) async fn show_payment(visit: &Visit) -> Outcome<Answer> {
         Ok(None) if visit.form.text("until").parse().unwrap_or(0) <= now_ms() => {
             return Ok(return_to_checkout(visit, visit.form.text("coupon"), "PAYMENT_NOT_STARTED"));
         }
-        Err(error) if !error.is_outcome_unknown() && error.reason != Reason::Overloaded => return Err(error),
+        Err(error) if !error.is_unanswered() => return Err(error),
         // The page goes on asking while the node is busy or restarts.
         _ => return visit.render("payment.html", context! { order => (), event => () }),
     };

@@ -24,19 +24,18 @@ pub(crate) async fn quote_refund(visit: &Visit) -> Outcome<Answer> {
     match visit
         .shop
         .node
-        .call(v1::QuoteRefundRequest {
+        .ask(v1::QuoteRefundRequest {
             name: order.name.clone(),
             buyer_id: order.buyer_id.clone(),
             seats,
             fee_minor: None,
         })
-        .await
+        .await?
     {
         Ok(quote) => visit.render(
             "refund.html",
             context! { quote => show("QuoteRefundResponse", &quote), failure => name_account_failure(visit), ..describe_order(&order, &event) },
         ),
-        Err(error) if error.is_outcome_unknown() => Err(error),
         Err(error) => Ok(return_to_order(visit, name_failure(&error))),
     }
 }
@@ -60,6 +59,9 @@ pub(crate) async fn refund(visit: &Visit) -> Outcome<Answer> {
         ..Default::default()
     };
     match (visit.shop.node.call(request).await, &visit.shop.bank) {
+        // The refund has begun, and the order's page follows it.
+        (Err(error), _) if error.reason == Reason::PaymentUnknown => {}
+        (Err(error), _) if error.is_unanswered() => return Err(error),
         (Err(error), _) if is_wrong_account(&error) && form.find("seat").is_some() => {
             return quote_refund(visit).await;
         }
@@ -89,6 +91,9 @@ pub(crate) async fn cancel_deposit(visit: &Visit) -> Outcome<Answer> {
     };
     match visit.shop.node.call(request).await {
         Err(error) if error.reason != Reason::OrderState => Err(error),
+        Ok(order) if order.state() == State::AwaitingDeposit => {
+            Ok(Answer::go_to(&format!("/{}?cancelling=1", order.name)))
+        }
         // The deposit may have come first. The order's page says which.
         _ => Ok(return_to_order(visit, "")),
     }
@@ -122,7 +127,6 @@ pub(super) fn return_to_order(visit: &Visit, failure: &str) -> Answer {
 
 fn name_failure(error: &ShopError) -> &str {
     match error.detail("cause") {
-        _ if error.is_outcome_unknown() => "REFUND_UNKNOWN",
         cause @ ("TICKET_USED" | "REMAINING_SEATS") => cause,
         _ if is_wrong_account(error) => "REFUND_ACCOUNT_REQUIRED",
         _ => &error.reason,

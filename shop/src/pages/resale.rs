@@ -22,7 +22,7 @@ pub(crate) async fn show_resale(visit: &Visit) -> Outcome<Answer> {
     let (quote, failure) = if request.seats.is_empty() {
         (None, visit.form.find("chosen").map(|_| "TICKETS_NONE".to_owned()))
     } else {
-        match visit.shop.node.call(request).await {
+        match visit.shop.node.ask(request).await? {
             Ok(quote) => {
                 (Some(show("QuoteResaleResponse", &quote)), name_account_failure(visit).map(str::to_owned))
             }
@@ -39,8 +39,8 @@ pub(crate) async fn list(visit: &Visit) -> Outcome<Answer> {
     match visit
         .shop
         .node
-        .call(v1::ListForResaleRequest { name, buyer_id, seats, refund_account, request_id })
-        .await
+        .ask(v1::ListForResaleRequest { name, buyer_id, seats, refund_account, request_id })
+        .await?
     {
         Err(error) if is_wrong_account(&error) => show_resale(visit).await,
         outcome => Ok(finish(visit, outcome)),
@@ -55,7 +55,7 @@ pub(crate) async fn withdraw(visit: &Visit) -> Outcome<Answer> {
         buyer_id,
         seats: Vec::new(),
     };
-    Ok(finish(visit, visit.shop.node.call(request).await))
+    Ok(finish(visit, visit.shop.node.ask(request).await?))
 }
 
 fn finish(visit: &Visit, outcome: Outcome<v1::Order>) -> Answer {

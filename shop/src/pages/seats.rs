@@ -22,6 +22,8 @@ use crate::visit::Visit;
 
 /// After this time, the map reads the buyer's holds and waitlists itself.
 const CLAIMS_TIME_MAX: Duration = Duration::from_secs(1);
+/// An admitted buyer must reach the seats even while the room does not answer.
+const TURN_TIME_MAX: Duration = Duration::from_secs(2);
 /// After this time, the page goes without the facts of the hall and the show.
 const FACTS_TIME_MAX: Duration = Duration::from_millis(500);
 
@@ -35,7 +37,7 @@ pub(crate) async fn show_seats(visit: &Visit) -> Outcome<Answer> {
         find_access(visit, buyer, &performance),
         timeout(CLAIMS_TIME_MAX, read_claims(visit, buyer))
     );
-    let has_no_claims = matches!(claims, Ok(Ok((false, false))));
+    let (access, has_no_claims) = (access?, matches!(claims, Ok(Ok((false, false)))));
     let phase = find_phase(&performance, &access.grade);
     let time_left_ms = read_time_left(visit, buyer, phase).await;
     // A buyer needs no admission to pay, or to follow a waitlist.
@@ -60,7 +62,7 @@ pub(crate) async fn show_seats(visit: &Visit) -> Outcome<Answer> {
 pub(crate) async fn show_waiting_room(visit: &Visit) -> Outcome<Answer> {
     let performance = visit.shop.catalogue.read_performance(visit.name()).await?;
     let buyer = choose_buyer(visit, &performance).await?;
-    let access = find_access(visit, buyer, &performance).await;
+    let access = find_access(visit, buyer, &performance).await?;
     let Some(phase) = find_phase(&performance, &access.grade).filter(|phase| !phase.waiting_room.is_empty())
     else {
         return Ok(Answer::go_to(&format!("/{}", performance.name)));
@@ -74,7 +76,7 @@ pub(crate) async fn show_waiting_room(visit: &Visit) -> Outcome<Answer> {
 pub(crate) async fn send_time_left(visit: &Visit) -> Outcome<Answer> {
     let performance = visit.shop.catalogue.read_performance(visit.name()).await?;
     let buyer = choose_buyer(visit, &performance).await?;
-    let access = find_access(visit, buyer, &performance).await;
+    let access = find_access(visit, buyer, &performance).await?;
     Ok(Answer::json(
         &json!({"timeLeftMs": read_time_left(visit, buyer, find_phase(&performance, &access.grade)).await}),
     ))
@@ -133,7 +135,7 @@ fn name_failure<'v>(visit: &'v Visit, access: &Access) -> &'v str {
 /// The milliseconds that are left of the buyer's admission: 0 without one. None if the phase has no room, or it does not answer.
 async fn read_time_left(visit: &Visit, buyer: &str, phase: Option<&v1::SalePhase>) -> Option<i64> {
     let room = phase.map(|phase| &phase.waiting_room).filter(|room| !room.is_empty())?;
-    match take_turn(visit, room, buyer).await {
+    match timeout(TURN_TIME_MAX, take_turn(visit, room, buyer)).await.ok()? {
         Ok(entrant) if entrant.state() == State::Admitted && entrant.performance == visit.name() => {
             Some(duration_ms(&entrant.remaining.unwrap_or_default()))
         }

@@ -6,7 +6,7 @@ use minijinja::context;
 use crate::access::open_hold;
 use crate::answer::Answer;
 use crate::form::add_query;
-use crate::node::Outcome;
+use crate::node::{Outcome, require_answer};
 use crate::visit::Visit;
 
 const GUEST_ORDERS: &str = "GUEST_ORDERS";
@@ -68,6 +68,7 @@ pub(crate) async fn ask_to_disown(visit: &Visit) -> Outcome<Answer> {
 
 pub(crate) async fn disown_orders(visit: &Visit) -> Outcome<Answer> {
     // The checkout explains a hold that has ended, or is another person's.
-    let failure = if open_hold(visit).await.is_ok() { claim_share(visit, true).await?.err() } else { None };
+    let is_open = require_answer(open_hold(visit).await)?.is_ok();
+    let failure = if is_open { claim_share(visit, true).await?.err() } else { None };
     Ok(Answer::go_to(&link_to_remedy(visit, failure.unwrap_or_default())))
 }

@@ -12,7 +12,7 @@ use crate::access::{open_order, read_order};
 use crate::answer::Answer;
 use crate::catalogue::{id_of, performance_of};
 use crate::form::add_query;
-use crate::node::{Outcome, ShopError};
+use crate::node::{Outcome, ShopError, require_answer};
 use crate::values::{show, to_ms};
 use crate::visit::Visit;
 
@@ -35,24 +35,24 @@ pub(crate) async fn change_transfers(visit: &Visit) -> Outcome<Answer> {
     let (request_id, seats) = (derive_request_id(visit, &buyer_id), form.seats("seat"));
     let outcome = match form.find("cancel") {
         Some(token) => {
-            node.call(v1::CancelTransferRequest {
+            node.ask(v1::CancelTransferRequest {
                 performance: performance_of(&name).into(),
                 token: token.into(),
                 buyer_id,
                 request_id,
             })
-            .await
+            .await?
         }
         None if seats.is_empty() => return Ok(try_again(visit, "TICKETS_NONE")),
         None => {
-            node.call(v1::TransferTicketRequest {
+            node.ask(v1::TransferTicketRequest {
                 order: name,
                 buyer_id,
                 seats,
                 request_id,
                 recipient_email: form.text("email").into(),
             })
-            .await
+            .await?
         }
     };
     Ok(try_again(visit, &outcome.err().map_or_else(String::new, |error| name_failure(&error))))
@@ -81,11 +81,10 @@ async fn write_offer(visit: &Visit, contact: minijinja::Value, failure: &str) ->
     let (transfer, failure) = match visit
         .shop
         .node
-        .call(v1::GetTransferRequest { performance: performance.into(), token: token.into() })
-        .await
+        .ask(v1::GetTransferRequest { performance: performance.into(), token: token.into() })
+        .await?
     {
         Ok(transfer) => (Some(show("TicketTransfer", &transfer)), failure.to_owned()),
-        Err(error) if error.is_outcome_unknown() => return Err(error),
         Err(error) => (None, name_failure(&error)),
     };
     visit.render("accept.html", context! { event => event.show(), transfer, failure, contact })
@@ -104,7 +103,7 @@ pub(crate) async fn accept(visit: &Visit) -> Outcome<Answer> {
         buyer_id,
         contact: Some(typed.details),
     };
-    Ok(match visit.shop.node.call(request).await {
+    Ok(match visit.shop.node.ask(request).await? {
         Ok(transfer) => Answer::go_to(&format!("/received/{}", transfer.order)),
         Err(error) => try_again(visit, &name_failure(&error)),
     })
@@ -142,14 +141,14 @@ pub(crate) async fn show_received(visit: &Visit) -> Outcome<Answer> {
 
 pub(crate) async fn give_back(visit: &Visit) -> Outcome<Answer> {
     // A second click finds no tickets.
-    for buyer_id in open_order(visit).await.unwrap_or_default().recipient_ids {
+    for buyer_id in require_answer(open_order(visit).await)?.unwrap_or_default().recipient_ids {
         let request = v1::ReturnTicketRequest {
             order: visit.name().into(),
             request_id: derive_request_id(visit, &buyer_id),
             buyer_id,
             seats: Vec::new(),
         };
-        if let Err(error) = visit.shop.node.call(request).await {
+        if let Err(error) = visit.shop.node.ask(request).await? {
             return Ok(try_again(visit, &name_failure(&error)));
         }
     }
@@ -163,7 +162,6 @@ fn try_again(visit: &Visit, failure: &str) -> Answer {
 /// Also names the failures of resale.
 pub(super) fn name_failure(error: &ShopError) -> String {
     match (error.reason.strip_suffix("_NOT_ALLOWED"), error.detail("cause"), error.detail("field")) {
-        _ if error.is_outcome_unknown() => "OUTCOME_UNKNOWN".to_owned(),
         (_, "REMAINING_SEATS", _) => "REMAINING_SEATS".to_owned(),
         (Some(kind), cause, _) if !cause.is_empty() => format!("{kind}_{cause}"),
         (_, _, "contact.email") => "TRANSFER_OTHER_ADDRESS".to_owned(),
