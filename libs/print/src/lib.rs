@@ -3,6 +3,7 @@
 mod fonts;
 mod page;
 mod picture;
+mod picture_memory;
 mod typeset;
 
 use std::collections::BTreeSet;

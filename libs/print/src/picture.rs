@@ -4,11 +4,17 @@ use std::io::Cursor;
 
 use image::codecs::jpeg::JpegEncoder;
 use image::{
-    DynamicImage, ImageDecoder as _, ImageError, ImageFormat, ImageReader, Rgba, RgbaImage, imageops,
+    DynamicImage, ImageDecoder as _, ImageError, ImageFormat, ImageReader, Limits, Rgba, RgbaImage, imageops,
 };
+
+use crate::picture_memory::estimate_decoding_bytes;
 
 const FILE_BYTES_MAX: usize = 10 << 20;
 const PIXELS_MAX: u64 = 50_000_000;
+/// Enough for a camera's JPEG file with [`PIXELS_MAX`].
+const DECODING_BYTES_MAX: u64 = 160 << 20;
+/// For the texts, the unpacked colour profile and one row of a PNG file. A larger profile is ignored.
+const METADATA_BYTES_MAX: u64 = 8 << 20;
 const SIDE_MAX: u32 = 1_200;
 /// Even noise with transparency then fits gRPC's default limit of 4 MiB.
 const TRANSPARENT_SIDE_MAX: u32 = 800;
@@ -28,6 +34,12 @@ pub enum PictureError {
     TooLarge,
     #[error("the picture has {0} × {1} pixels: at most 50 million are accepted")]
     TooManyPixels(u32, u32),
+    #[error(
+        "decoding the picture may need {0} MiB, and at most 160 are allowed: save it with fewer pixels, as JPEG or PNG"
+    )]
+    TooMuchMemory(u64),
+    #[error("the picture has more than 8 MiB of metadata, or in one row: save it without metadata")]
+    TooMuchMetadata,
     #[error("the file is not a JPEG, PNG or WebP picture")]
     OtherFormat,
     #[error("the picture is cut off")]
@@ -45,15 +57,7 @@ pub fn prepare_picture(file: &[u8]) -> Result<PreparedPicture, PictureError> {
         Ok(format @ (ImageFormat::Jpeg | ImageFormat::Png | ImageFormat::WebP)) => format,
         _ => return Err(PictureError::OtherFormat),
     };
-    let mut decoder = ImageReader::with_format(Cursor::new(file), format).into_decoder()?;
-    let ((width, height), orientation) = (decoder.dimensions(), decoder.orientation()?);
-    if u64::from(width) * u64::from(height) > PIXELS_MAX {
-        return Err(PictureError::TooManyPixels(width, height));
-    }
-    let mut picture =
-        DynamicImage::from(shrink(&DynamicImage::from_decoder(decoder)?.into_rgba8(), SIDE_MAX));
-    picture.apply_orientation(orientation);
-    let picture = picture.into_rgba8();
+    let picture = decode_shrunk(format, file)?;
     let mut on_white = RgbaImage::from_pixel(picture.width(), picture.height(), Rgba([u8::MAX; 4]));
     imageops::overlay(&mut on_white, &picture, 0, 0);
     let thumbnail = write_jpeg(&shrink(&on_white, THUMBNAIL_SIDE_MAX))?;
@@ -66,6 +70,32 @@ pub fn prepare_picture(file: &[u8]) -> Result<PreparedPicture, PictureError> {
     Ok(PreparedPicture { media_type: "image/png", content, thumbnail })
 }
 
+/// Decodes a picture, and returns it upright and within [`SIDE_MAX`]. The full picture is never copied.
+fn decode_shrunk(format: ImageFormat, file: &[u8]) -> Result<RgbaImage, PictureError> {
+    let (mut reader, mut limits) = (ImageReader::with_format(Cursor::new(file), format), Limits::no_limits());
+    limits.max_alloc = Some(METADATA_BYTES_MAX);
+    reader.limits(limits);
+    let mut decoder = reader.into_decoder().map_err(|error| match error {
+        ImageError::Limits(_) => PictureError::TooMuchMetadata,
+        error => error.into(),
+    })?;
+    let (width, height) = decoder.dimensions();
+    if u64::from(width) * u64::from(height) > PIXELS_MAX {
+        return Err(PictureError::TooManyPixels(width, height));
+    }
+    let bytes = estimate_decoding_bytes(format, file, &decoder);
+    if bytes > DECODING_BYTES_MAX {
+        return Err(PictureError::TooMuchMemory(bytes.div_ceil(1 << 20)));
+    }
+    let orientation = decoder.orientation()?;
+    let mut picture = DynamicImage::from_decoder(decoder)?;
+    if let Some((width, height)) = find_shrunk_size((width, height), SIDE_MAX) {
+        picture = picture.thumbnail_exact(width, height);
+    }
+    picture.apply_orientation(orientation);
+    Ok(picture.into_rgba8())
+}
+
 /// The decoder would fill the rest with grey. Phones append videos to whole files, so only a file that ends within a scan counts.
 fn is_cut_off(jpeg: &[u8]) -> bool {
     const START_OF_SCAN: u8 = 0xda;
@@ -75,14 +105,16 @@ fn is_cut_off(jpeg: &[u8]) -> bool {
         && matches!(last, Some([_, START_OF_SCAN, 0, 8..=14]))
 }
 
-fn shrink(picture: &RgbaImage, side_max: u32) -> RgbaImage {
-    let longest = picture.width().max(picture.height());
+/// None if the picture is small enough.
+fn find_shrunk_size((width, height): (u32, u32), side_max: u32) -> Option<(u32, u32)> {
+    let longest = width.max(height);
     let scale = |side: u32| (u64::from(side) * u64::from(side_max) / u64::from(longest)).max(1) as u32;
-    if longest <= side_max {
-        picture.clone()
-    } else {
-        imageops::thumbnail(picture, scale(picture.width()), scale(picture.height()))
-    }
+    (longest > side_max).then(|| (scale(width), scale(height)))
+}
+
+fn shrink(picture: &RgbaImage, side_max: u32) -> RgbaImage {
+    find_shrunk_size(picture.dimensions(), side_max)
+        .map_or_else(|| picture.clone(), |(width, height)| imageops::thumbnail(picture, width, height))
 }
 
 fn write_jpeg(picture: &RgbaImage) -> Result<Vec<u8>, ImageError> {

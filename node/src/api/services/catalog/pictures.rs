@@ -7,7 +7,7 @@ use earlybird_persistence::PictureRow;
 use earlybird_proto::v1;
 use ring::digest::{SHA256, digest};
 
-use super::CatalogService;
+use super::{CatalogService, IMPORTS_MAX};
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::violations::Violations;
@@ -20,7 +20,8 @@ impl CatalogService {
         &self,
         request: v1::UploadPictureRequest,
     ) -> Result<PictureRow, Problem> {
-        let permit = self.imports.clone().acquire_owned().await;
+        // A picture takes all permits, so its budget of memory is not needed twice at once.
+        let permit = self.imports.clone().acquire_many_owned(IMPORTS_MAX as u32).await;
         let work = async move {
             let _permit = permit;
             convert_file(HEXLOWER.encode(&digest(&SHA256, &request.content).as_ref()[..16]), &request.content)
