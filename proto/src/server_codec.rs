@@ -2,10 +2,12 @@
 
 use std::marker::PhantomData;
 
+use bytes::Buf as _;
 use prost::Message;
 use tonic::Status;
-use tonic::codec::{BufferSettings, Codec, EncodeBuf, Encoder};
-use tonic_prost::ProstDecoder;
+use tonic::codec::{BufferSettings, Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
+
+use crate::decoded_size::check_decoded_size;
 
 /// What the buffers of a call begin with. Nearly all messages are shorter; tonic's default is 8 KiB.
 const BUFFER_BYTES: usize = 1024;
@@ -25,14 +27,29 @@ impl<T: Message + 'static, U: Message + Default + 'static> Codec for ServerCodec
     type Encode = T;
     type Decode = U;
     type Encoder = Self;
-    type Decoder = ProstDecoder<U>;
+    type Decoder = Self;
 
     fn encoder(&mut self) -> Self {
         Self::default()
     }
 
-    fn decoder(&mut self) -> ProstDecoder<U> {
-        ProstDecoder::new(self.buffer_settings())
+    fn decoder(&mut self) -> Self {
+        Self::default()
+    }
+}
+
+impl<T, U: Message + Default> Decoder for ServerCodec<T, U> {
+    type Item = U;
+    type Error = Status;
+
+    fn decode(&mut self, message: &mut DecodeBuf<'_>) -> Result<Option<U>, Status> {
+        // The buffer has the whole message in one piece.
+        check_decoded_size::<U>(message.chunk())?;
+        U::decode(message).map(Some).map_err(|error| Status::internal(error.to_string()))
+    }
+
+    fn buffer_settings(&self) -> BufferSettings {
+        BufferSettings::new(BUFFER_BYTES, BATCH_BYTES)
     }
 }
 

@@ -21,6 +21,7 @@ use tonic::codegen::{BoxFuture, StdError};
 use tonic::metadata::{GRPC_CONTENT_TYPE, MetadataMap};
 use tonic::{Request, Response, Status, Streaming};
 
+use crate::decoded_size::check_decoded_size;
 use crate::refusal::write_refusal;
 
 /// The prefix of a gRPC message: a flag for compression, and the length.
@@ -68,6 +69,7 @@ where
 
 pub(crate) fn decode_request<T: Message + Default>(request: Request<Bytes>) -> Result<Request<T>, Status> {
     let (metadata, extensions, message) = request.into_parts();
+    check_decoded_size::<T>(&message)?;
     Ok(Request::from_parts(metadata, extensions, decode_message(message)?))
 }
 

@@ -24,6 +24,8 @@ const PROTOBUF: &str = "application/proto";
 const USUAL_MESSAGE_BYTES: usize = 256;
 /// The longest explanation of invalid JSON. It can quote the request.
 const CAUSE_CHARS_MAX: usize = 300;
+/// The general JSON reader takes up to 300 bytes of memory for each value.
+const JSON_VALUES_MAX: usize = 500_000;
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 /// Messages of the JSON reader that do not say what to write instead, and their replacements.
 const CLEARER_CAUSES: [(&str, &str); 4] = [
@@ -130,6 +132,12 @@ fn read_json(descriptor: MessageDescriptor, json: &[u8]) -> Result<DynamicMessag
     let json = json.strip_prefix(BYTE_ORDER_MARK).unwrap_or(json);
     if json.trim_ascii().is_empty() {
         return Ok(DynamicMessage::new(descriptor));
+    }
+    if json.iter().filter(|byte| matches!(byte, b',' | b'{' | b'[')).count() > JSON_VALUES_MAX {
+        return Err(Problem::invalid_field(
+            "body",
+            "has too many entries for JSON; split it, or send protobuf",
+        ));
     }
     let (mut reader, mut track) =
         (serde_json::Deserializer::from_slice(json), serde_path_to_error::Track::new());
