@@ -12,8 +12,8 @@ use std::path::Path;
 use std::time::Duration;
 
 use earlybird_proto::reflection::write_change_json;
-use earlybird_proto::time::unix_ms;
 use earlybird_proto::v1::{Change, ReadChangesRequest, ReadChangesResponse};
+use earlybird_text::file::read_text_file;
 use prost_reflect::prost::Message as _;
 
 use super::changes::read_changes;
@@ -24,6 +24,8 @@ use crate::kafka::{KafkaError, Producer, Record};
 
 /// The pause before a message is written again.
 const PAUSE: Duration = Duration::from_secs(1);
+/// More than a node accepts in a request.
+const CURSOR_BYTES_MAX: u64 = 64 << 20;
 
 /// Writes what happens, for as long as the program runs.
 pub(crate) async fn kafka(on: &Node, choice: ChangeChoice, target: KafkaTarget) -> Result<(), Failure> {
@@ -31,7 +33,7 @@ pub(crate) async fn kafka(on: &Node, choice: ChangeChoice, target: KafkaTarget) 
     let KafkaTarget { brokers, topic, cursor_file, partitioner, access } = target;
     let mut producer = Producer::new(brokers, topic, partitioner, access.read()?);
     let file_failure = |error: io::Error| Failure::usage(format!("{}: {error}", cursor_file.display()));
-    let cursor = match fs::read_to_string(&cursor_file) {
+    let cursor = match read_text_file(&cursor_file, CURSOR_BYTES_MAX) {
         Err(error) if error.kind() == ErrorKind::NotFound => String::new(),
         cursor => cursor.map_err(file_failure)?,
     };
@@ -64,12 +66,10 @@ async fn send_with_retries(producer: &mut Producer, records: &[Record]) -> Resul
 
 fn write_record(change: &[u8]) -> Result<Record, Failure> {
     let value = write_change_json(change).map_err(Failure::failed)?.to_string().into_bytes();
-    let Change { performance, buyer_id, change_time, .. } =
-        Change::decode(change).map_err(Failure::failed)?;
-    let unix_ms = change_time.as_ref().map_or(0, unix_ms).cast_signed();
+    let Change { performance, buyer_id, .. } = Change::decode(change).map_err(Failure::failed)?;
     // What happens to a member and their coupons stays in its order as well.
     let key = if performance.is_empty() { buyer_id } else { performance };
-    Ok(Record { key, value, unix_ms })
+    Ok(Record { key, value })
 }
 
 /// Replaces the file as a whole, so that a crash leaves it as it was, or as it is to be.
@@ -89,14 +89,10 @@ mod tests {
 
     #[test]
     fn a_change_has_its_performance_as_key() {
-        let change = Change {
-            r#type: Type::Paid.into(),
-            performance: "performances/a".into(),
-            change_time: Some(prost_types::Timestamp { seconds: 1_800_000_000, nanos: 5_000_000 }),
-            ..Default::default()
-        };
+        let change =
+            Change { r#type: Type::Paid.into(), performance: "performances/a".into(), ..Default::default() };
         let record = write_record(&change.encode_to_vec()).expect("a record");
-        assert_eq!((record.key.as_str(), record.unix_ms), ("performances/a", 1_800_000_000_005));
+        assert_eq!(record.key, "performances/a");
         let value: serde_json::Value = serde_json::from_slice(&record.value).expect("JSON");
         assert_eq!((&value["type"], value.get("cursor")), (&"PAID".into(), None));
 

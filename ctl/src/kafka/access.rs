@@ -1,6 +1,7 @@
 //! TLS and SASL for the brokers: the flags, and the files that they name.
 
 use std::fmt::Display;
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -39,6 +40,9 @@ pub(crate) struct AccessFlags {
     /// File with the SASL password [default: the variable EARLYBIRD_KAFKA_PASSWORD]
     #[arg(long, value_name = "FILE", requires = "sasl_mechanism")]
     sasl_password_file: Option<PathBuf>,
+    /// Sends the password of the mechanism plain without TLS to other machines too, as within a service mesh
+    #[arg(long, requires = "sasl_mechanism")]
+    allow_unencrypted_password: bool,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -54,6 +58,22 @@ enum Mechanism {
 pub(crate) struct Access {
     pub(super) tls: Option<Arc<ClientConfig>>,
     pub(super) sasl: Option<SaslConfig>,
+    allows_unencrypted_password: bool,
+}
+
+impl Access {
+    /// Refuses to send a readable password to another machine.
+    pub(super) fn check_password_transport(&self, host: &str) -> Result<(), String> {
+        let is_readable = self.tls.is_none() && matches!(self.sasl, Some(SaslConfig::Plain(_)));
+        let is_loopback =
+            host.eq_ignore_ascii_case("localhost") || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
+        if is_readable && !is_loopback && !self.allows_unencrypted_password {
+            return Err("the mechanism plain would send the password unencrypted; pass --broker-tls, use SCRAM, or pass \
+                        --allow-unencrypted-password"
+                .to_owned());
+        }
+        Ok(())
+    }
 }
 
 impl AccessFlags {
@@ -61,7 +81,11 @@ impl AccessFlags {
     pub(crate) fn read(&self) -> Result<Access, Failure> {
         let uses_tls = self.broker_tls || self.broker_ca_file.is_some() || self.broker_cert_file.is_some();
         let tls = uses_tls.then(|| self.read_tls()).transpose()?.map(Arc::new);
-        Ok(Access { tls, sasl: self.read_sasl()? })
+        Ok(Access {
+            tls,
+            sasl: self.read_sasl()?,
+            allows_unencrypted_password: self.allow_unencrypted_password,
+        })
     }
 
     fn read_tls(&self) -> Result<ClientConfig, Failure> {
@@ -139,4 +163,38 @@ fn read_certificates(flag: &str, file: &Path) -> Result<Vec<CertificateDer<'stat
 
 fn refuse_file(flag: &str, file: &Path, reason: impl Display) -> Failure {
     Failure::usage(format!("{flag} {}: {reason}", file.display()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[derive(clap::Parser)]
+    struct Arguments {
+        #[command(flatten)]
+        access: AccessFlags,
+    }
+
+    #[test]
+    fn readable_password_stays_on_this_machine() {
+        let password = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&password, "sesame").unwrap();
+        let common =
+            ["kafka", "--sasl-username=ann", "--sasl-password-file", password.path().to_str().unwrap()];
+        for (flags, host, is_allowed) in [
+            (&["--sasl-mechanism=plain"][..], "kafka.example", false),
+            (&["--sasl-mechanism=plain"], "192.0.2.1", false),
+            (&["--sasl-mechanism=plain"], "localhost", true),
+            (&["--sasl-mechanism=plain"], "::1", true),
+            (&["--sasl-mechanism=plain", "--allow-unencrypted-password"], "kafka.example", true),
+            (&["--sasl-mechanism=scram-sha-256"], "kafka.example", true),
+        ] {
+            let Arguments { access } = clap::Parser::parse_from([&common, flags].concat());
+            assert_eq!(
+                access.read().unwrap().check_password_transport(host).is_ok(),
+                is_allowed,
+                "{flags:?} {host}"
+            );
+        }
+    }
 }

@@ -37,7 +37,6 @@ const ACKS_ALL: i16 = -1;
 pub(crate) struct Record {
     pub(crate) key: String,
     pub(crate) value: Vec<u8>,
-    pub(crate) unix_ms: i64,
 }
 
 /// TCP, with or without TLS.
@@ -123,14 +122,16 @@ async fn open_transport(address: &str, access: &Access) -> Result<Box<dyn Transp
     let refuse_address = || Cause::Permanent("expected an address such as kafka-1:9092".to_owned());
     let (host, _port) =
         address.rsplit_once(':').filter(|(host, _)| !host.contains('/')).ok_or_else(refuse_address)?;
+    let host = host.trim_matches(['[', ']']);
+    // Checked for each connection, because a broker names the addresses of the leaders.
+    access.check_password_transport(host).map_err(Cause::Permanent)?;
     let stream = TcpStream::connect(address).await.map_err(|error| match error.kind() {
         ErrorKind::InvalidInput => refuse_address(),
         _ => Cause::from(&error),
     })?;
     stream.set_nodelay(true).map_err(|error| Cause::from(&error))?;
     let Some(tls) = &access.tls else { return Ok(Box::new(stream)) };
-    let name =
-        ServerName::try_from(host.trim_matches(['[', ']']).to_owned()).map_err(|_| refuse_address())?;
+    let name = ServerName::try_from(host.to_owned()).map_err(|_| refuse_address())?;
     let stream = TlsConnector::from(tls.clone()).connect(name, stream).await;
     Ok(Box::new(stream.map_err(|error| Cause::from(&error))?))
 }
@@ -145,10 +146,13 @@ fn report_missing_topic() -> Cause {
 }
 
 /// A batch without compression, transaction or producer id.
+///
+/// Its time is the present, and not that of the changes. Kafka counts retention from it, and would delete old
+/// changes at once.
 fn build_batch(records: &[&Record]) -> RecordBatch {
-    let first_timestamp = records.first().map_or(0, |record| record.unix_ms);
+    let now_ms = jiff::Timestamp::now().as_millisecond();
     let entries = (0..).zip(records).map(|(offset_delta, record)| record::Record {
-        timestamp_delta: record.unix_ms - first_timestamp,
+        timestamp_delta: 0,
         offset_delta,
         key: Some(record.key.clone().into_bytes()),
         value: Some(record.value.clone()),
@@ -158,8 +162,8 @@ fn build_batch(records: &[&Record]) -> RecordBatch {
         base_offset: 0,
         partition_leader_epoch: 0,
         last_offset_delta: records.len() as i32 - 1,
-        first_timestamp,
-        max_timestamp: records.iter().map(|record| record.unix_ms).max().unwrap_or(0),
+        first_timestamp: now_ms,
+        max_timestamp: now_ms,
         producer_id: -1,
         producer_epoch: -1,
         base_sequence: -1,

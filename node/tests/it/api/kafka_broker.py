@@ -14,10 +14,13 @@ import socket
 import socketserver
 import ssl
 import struct
+import time
 
 PRODUCE, METADATA, SASL_HANDSHAKE, API_VERSIONS, SASL_AUTHENTICATE = 0, 3, 17, 18, 36
 VERSIONS = {PRODUCE: 7, METADATA: 4, SASL_HANDSHAKE: 1, API_VERSIONS: 3, SASL_AUTHENTICATE: 0}
 MESSAGE_TOO_LARGE, INVALID_REQUIRED_ACKS, UNSUPPORTED_MECHANISM, AUTHENTICATION_FAILED = 10, 21, 33, 58
+INVALID_TIMESTAMP = 32
+START_MS = time.time_ns() // 1_000_000
 SALT, ITERATIONS = b"salt of the test", 4096
 
 parser = argparse.ArgumentParser()
@@ -129,14 +132,19 @@ def store_batch(request: Request) -> bytes:
     acks = request.number(2)
     request.read(8)
     topic = request.text()
-    # One partition, its index, the length of the batch, and the batch's header up to the number of records.
-    request.read(12 + 57)
+    # One partition, its index, the length of the batch, and the batch's header up to its two timestamps.
+    request.read(12 + 27)
+    oldest_ms = min(request.number(8), request.number(8))
+    request.read(14)
     values = [request.record_value() for _ in range(request.number(4))]
     error = settings.produce_errors.pop(0) if settings.produce_errors else 0
     if error == -2:
         raise ConnectionAbortedError
     if acks != -1:
         error = INVALID_REQUIRED_ACKS
+    # The tests make their changes before the broker starts. A real broker would soon delete an old record.
+    if oldest_ms < START_MS:
+        error = INVALID_TIMESTAMP
     if len(values) > settings.batch_records_max:
         error = MESSAGE_TOO_LARGE
     if not error:
