@@ -1,7 +1,5 @@
 //! `verify-ballot`: repeats the draw of a ballot from its published record, without a node or a network.
 
-use std::path::Path;
-
 use data_encoding::HEXLOWER;
 use earlybird_draw::beacon::Chain;
 use earlybird_draw::verify::{VerifiedRecord, verify_record};
@@ -12,6 +10,7 @@ use super::verify_draw::choose_key;
 use crate::cli::BallotCheck;
 use crate::failure::Failure;
 use crate::output::{Output, Shown};
+use crate::sale_file::read_bytes;
 
 /// Enough for ten million applications.
 const FILE_BYTES_MAX: u64 = 512 << 20;
@@ -47,15 +46,8 @@ struct VerifiedWin {
 pub(super) fn verify_ballot(output: Output, check: &BallotCheck) -> Result<(), Failure> {
     let key = choose_key(check.public_key.as_deref())?;
     let in_file = |fault: String| format!("{}: {fault}", check.file.display());
-    let bytes = read_file(&check.file).map_err(in_file).map_err(Failure::Usage)?;
+    let bytes = read_bytes(&check.file, FILE_BYTES_MAX).map_err(Failure::Usage)?;
     output.print(&verify(&bytes, &key, check.receipt).map_err(in_file).map_err(Failure::Failed)?)
-}
-
-fn read_file(file: &Path) -> Result<Vec<u8>, String> {
-    if std::fs::metadata(file).is_ok_and(|metadata| metadata.len() > FILE_BYTES_MAX) {
-        return Err("the file has more than 512 MiB, so it is not the record of a ballot".to_owned());
-    }
-    std::fs::read(file).map_err(|error| error.to_string())
 }
 
 fn verify(bytes: &[u8], key: &[u8], receipt: Option<u64>) -> Result<VerifiedBallot, String> {

@@ -7,7 +7,7 @@ use earlybird_draw::Shuffle;
 use earlybird_draw::beacon::{Chain, check_key, verify_round};
 use earlybird_proto::reflection::DESCRIPTORS;
 use earlybird_proto::v1::{QueueDraw, WaitingRoomStatus};
-use earlybird_text::encoding::decode_text;
+use earlybird_text::file::read_text_file;
 use prost_reflect::{DeserializeOptions, DynamicMessage};
 use serde::Serialize;
 
@@ -58,11 +58,7 @@ fn parse_key(text: &str) -> Result<Vec<u8>, String> {
 }
 
 fn read_status(file: &Path) -> Result<WaitingRoomStatus, String> {
-    if std::fs::metadata(file).is_ok_and(|metadata| metadata.len() > FILE_BYTES_MAX) {
-        return Err("the file has more than 16 MiB, so it is not the status of a waiting room".to_owned());
-    }
-    let bytes = std::fs::read(file).map_err(|error| error.to_string())?;
-    let text = decode_text(&bytes).map_err(|error| error.to_string())?;
+    let text = read_text_file(file, FILE_BYTES_MAX).map_err(|error| error.to_string())?;
     let descriptor =
         DESCRIPTORS.get_message_by_name("earlybird.v1.WaitingRoomStatus").expect("the API defines it");
     // A later release may add fields.

@@ -8,6 +8,8 @@ use earlybird_tables::escape_controls;
 
 /// Most errors that are listed. Further errors are only counted.
 const LISTED_MAX: usize = 10_000;
+/// The reading of a file stops after this many errors, because each costs far more time than a valid value.
+pub(super) const FOUND_MAX: usize = 1_000;
 /// A message may quote a value, and a value may be megabytes long.
 const MESSAGE_CHARS_MAX: usize = 1_000;
 
@@ -24,6 +26,8 @@ pub(super) struct Origin {
 pub(crate) struct Faults {
     listed: BTreeMap<(Origin, String), Affected>,
     unlisted: usize,
+    /// With the repetitions of each error.
+    found: usize,
 }
 
 /// The performances that have an error in a shared value.
@@ -40,6 +44,7 @@ impl Faults {
 
     /// `performance_id` is given where the line alone does not identify the performance.
     pub(super) fn add_for(&mut self, origin: &Origin, message: impl Display, performance_id: Option<&str>) {
+        self.found += 1;
         let key = (origin.clone(), write_line(&message.to_string()));
         if self.listed.len() == LISTED_MAX && !self.listed.contains_key(&key) {
             self.unlisted += 1;
@@ -59,6 +64,11 @@ impl Faults {
         let room = LISTED_MAX.saturating_sub(self.listed.len());
         self.listed.extend(other.listed.clone().into_iter().take(room));
         self.unlisted += other.unlisted + other.listed.len().saturating_sub(room);
+    }
+
+    /// Whether so many errors are known that the rest of the file is not read.
+    pub(super) fn is_full(&self) -> bool {
+        self.found >= FOUND_MAX
     }
 
     pub(crate) fn is_empty(&self) -> bool {

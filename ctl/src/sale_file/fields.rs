@@ -5,7 +5,7 @@ use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp};
 use prost_reflect::{DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, ReflectMessage as _, Value};
 
-use super::faults::Origin;
+use super::faults::{FOUND_MAX, Origin};
 use super::seat_selections::{SEATS_NEEDED, is_selected_by_name, read_selection};
 use super::times::{TIME_NEEDED, read_span_from_start, read_time};
 use super::tree::{Content, Tree};
@@ -146,6 +146,9 @@ impl FieldReader<'_> {
         let is_writable = |field: &FieldDescriptor| is_writable(descriptor.name(), field.name());
         let path_of = |key: &str| if outer.is_empty() { key.to_owned() } else { format!("{outer}.{key}") };
         for (key, tree) in table.entries().iter().filter(|(key, _)| !own_keys.contains(&key.as_str())) {
+            if self.wrong.len() >= FOUND_MAX {
+                return;
+            }
             let path = path_of(key);
             let Some(field) = descriptor.get_field_by_name(key).filter(is_writable) else {
                 let known: Vec<FieldDescriptor> = descriptor.fields().filter(is_writable).collect();
@@ -206,11 +209,15 @@ impl FieldReader<'_> {
             self.refuse(path, tree, Some(format!("a list is needed, such as {} = {example}", field.name())));
             return None;
         };
-        let items = items.iter().enumerate().map(|(index, item)| {
-            self.read_value(item, &format!("{path}[{index}]"), &kind)
-                .unwrap_or_else(|| Value::default_value(&kind))
-        });
-        Some(Value::List(items.collect()))
+        let mut values = Vec::new();
+        for (index, item) in items.iter().enumerate() {
+            if self.wrong.len() >= FOUND_MAX {
+                break;
+            }
+            let value = self.read_value(item, &format!("{path}[{index}]"), &kind);
+            values.push(value.unwrap_or_else(|| Value::default_value(&kind)));
+        }
+        Some(Value::List(values))
     }
 
     /// Only the venue's seats turn these names into indexes, so the field stays empty here.

@@ -30,6 +30,7 @@ use jiff::tz::TimeZone;
 use prost_reflect::MessageDescriptor;
 
 pub(crate) use self::compare::{FieldChange, compare};
+use self::faults::FOUND_MAX;
 pub(crate) use self::faults::{Faults, write_line};
 use self::fields::find_message;
 pub(crate) use self::fields::is_writable;
@@ -80,7 +81,8 @@ impl SaleFile {
         let Some(root) = syntax::parse_toml(path, text, &mut faults) else {
             return Err(Failure::usage(faults));
         };
-        for (key, table) in root.entries().iter().filter(|(key, _)| !TABLES.contains(&key.as_str())) {
+        let unknown = root.entries().iter().filter(|(key, _)| !TABLES.contains(&key.as_str()));
+        for (key, table) in unknown.take(FOUND_MAX) {
             faults.add(&table.origin, format!("there is no table `{key}`: {}", TABLES.join(", ")));
         }
         if root.get("venue").is_none() {
@@ -102,6 +104,9 @@ impl SaleFile {
         let show = show.map(|show| Section::read(Rc::clone(show), show_message, &zone, &mut faults));
         let mut performances: Vec<Section> = Vec::new();
         for table in expand_performances(&root, &zone, &mut faults) {
+            if faults.is_full() {
+                break;
+            }
             let previous = performances.last();
             performances.push(Section::read_date(table, previous, &performance_message, &zone, &mut faults));
         }
@@ -116,6 +121,13 @@ impl SaleFile {
         );
         let mut campaigns = read_sections(&root, "campaigns", &find_message("Campaign")?, &zone, &mut faults);
         let mut ballots = read_sections(&root, "ballots", &find_message("Ballot")?, &zone, &mut faults);
+        if faults.is_full() {
+            faults.add(
+                &root.origin,
+                format!("the check has stopped after {FOUND_MAX} errors; the file may have more"),
+            );
+            return Err(Failure::usage(faults));
+        }
         for (sections, noun) in [
             (&mut ballots, "ballot"),
             (&mut performances, "performance"),
@@ -173,6 +185,9 @@ fn read_sections(
     };
     let mut sections = Vec::new();
     for table in tables {
+        if faults.is_full() {
+            break;
+        }
         if table.is_table() {
             sections.push(Section::read(Rc::clone(table), message.clone(), zone, faults));
         } else {

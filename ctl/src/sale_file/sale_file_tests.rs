@@ -377,6 +377,10 @@ fn file_beyond_a_limit_is_refused() {
         |dates: usize| format!("{HALL}[[performances]]\nid = \"a\"\ndates = [{}]\n", "1,".repeat(dates));
     for (text, limit) in [
         (run(500_001), "more than 500000 values"),
+        (
+            (0..1_001).fold(HALL.to_owned(), |text, key| format!("{text}k{key} = 1\n")),
+            "stopped after 1000 errors",
+        ),
         (run(20_001), "more than 20000 performances"),
         (
             format!("{}[defaults]\nphases = [{}]\n", run(1_000), "1,".repeat(2_000)),
