@@ -34,7 +34,7 @@ pub(crate) struct ListFlags {
     /// Encoding of a text file without a byte order mark, such as utf-8, cp949 or cp1252 [default: detected]
     #[arg(long, value_name = "NAME")]
     encoding: Option<TextEncoding>,
-    /// Also reads the rows that look like totals or notes
+    /// Also reads the rows that look like totals or notes, or are struck through
     #[arg(long)]
     all_rows: bool,
 }

@@ -1,5 +1,7 @@
 //! Cells and rows, independent of the file format.
 
+use std::collections::BTreeSet;
+
 use earlybird_text::names::is_invisible;
 use jiff::civil::Date;
 
@@ -95,8 +97,8 @@ fn is_formula_error(text: &str) -> bool {
 pub(crate) struct RawRow {
     pub(crate) line: u64,
     pub(crate) cells: Vec<Cell>,
-    /// Whether a workbook shows one of its values struck through.
-    pub(crate) is_struck: bool,
+    /// The columns whose value a workbook shows struck through.
+    pub(crate) struck_columns: BTreeSet<usize>,
 }
 
 impl RawRow {
@@ -130,4 +132,6 @@ pub struct TableRow<const N: usize> {
     pub line: u64,
     /// One cell for each requested column, or the cause why the row does not fit the header.
     pub cells: Result<[Cell; N], String>,
+    /// Whether the row has each cell, even an empty one. A table can lack a column, and a line of text can end early.
+    pub is_mentioned: [bool; N],
 }

@@ -119,7 +119,7 @@ impl<'a, const N: usize> TableQuery<'a, N> {
         })
     }
 
-    /// Refuses a header that lacks a required column or has a requested one twice.
+    /// Refuses a header that lacks a required column or has two candidates for a requested one.
     pub(crate) fn check(
         &self,
         line: u64,
@@ -151,6 +151,21 @@ impl<'a, const N: usize> TableQuery<'a, N> {
             if is_repeated {
                 let (field, heading) = (self.kind.columns[index].field, cells[position].label().to_owned());
                 return Err(TableError::RepeatedHeading { field, line, heading });
+            }
+            // A remark can change the meaning, as in `Email (opt-in)` beside `Email Address`.
+            let heading = cells[position].label();
+            let is_rival =
+                |at: &usize| self.keys[index].contains(&keys[*at]) && !positions.contains(&Some(*at));
+            if self.chosen[index].is_none()
+                && heading.contains(['(', '[', '（'])
+                && let Some(rival) = (0..keys.len()).find(is_rival)
+            {
+                let headings = [heading, cells[rival].label()].map(str::to_owned);
+                return Err(TableError::DoubtfulColumn {
+                    field: self.kind.columns[index].field,
+                    line,
+                    headings,
+                });
             }
         }
         Ok(())

@@ -14,6 +14,9 @@ use crate::header::{Header, read_first_rows};
 /// Without this limit, one unclosed quote would load the rest of the file into memory.
 const ROW_BYTES_MAX: usize = 1 << 20;
 
+/// The header is searched in this many bytes, because the search is repeated for each separator.
+const HEADER_SEARCH_BYTES_MAX: u64 = 2 << 20;
+
 /// The note on a guessed encoding quotes this many cells.
 const SAMPLES_MAX: usize = 3;
 
@@ -75,6 +78,9 @@ fn find_header<const N: usize>(
     let (mut candidates, mut first_error) = (Vec::new(), None);
     for separator in declared.map_or_else(|| b",;\t|".to_vec(), |one| vec![one]) {
         let mut reader = CsvRows::open(&mut *file, encoding, separator, declared.is_some())?;
+        if header_line.is_none() {
+            reader.bytes_max = HEADER_SEARCH_BYTES_MAX;
+        }
         let (rows, error) = read_first_rows(header_line, || reader.next_row());
         first_error = first_error.or(error);
         candidates.extend(Header::find(&rows, query).map(|header| (separator, header)));
@@ -107,6 +113,8 @@ struct CsvRows<R> {
     reader: csv::Reader<DecodedText<R>>,
     record: csv::ByteRecord,
     encoding: &'static Encoding,
+    /// No row that starts after this many bytes is read.
+    bytes_max: u64,
 }
 
 impl<R: Read + Seek> CsvRows<R> {
@@ -120,7 +128,7 @@ impl<R: Read + Seek> CsvRows<R> {
         let mut builder = csv::ReaderBuilder::new();
         builder.has_headers(false).flexible(true).delimiter(separator);
         let reader = builder.from_reader(DecodedText::new(file, encoding));
-        let mut rows = Self { reader, record: csv::ByteRecord::new(), encoding };
+        let mut rows = Self { reader, record: csv::ByteRecord::new(), encoding, bytes_max: u64::MAX };
         if is_declared {
             rows.next_row()?;
         }
@@ -129,6 +137,13 @@ impl<R: Read + Seek> CsvRows<R> {
 
     fn next_row(&mut self) -> Result<Option<RawRow>, TableError> {
         loop {
+            if self.reader.position().byte() > self.bytes_max {
+                let cause = format!(
+                    "the first {} MiB have no header; --header-line names its line",
+                    self.bytes_max >> 20
+                );
+                return Err(TableError::TooLarge(cause));
+            }
             self.reader.get_mut().allowance_bytes = ROW_BYTES_MAX;
             let has_record = self.reader.read_byte_record(&mut self.record).map_err(io::Error::from)?;
             // The record's own position is before the empty lines that precede it, so count back from its end.
@@ -152,12 +167,16 @@ impl<R: Read + Seek> CsvRows<R> {
                     return Err(TableError::Encoding(format!("line {line} is not valid {name}")));
                 }
             }
+            // A spreadsheet can add a million rows of separators.
+            if self.record.as_slice().is_empty() {
+                continue;
+            }
             let mut cells: Vec<Cell> = self.record.iter().take(COLUMNS_MAX).map(read_cell).collect();
             if self.record.iter().skip(COLUMNS_MAX).any(|field| !field.is_empty()) {
                 cells.push(Cell::beyond_limit());
             }
             if cells.iter().any(|cell| *cell != Cell::Empty) {
-                return Ok(Some(RawRow { line: line - 1, cells, is_struck: false }));
+                return Ok(Some(RawRow { line: line - 1, cells, ..RawRow::default() }));
             }
         }
     }

@@ -29,6 +29,10 @@ pub enum TableError {
         "line {line}: two columns are named {heading:?}; rename one, or choose one with --column {field}=HEADING"
     )]
     RepeatedHeading { field: &'static str, line: u64, heading: String },
+    #[error(
+        "line {line}: each of {headings:?} may have the {field}; choose one with --column {field}=HEADING"
+    )]
+    DoubtfulColumn { field: &'static str, line: u64, headings: [String; 2] },
     #[error("the header is in doubt: {0}; name its line with --header-line, or its headings with --column")]
     DoubtfulHeader(String),
     /// An option does not fit the file, or the kind of list.

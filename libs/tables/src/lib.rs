@@ -29,6 +29,7 @@ mod table;
 #[cfg(test)]
 mod tests;
 mod xlsx_file;
+mod xlsx_limits;
 mod xlsx_sheet;
 
 pub use cell::{Cell, TableRow, parse_yes_or_no};

@@ -63,11 +63,13 @@ impl<'a, const N: usize> RowFilter<'a, N> {
             }
             return Ok(None);
         }
-        if row.is_struck {
-            self.notes.add("lines with struck-through text, which are read", || row.quote());
-        }
+        // Without a header, the empty cells are gone, so the one value may have had any column.
+        let is_read = |at: &usize| !self.query.has_header || header.positions.contains(&Some(*at));
+        let is_struck = row.struck_columns.iter().any(is_read);
         let (line, count, width) = (row.line, row.cells.len(), header.row.cells.len());
-        let cells = if !self.query.has_header && count > 1 {
+        let cells = if is_struck && !self.query.options.reads_all_rows {
+            Err("a value is struck through; delete it, or remove the line through it".to_owned())
+        } else if !self.query.has_header && count > 1 {
             Err(format!("{count} values, but a list without a header has one in each row"))
         } else if self.query.has_header
             && self.is_csv
@@ -87,7 +89,8 @@ impl<'a, const N: usize> RowFilter<'a, N> {
                 .positions
                 .map(|position| position.and_then(|at| row.cells.get(at).cloned()).unwrap_or_default()))
         };
-        Ok(Some(TableRow { line, cells }))
+        let is_mentioned = header.positions.map(|position| position.is_some_and(|at| at < count));
+        Ok(Some(TableRow { line, cells, is_mentioned }))
     }
 
     fn find_reason_to_skip(

@@ -80,7 +80,7 @@ fn read_list(
 ) -> Result<SeatList, TableError> {
     let (mut seats, mut coordinates, mut faults) = (Vec::new(), Vec::new(), Vec::new());
     let (mut standing_areas, mut area_cells, mut last_line) = (Vec::new(), Vec::new(), 0);
-    let report = read_table(Cursor::new(file), kind, options, |TableRow { line, cells }| {
+    let report = read_table(Cursor::new(file), kind, options, |TableRow { line, cells, .. }| {
         if seats.len() + standing_areas.len() + faults.len() == seats_max {
             return Err(TableError::TooLarge(format!(
                 "line {line}: the list has more than {seats_max} seats"

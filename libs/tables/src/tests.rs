@@ -284,6 +284,28 @@ fn workbook_that_unpacks_beyond_the_limit_is_refused() {
 }
 
 #[test]
+fn file_that_is_slow_to_read_is_refused_early() {
+    let (unclosed, bomb, many) = ("<a>".repeat(400_000), "<a/>".repeat(2_200_000), vec![""; 513]);
+    for (file, cause) in [
+        (workbook(&[&unclosed]), "more than 100000 unclosed tags"),
+        (workbook(&[&bomb]), "the workbook unpacks to more than 8 MiB"),
+        (workbook(&many), "the workbook has 513 sheets"),
+        (format!("{}\n", ",".repeat(100_000)).repeat(30).into_bytes(), "no header"),
+    ] {
+        let error = read(file);
+        assert!(error.contains(cause), "{error}");
+    }
+}
+
+#[test]
+fn heading_with_a_remark_is_in_doubt_beside_another_for_its_field() {
+    let file = "Row,Seat,Category (old),Grade\nA,1,S,R";
+    assert!(read(file).ends_with("may have the category; choose one with --column category=HEADING"));
+    assert_eq!(read_with(file, &with_columns(&["category=Grade"])), "2 /A/1/R");
+    assert_eq!(read("Row,Seat,Category (old)\nA,1,S"), "2 /A/1/S");
+}
+
+#[test]
 fn formula_error_in_a_csv_file_makes_the_row_wrong() {
     for error in ["#N/A", "#VALUE!", "#NAME?", "#NV", "#BEZUG!"] {
         let found = read(format!("row,seat\nA,{error}"));
@@ -349,8 +371,8 @@ fn row_that_is_unlike_the_others_is_named() {
         assert_eq!(found, format!("AB1001 AB1002 AB1003 {last}{note}"));
     }
     let struck = workbook(&[&sheet(&[(1, "id"), (2, "7"), (3, r#"<c s="4"><v>8</v></c>"#)])]);
-    let found = read_ids(struck, &ListOptions::default());
-    assert_eq!(found, r#"7 8; lines with struck-through text, which are read (1): line 3 "8""#);
+    assert!(read_ids(&struck, &ListOptions::default()).starts_with("7 a value is struck through"));
+    assert_eq!(read_ids(struck, &ListOptions { reads_all_rows: true, ..ListOptions::default() }), "7 8");
     let numbers: String = (1..=1_000).map(|number| format!("{number}\n")).collect();
     assert!(read_ids(format!("id\n{numbers}"), &ListOptions::default()).ends_with("999 1000"));
     assert_eq!(read_ids("id\nAnn Lee\nBob Ray", &ListOptions::default()), "Ann Lee Bob Ray");

@@ -11,13 +11,8 @@ use crate::columns::TableQuery;
 use crate::error::TableError;
 use crate::header::{Header, read_first_rows};
 use crate::notes::Notes;
+use crate::xlsx_limits::check_parts;
 use crate::xlsx_sheet::{SheetRows, unreadable};
-
-/// Shared strings and styles are the parts that are held in memory.
-const SHARED_STRINGS_BYTES_MAX: u64 = 128 << 20;
-const STYLES_BYTES_MAX: u64 = 8 << 20;
-/// Parts are measured in pieces of this size. Excel's longest cell is much shorter.
-const PIECE_BYTES: u64 = 1 << 20;
 
 /// Calls `visit` for every row of the table's sheet that is not empty. Returns the header, and a note on the other sheets.
 pub(crate) fn read_rows<const N: usize, E: From<TableError>>(
@@ -25,8 +20,9 @@ pub(crate) fn read_rows<const N: usize, E: From<TableError>>(
     query: &TableQuery<'_, N>,
     mut visit: impl FnMut(&Header<N>, RawRow) -> Result<(), E>,
 ) -> Result<(Header<N>, Vec<String>), E> {
-    let has_formulas = check_unpacked_size(&mut file, query.kind.bytes_max)?;
+    let parts = check_parts(&mut file, query.kind.bytes_max)?;
     let mut workbook = Xlsx::new(BufReader::new(file)).map_err(unreadable)?;
+    parts.check_sheet_count(workbook.sheets_metadata().len())?;
     let (sheet, header, notes) = choose_sheet(&mut workbook, query)?;
     // A cell that is merged downwards has its value in the first row only, and applies to all its rows.
     let merges = workbook.merge_cells_by_sheet_name(&sheet).map_err(unreadable)?;
@@ -35,7 +31,7 @@ pub(crate) fn read_rows<const N: usize, E: From<TableError>>(
         .map(|merge| ((u64::from(merge.start.0) + 1, merge.start.1 as usize), u64::from(merge.end.0) + 1))
         .collect();
     let mut merged: [(u64, Cell); N] = std::array::from_fn(|_| (0, Cell::Empty));
-    let mut rows = SheetRows::open(&mut workbook, &sheet, has_formulas)?;
+    let mut rows = SheetRows::open(&mut workbook, &sheet, parts.has_formulas)?;
     while let Some(mut row) = rows.next_row()? {
         row.cells.resize(row.cells.len().max(header.row.cells.len()), Cell::Empty);
         for (position, (last_line, value)) in header.positions.iter().zip(&mut merged) {
@@ -49,47 +45,6 @@ pub(crate) fn read_rows<const N: usize, E: From<TableError>>(
         visit(&header, row)?;
     }
     Ok((header, notes))
-}
-
-/// Unpacks the file without keeping it, because the sizes that a zip file declares can be wrong. Returns whether it has formulas.
-fn check_unpacked_size(file: impl Read + Seek, bytes_max: u64) -> Result<bool, TableError> {
-    let too_large = |what: &str, limit: u64| {
-        TableError::TooLarge(format!(
-            "{what} unpacks to more than {} MiB; save the table as CSV",
-            limit >> 20
-        ))
-    };
-    let mut archive = zip::ZipArchive::new(BufReader::new(file)).map_err(unreadable)?;
-    if archive.decompressed_size().is_some_and(|bytes| bytes > bytes_max.into()) {
-        return Err(too_large("the workbook", bytes_max));
-    }
-    let names: Vec<String> =
-        archive.file_names_raw().map(|name| String::from_utf8_lossy(name).to_lowercase()).collect();
-    let (mut total_bytes, mut piece, mut has_formulas) = (0, Vec::new(), false);
-    for (index, name) in names.iter().enumerate() {
-        let part_bytes_max = match name.rsplit(['/', '\\']).next() {
-            Some("sharedstrings.xml") => SHARED_STRINGS_BYTES_MAX.min(bytes_max / 4),
-            Some("styles.xml") => STYLES_BYTES_MAX,
-            _ => bytes_max,
-        };
-        let (mut part, mut part_bytes) = (archive.by_index(index).map_err(unreadable)?, 0);
-        loop {
-            piece.clear();
-            let read = (&mut part).take(PIECE_BYTES).read_to_end(&mut piece).map_err(unreadable)? as u64;
-            (part_bytes, total_bytes) = (part_bytes + read, total_bytes + read);
-            has_formulas = has_formulas || piece.windows(3).any(|tag| matches!(tag, b"/f>" | b":f>"));
-            if total_bytes > bytes_max {
-                return Err(too_large("the workbook", bytes_max));
-            } else if part_bytes > part_bytes_max {
-                return Err(too_large(&format!("the workbook's part {name:?}"), part_bytes_max));
-            } else if read < PIECE_BYTES {
-                break;
-            } else if name.ends_with(".xml") && !piece.contains(&b'<') {
-                return Err(too_large("one value of the workbook", PIECE_BYTES));
-            }
-        }
-    }
-    Ok(has_formulas)
 }
 
 /// The sheet that the user named, or else the only visible one with a complete header and rows below it. Also returns its header,

@@ -60,8 +60,9 @@ impl<'a, R: Read + Seek> SheetRows<'a, R> {
                 (line != row.line).then(|| std::mem::replace(row, RawRow { line, ..RawRow::default() }));
             row.cells.resize(row.cells.len().max(column + 1), Cell::Empty);
             row.cells[column] = value;
-            row.is_struck |=
-                style.and_then(|style| style.font.as_ref()).is_some_and(|font| font.strikethrough);
+            if style.and_then(|style| style.font.as_ref()).is_some_and(|font| font.strikethrough) {
+                row.struck_columns.insert(column);
+            }
             if let Some(finished) = finished.filter(|row| !row.cells.is_empty()) {
                 return Ok(Some(finished));
             }
