@@ -35,6 +35,8 @@ pub struct AddressRow {
     pub generation: u64,
     /// Whether it counts apart from the other addresses of its mailbox.
     pub is_separate: bool,
+    /// Whether the buyer has changed to this address, and not got it from a member list.
+    pub is_chosen: bool,
 }
 
 impl AddressRow {
@@ -71,6 +73,9 @@ pub trait SignInStore: Debug + Send + Sync {
         ids: &[BuyerId],
         email_key: Option<&str>,
     ) -> Result<Vec<AddressRow>, StoreError>;
+
+    /// The rows that have these keys, by key.
+    async fn rows_of_addresses(&self, email_keys: &[String]) -> Result<Vec<AddressRow>, StoreError>;
 
     /// Gives the rows of a buyer a generation, and perhaps another address. Returns false, and changes nothing, if that address is taken.
     async fn update_account(

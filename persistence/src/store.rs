@@ -50,13 +50,17 @@ combine!(AuditStore: SaleStore + ClockStore + OrderStore + SealStore, "For the a
 combine!(BillingStore: PaymentStore + DifferenceStore + OrderStore + CatalogStore, "For payments, refunds and reconciliation.");
 combine!(BuyerErasureStore: SaleStore + BallotStore + DifferenceStore + WaitingRoomStore, "For the job that erases a buyer.");
 combine!(CatalogCacheStore: CatalogStore + AdminChangeStore + SellerStore, "For the cache of venues and performances.");
-combine!(ContactBookStore: ContactStore + OrderContactStore + OrderStore + SignInStore + BookingPrefixStore + SearchStore, "For contacts and booking references.");
+combine!(
+    ContactBookStore: ContactStore + OrderContactStore + OrderStore + SignInStore + BookingPrefixStore + SearchStore
+        + MemberStore,
+    "For contacts and booking references."
+);
 combine!(CouponExpiryStore: CouponStore + JobStore, "For the job that expires coupons and prunes old jobs.");
 combine!(FeedStore: CommitStore + JournalStore + OrderStore, "For the change feed.");
 combine!(JobRunnerStore: JobStore + ClusterStore, "For running jobs.");
 combine!(ListingStore: ShowStore + CatalogCacheStore + SaleStore, "For the index of shows, and summaries of sales.");
 combine!(MailingStore: MailStore + BallotStore + SignInStore + StaffStore + BillingStore, "For queueing and writing mail.");
-combine!(MemberCouponStore: CouponStore + MemberStore, "For issuing and using coupons.");
+combine!(MemberCouponStore: CouponStore + MemberStore + SignInStore, "For issuing and using coupons.");
 combine!(OwnershipStore: ClusterStore + JournalStore, "For membership and handoff.");
 combine!(SaleStore: JournalStore + ErasureStore, "For loading performances and writing their snapshots.");
 

@@ -75,7 +75,7 @@ export const STEPS = {
     const [old, address] = [browser.address, addAddress()];
     await browser.real.changeAddress(address);
     model.endSessions(old, browser);
-    model.accounts.set(address, model.accounts.get(old)).delete(old);
+    model.accounts.set(address, { ...model.accounts.get(old), hasChosenAddress: true }).delete(old);
     for (const share of model.shares) if (share.address === old) model.readdress(share, address);
     model.mail.push([old, CHANGED]);
     browser.address = address;
@@ -89,6 +89,7 @@ export const STEPS = {
     }
     // The list had the wrong address.
     const right = addAddress();
+    if (account.hasChosenAddress) return importMember(house, account.id, right);
     model.endSessions(address);
     model.accounts.set(right, { id: account.id, isMember: true }).delete(address);
     if (account.former) model.accounts.set(address, { id: account.former });
@@ -118,7 +119,9 @@ export const STEPS = {
   },
   async refund({ house, model, browser, order }) {
     if (!order || order.hasRefund || order.isCash) return;
-    await browser.real.open(`refund/${order.name}`, { seat: order.seats[0], request: randomUUID() });
+    const quote = await browser.real.open(`refund/${order.name}?seat=${order.seats[0]}`);
+    const request = new Map(quote.listFields()).get("request") ?? randomUUID();
+    await browser.real.open(`refund/${order.name}`, { seat: order.seats[0], request });
     order.hasRefund = model.refunds(browser, order.share);
     assert.equal((await readSettled(house.api, order.name)).refunds.length, Number(order.hasRefund));
     if (order.hasRefund) model.expectRefund(order.share);

@@ -4,19 +4,18 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use earlybird_proto::Reason;
-use earlybird_proto::v1::{GetMemberRequest, ImportMembersRequest, Member};
-use earlybird_tables::RowFault;
+use earlybird_proto::v1::{GetMemberRequest, ImportMembersRequest, ListMembersRequest, Member};
+use earlybird_tables::{Notes, RowFault};
 use indicatif::ProgressBar;
 use tokio::sync::mpsc::{self, Receiver, Sender};
 use tokio_stream::wrappers::ReceiverStream;
 
-use super::member_losses::ListedIds;
+use super::pages::visit_all;
 use crate::cli::{Connection, Manner};
-use crate::confirm::confirm_despite;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::list_flags::print_notes;
-use crate::member_list::{MemberList, MemberListReport};
+use crate::member_list::{ListedIds, MemberList, MemberListReport};
 use crate::output::progress;
 use crate::rows::MemberImport;
 
@@ -54,15 +53,11 @@ pub(crate) async fn import(
         return Err(Failure::usage("the file has a header, but no members"));
     }
     let on = Node::connect(connection).await?;
-    confirm_despite(
-        manner,
-        &ids.find_losses(&on, report.has_member_columns).await?,
-        "Import the list anyway?",
-    )?;
+    require_leading_zeros(&on, &ids).await?;
     let bar = progress(rows, "importing {wide_bar} {human_pos}/{human_len} rows, {eta} left");
     let (requests, request_stream) = mpsc::channel(BATCHES_AHEAD);
     let (batches, sent) = mpsc::channel(BATCHES_AHEAD);
-    let reader = tokio::task::spawn_blocking(move || send_list(&list, &requests, &batches));
+    let reader = tokio::task::spawn_blocking(move || send_list(&list, &ids, &requests, &batches));
     let outcome = collect_answers(&on, request_stream, sent, &bar).await;
     bar.finish_and_clear();
     if outcome.is_err() && bar.position() > 0 {
@@ -70,13 +65,32 @@ pub(crate) async fn import(
     }
     let mut import = outcome?;
     import.skipped = report.skipped_ids.len() as u64;
+    let invalid_addresses = report.left_out.get("email").copied().unwrap_or(0);
     import.contact_cells_left_out = report.left_out;
     reader.await.map_err(Failure::failed)??;
     manner.output.print(&import)?;
-    match import.rejected() {
-        0 => Ok(()),
-        count => Err(Failure::failed(format!("{count} of {rows} rows were left out"))),
+    match (import.rejected(), invalid_addresses) {
+        (0, 0) => Ok(()),
+        (0, count) => {
+            Err(Failure::failed(format!("{count} of {rows} rows have an address that cannot sign in")))
+        }
+        (count, _) => Err(Failure::failed(format!("{count} of {rows} rows were left out"))),
     }
+}
+
+/// A spreadsheet drops leading zeros, and each such row would give its member a second, empty account.
+async fn require_leading_zeros(on: &Node, ids: &ListedIds) -> Result<(), Failure> {
+    let mut twins = Notes::default();
+    visit_all(on, ListMembersRequest::default(), |Member { member_id, .. }| {
+        if ids.has_only_other_zeros(&member_id) {
+            twins.add("stored members whose id has other leading zeros in the list", || member_id);
+        }
+    })
+    .await?;
+    let Some(line) = twins.into_lines().pop() else { return Ok(()) };
+    Err(Failure::usage(format!(
+        "{line}. Format the column as text. If the ids belong to different people, list the stored ones too"
+    )))
 }
 
 /// The file cannot tell a total from a member `sum` who loses their grade, but the node knows its members.
@@ -98,7 +112,7 @@ fn check_list(list: &MemberList) -> Result<(u64, ListedIds, MemberListReport), F
     spinner.enable_steady_tick(Duration::from_millis(100));
     let mut ids = ListedIds::default();
     let report = list.read(|row| {
-        row.iter().for_each(|(_, member)| ids.add(member));
+        row.iter().for_each(|(line, member)| ids.add(*line, member));
         spinner.inc(1);
         Ok(())
     });
@@ -109,6 +123,7 @@ fn check_list(list: &MemberList) -> Result<(u64, ListedIds, MemberListReport), F
 
 fn send_list(
     list: &MemberList,
+    ids: &ListedIds,
     requests: &Sender<ImportMembersRequest>,
     batches: &Sender<SentBatch>,
 ) -> Result<(), Failure> {
@@ -120,6 +135,10 @@ fn send_list(
     let mut pending = (Vec::new(), SentBatch::default());
     list.read(|row| {
         let (members, batch) = &mut pending;
+        let row = row.and_then(|(line, member)| match ids.find_conflict(&member) {
+            Some(cause) => Err(RowFault { line, cause: cause.to_owned() }),
+            None => Ok((line, member)),
+        });
         match row {
             Ok((line, member)) => {
                 batch.lines.push(line);

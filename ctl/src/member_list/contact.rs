@@ -85,6 +85,7 @@ pub(super) fn read_contact(
         email: unwrap_email(email).into(),
         phone: phones.min_by_key(|phone| parse_phone(phone).is_err()).unwrap_or_default().into(),
         language: tag.into(),
+        overrides_sign_in: false,
     };
     Some(contact).filter(|contact| *contact != MemberContact::default())
 }

@@ -4,6 +4,7 @@ mod birth_date;
 mod contact;
 mod contact_notes;
 mod full_name;
+mod ids;
 #[cfg(test)]
 mod tests;
 
@@ -24,6 +25,7 @@ use self::contact::{
     remove_formula_guard,
 };
 use self::contact_notes::ContactNotes;
+pub(crate) use self::ids::ListedIds;
 use crate::failure::Failure;
 use crate::list_flags::{ListFlags, describe_list_error, list_notes};
 
@@ -87,6 +89,10 @@ pub(crate) struct MemberList {
     /// Heading of the column with the birth date
     #[arg(long, value_name = "HEADING")]
     birth_date_column: Option<String>,
+    /// Lets each address sign in as its member, even if that member has verified another one in the shop, or the
+    /// address signs in as another member
+    #[arg(long)]
+    override_sign_ins: bool,
     /// Stored members whose rows look like totals or notes.
     #[arg(skip)]
     pub(crate) known_ids: BTreeSet<String>,
@@ -103,8 +109,6 @@ pub(crate) struct MemberListReport {
     /// The number of cells of each contact field that are left out.
     pub(crate) left_out: BTreeMap<&'static str, u64>,
     pub(crate) has_both_name_parts: bool,
-    /// Whether a column has the grade, and whether one has the birth date.
-    pub(crate) has_member_columns: [bool; 2],
 }
 
 /// A member with its line, or a wrong row.
@@ -131,10 +135,9 @@ impl MemberList {
             ));
         }
         let file = File::open(&self.file).map_err(|error| refuse(error.to_string()))?;
-        let mut options = self.to_options();
         let today = jiff::Timestamp::now().to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
         let (mut notes, mut contacts) = (Vec::new(), ContactNotes::default());
-        let mut visit_row = |TableRow { line, cells }| {
+        let mut visit_row = |TableRow { line, cells, is_mentioned }| {
             let read = |[id, grade, birth, contact @ ..]: [Cell; 13]| {
                 let is_address = id != Cell::Empty && id == contact[EMAIL_COLUMN];
                 let has_no_year = birth.text().is_ok_and(lacks_year);
@@ -143,13 +146,20 @@ impl MemberList {
                     is_address,
                     today,
                 )?;
+                // An empty cell removes its value, but a missing one does not.
+                let [_, has_grade_cell, has_birth_cell, ..] = is_mentioned;
+                member.clears_grade = has_grade_cell;
+                member.clears_birth_date = has_birth_cell && !has_no_year;
                 if has_no_year {
                     contacts.add_unreadable(line, "birth_date", "has no year");
                 }
                 member.contact = read_contact(&contact, self.has_both_name_parts, |field, cause| {
                     contacts.add_unreadable(line, field, &cause)
                 });
-                contacts.add_member(line, &member);
+                if let Some(contact) = &mut member.contact {
+                    contact.overrides_sign_in = self.override_sign_ins;
+                }
+                contacts.add_member(&member);
                 Ok(member)
             };
             let member = match cells.map_err(RowError::Wrong).and_then(read) {
@@ -161,21 +171,7 @@ impl MemberList {
             };
             visit(member).map_err(Interruption::Visitor)
         };
-        let outcome = loop {
-            match read_table(&file, &MEMBER_LIST, &options, &mut visit_row) {
-                // Two columns for a contact's field do not keep the members out. The header is checked before any row is visited.
-                Err(Interruption::Table(TableError::RepeatedHeading { field, heading, .. }))
-                    if CONTACT_COLUMNS.iter().any(|column| column.field == field)
-                        && !options.columns.contains(&format!("{field}=")) =>
-                {
-                    notes.push(format!(
-                        "several columns are named {heading:?}, so no {field} is read; rename all but one"
-                    ));
-                    options.columns.push(format!("{field}="));
-                }
-                outcome => break outcome,
-            }
-        };
+        let outcome = read_table(&file, &MEMBER_LIST, &self.to_options(), &mut visit_row);
         let mut report = outcome.map_err(|interruption| match interruption {
             Interruption::Table(error @ TableError::NoHeader { field: "member_id", .. }) => {
                 refuse(format!("{error}. A list without ids can use its addresses, as in --id-column Email"))
@@ -189,14 +185,13 @@ impl MemberList {
                 "{SKIPPED_KEYS_MAX} or more rows look like totals or notes; delete them, or read them with --all-rows"
             )));
         }
-        let has_member_columns = [report.has_columns[1], report.has_columns[2]];
-        for (has_column, what, flag) in [
-            (has_member_columns[0], "grade", "--grade-column"),
-            (has_member_columns[1], "birth date", "--birth-date-column"),
-        ] {
+        let [_, has_grades, has_birth_dates, ..] = report.has_columns;
+        for (has_column, what, flag) in
+            [(has_grades, "grade", "--grade-column"), (has_birth_dates, "birth date", "--birth-date-column")]
+        {
             if !has_column {
                 notes.push(format!(
-                    "no column has the {what}, so these members will have none; {flag} names one"
+                    "no column has the {what}, so stored members keep theirs; {flag} names one"
                 ));
             }
         }
@@ -211,7 +206,7 @@ impl MemberList {
             (has_column("first_name") && has_column("last_name"), contacts.left_out.clone());
         let of_contacts = contacts.into_lines(has_column("email"));
         notes.extend(list_notes(report).into_iter().chain(of_contacts));
-        Ok(MemberListReport { notes, skipped_ids, left_out, has_both_name_parts, has_member_columns })
+        Ok(MemberListReport { notes, skipped_ids, left_out, has_both_name_parts })
     }
 
     fn to_options(&self) -> ListOptions {

@@ -79,11 +79,10 @@ fn cells_are_read_as_exports_write_them() {
 }
 
 #[test]
-fn cells_that_are_left_out_are_counted_and_shared_addresses_named() {
+fn cells_that_are_left_out_are_counted() {
     let rows = String::from_iter((0..137).map(|number| format!("a{number},#N/A\nb{number},none\n")));
     let (_, report) = read(&format!("id,email\nc1,a@x.example\nc1,a@x.example\nc2,A@x.example\n{rows}"), "");
     assert_eq!(Vec::from_iter(report.left_out), [("email", 274)]);
-    assert!(report.notes.concat().contains("has their address (1): line 3 (see line 4)"));
 }
 
 #[test]

@@ -131,7 +131,10 @@ macro_rules! additions {
             "old_snapshots",
             "show_plans",
             "halls",
-            "code_shows"
+            "code_shows",
+            "staff_access",
+            "cleared_fields",
+            "member_imports"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

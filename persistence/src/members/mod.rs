@@ -73,6 +73,13 @@ pub trait MemberStore: Debug + Send + Sync {
     /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
     async fn member(&self, id: &BuyerId) -> Result<Option<MemberRow>, StoreError>;
 
+    /// The members with these ids, by id. An id with `@` also finds those that have capitals of ASCII where it has
+    /// none, or the reverse. At most [`MEMBERS_MAX`].
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`], [`StoreError::Invalid`], [`StoreError::Corrupt`].
+    async fn members_of(&self, ids: &[BuyerId]) -> Result<Vec<MemberRow>, StoreError>;
+
     /// The grades of these members, in no order; those who are no members are left out. At most [`MEMBERS_MAX`].
     ///
     /// # Errors

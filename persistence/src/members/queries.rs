@@ -18,6 +18,11 @@ pub(crate) fn keep_last_rows(members: &[MemberRow]) -> Result<Vec<&MemberRow>, S
     Ok(rows.map(|(_, member)| member).collect())
 }
 
+/// An id that is an e-mail address in lower case, as both databases write it.
+pub(crate) fn fold_address(id: &BuyerId) -> Option<String> {
+    id.as_str().contains('@').then(|| id.as_str().to_ascii_lowercase())
+}
+
 pub(crate) fn check_count(count: usize) -> Result<(), StoreError> {
     if count > MEMBERS_MAX {
         return Err(StoreError::Invalid { what: format!("{count} members, the most is {MEMBERS_MAX}") });

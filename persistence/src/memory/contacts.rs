@@ -102,6 +102,11 @@ impl ContactTables {
         self.erasure_requests.remove(buyer);
     }
 
+    /// The member whose account had this id before an import.
+    pub(super) fn find_successor(&self, former: &BuyerId) -> Option<&BuyerId> {
+        self.addresses.values().find(|row| row.former.as_ref() == Some(former)).map(|row| &row.buyer)
+    }
+
     fn put_address(&mut self, key: &str, buyer: &BuyerId, generation: u64) {
         let is_drawn = |id: &BuyerId| is_drawn_id(id.as_str());
         let is_replaced =
@@ -120,6 +125,7 @@ impl ContactTables {
             .retain(|_, row| !(is_replaced(row) || row.is_identity() && losers.contains(&row.buyer)));
         let row = self.addresses.entry(key.to_owned()).or_insert_with(|| new_address(key, buyer, generation));
         let before = std::mem::replace(&mut row.buyer, buyer.clone());
+        row.is_chosen &= before == *buyer;
         row.former = Some(before).filter(is_drawn).or(row.former.take()).filter(|former| former != buyer);
     }
 }
@@ -131,6 +137,7 @@ fn new_address(email_key: &str, buyer: &BuyerId, generation: u64) -> AddressRow 
         former: None,
         generation,
         is_separate: false,
+        is_chosen: false,
     }
 }
 
@@ -264,6 +271,14 @@ impl SignInStore for MemoryStore {
         .await
     }
 
+    async fn rows_of_addresses(&self, email_keys: &[String]) -> Result<Vec<AddressRow>, StoreError> {
+        self.read("rows_of_addresses", |tables, _| {
+            let keys = std::collections::BTreeSet::from_iter(email_keys);
+            Ok(keys.into_iter().filter_map(|key| tables.contacts.addresses.get(key)).cloned().collect())
+        })
+        .await
+    }
+
     async fn update_account(
         &self,
         buyer: &BuyerId,
@@ -278,7 +293,10 @@ impl SignInStore for MemoryStore {
                 }
                 let old = rows.extract_if(.., |_, row| row.buyer == *buyer && !row.is_identity());
                 let former = old.filter_map(|(_, row)| row.former).max();
-                rows.insert(key.to_owned(), AddressRow { former, ..new_address(key, buyer, 0) });
+                rows.insert(
+                    key.to_owned(),
+                    AddressRow { former, is_chosen: true, ..new_address(key, buyer, 0) },
+                );
             }
             rows.values_mut().filter(|row| row.buyer == *buyer).for_each(|row| row.generation = generation);
             true

@@ -15,6 +15,7 @@ use crate::coupons::{
 };
 use crate::journal::coupon_changes::{CouponPlan, Standing};
 
+use super::contacts::ContactTables;
 use super::pages::{rows_after, take_page, take_sorted_page};
 use super::{MemoryStore, Tables};
 
@@ -124,13 +125,16 @@ impl CouponTables {
         Some(row.clone())
     }
 
-    fn find_issued_before(&self, batch: &IssueBatch) -> Before {
+    fn find_issued_before(&self, batch: &IssueBatch, contacts: &ContactTables) -> Before {
         let by_request =
             self.claims.iter().map(|(request, row)| (RequestId(*request), row.clone())).collect();
         let mut before = Before { by_request, ..Before::default() };
         for row in self.rows.values().filter(|row| row.campaign == batch.campaign) {
             before.by_occasion.insert((row.member.clone(), self.occasions[&row.id].clone()), row.clone());
             *before.counts.entry(row.member.clone()).or_default() += 1;
+            if let Some(successor) = contacts.find_successor(&row.member) {
+                *before.counts.entry(successor.clone()).or_default() += 1;
+            }
             let longest = before.unused.get(&row.member).map_or(batch.now, |unused| unused.expires_at);
             if row.state == CouponState::Issued && row.expires_at > longest {
                 before.unused.insert(row.member.clone(), row.clone());
@@ -145,7 +149,7 @@ impl Tables {
         let Some(campaign) = self.campaigns.0.get_mut(&batch.campaign) else {
             return vec![IssueOutcome::NoCampaign; batch.wishes.len()];
         };
-        let verdicts = decide(campaign, &self.coupons.find_issued_before(batch), batch);
+        let verdicts = decide(campaign, &self.coupons.find_issued_before(batch, &self.contacts), batch);
         let (returns_on_refund, commit) = (campaign.campaign.returns_on_refund, self.journals.begin_commit());
         let mut ids = HashMap::new();
         for (wish, _) in batch.wishes.iter().zip(&verdicts).filter(|(_, verdict)| **verdict == Verdict::Issue)

@@ -8,7 +8,7 @@ use earlybird_text::names::{Matching, comparison_key};
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, UnixMillis};
 use crate::commits::PersonChange;
-use crate::members::queries::{check_count, keep_last_rows};
+use crate::members::queries::{check_count, fold_address, keep_last_rows};
 use crate::members::{MemberFilter, MemberRow, MemberStore};
 
 use super::pages::{rows_after, take_page};
@@ -65,6 +65,16 @@ impl MemberStore for MemoryStore {
 
     async fn member(&self, id: &BuyerId) -> Result<Option<MemberRow>, StoreError> {
         self.read("member", |tables, _| Ok(tables.members.get(id).cloned())).await
+    }
+
+    async fn members_of(&self, ids: &[BuyerId]) -> Result<Vec<MemberRow>, StoreError> {
+        self.read("members_of", |tables, _| {
+            check_count(ids.len())?;
+            let fold = |id: &BuyerId| fold_address(id).unwrap_or_else(|| id.to_string());
+            let asked = BTreeSet::from_iter(ids.iter().map(fold));
+            Ok(tables.members.values().filter(|member| asked.contains(&fold(&member.id))).cloned().collect())
+        })
+        .await
     }
 
     async fn grades_of(&self, ids: &[BuyerId]) -> Result<Vec<(BuyerId, Option<Box<str>>)>, StoreError> {

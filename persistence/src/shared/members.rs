@@ -2,11 +2,13 @@
 
 use async_trait::async_trait;
 use earlybird_text::names::{Matching, comparison_key};
+use sqlx::AssertSqlSafe;
 
 use crate::base::columns::{corrupt, page_limit, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, UnixMillis};
-use crate::members::queries::check_count;
+use crate::base::json_rows::encode_rows;
+use crate::members::queries::{check_count, fold_address};
 use crate::members::{BirthDate, MonthDay, queries};
 use crate::members::{MemberFilter, MemberRow, MemberStore};
 
@@ -55,6 +57,14 @@ for_both_stores!(
         async fn member(&self, id: &BuyerId) -> Result<Option<MemberRow>, StoreError> {
             let query = sqlx::query_as(include_str!("../../sql/shared/member.sql")).bind(id.as_str());
             run!(self.readers, query.fetch_optional)?.map(member).transpose()
+        }
+
+        async fn members_of(&self, ids: &[BuyerId]) -> Result<Vec<MemberRow>, StoreError> {
+            check_count(ids.len())?;
+            let sql = with_rows(include_str!("../../sql/shared/members_of.sql"));
+            let asked = encode_rows(ids.iter().map(|id| (id.as_str(), fold_address(id))));
+            let query = sqlx::query_as(AssertSqlSafe(sql)).bind(asked);
+            run!(self.readers, query.fetch_all)?.into_iter().map(member).collect()
         }
 
         async fn grades_of(&self, ids: &[BuyerId]) -> Result<Vec<(BuyerId, Option<Box<str>>)>, StoreError> {

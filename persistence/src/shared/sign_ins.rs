@@ -34,6 +34,7 @@ with_own_statements!(
                 former: row.try_get::<Option<String>, _>("former_id")?.map(Into::into),
                 generation: row.try_get::<i64, _>("generation")?.unsigned_abs(),
                 is_separate: row.try_get::<i64, _>("is_separate")? == 1,
+                is_chosen: row.try_get::<i64, _>("is_chosen")? == 1,
             })
         }
     }
@@ -98,7 +99,7 @@ with_own_statements!(
         async fn address_rows(&self, ids: &[BuyerId], email_key: Option<&str>) -> Result<Vec<AddressRow>, StoreError> {
             // Each page of a signed-in buyer asks for one id. PostgreSQL plans a list for a hundred.
             if let ([id], None) = (ids, email_key) {
-                let sql = "SELECT email_key, buyer_id, former_id, generation, is_separate FROM sign_in_address \
+                let sql = "SELECT email_key, buyer_id, former_id, generation, is_separate, is_chosen FROM sign_in_address \
                            WHERE buyer_id = $1 OR former_id = $1 ORDER BY email_key";
                 let query = sqlx::query_as(sql).bind(id.as_str());
                 return run!(self.readers, query.fetch_all);
@@ -107,6 +108,14 @@ with_own_statements!(
             let query = sqlx::query_as(AssertSqlSafe(sql))
                 .bind(encode_rows(ids.iter().map(|id| [id.as_str()])))
                 .bind(email_key);
+            run!(self.readers, query.fetch_all)
+        }
+
+        async fn rows_of_addresses(&self, email_keys: &[String]) -> Result<Vec<AddressRow>, StoreError> {
+            let sql = "SELECT email_key, buyer_id, former_id, generation, is_separate, is_chosen FROM sign_in_address \
+                       WHERE email_key IN (SELECT value ->> 0 FROM {rows}) ORDER BY email_key";
+            let keys = encode_rows(email_keys.iter().map(|key| [key]));
+            let query = sqlx::query_as(AssertSqlSafe(with_rows(sql))).bind(keys);
             run!(self.readers, query.fetch_all)
         }
 
@@ -135,8 +144,8 @@ with_own_statements!(
         }
 
         async fn mailbox_addresses(&self, mailbox_key: &str, limit: usize) -> Result<Vec<AddressRow>, StoreError> {
-            let sql = "SELECT email_key, buyer_id, former_id, generation, is_separate FROM sign_in_address WHERE mailbox_key = $1 \
-                       ORDER BY length(email_key), email_key LIMIT $2";
+            let sql = "SELECT email_key, buyer_id, former_id, generation, is_separate, is_chosen FROM sign_in_address \
+                       WHERE mailbox_key = $1 ORDER BY length(email_key), email_key LIMIT $2";
             let query = sqlx::query_as(sql).bind(mailbox_key).bind(page_limit(limit));
             run!(self.readers, query.fetch_all)
         }

@@ -35,6 +35,10 @@ pub(crate) async fn a_member_comes_back_as_sent(fixture: &Fixture) {
     assert_eq!(store.member(&full.id).await.unwrap(), Some(full.clone()));
     assert_eq!(store.member(&plain.id).await.unwrap(), Some(plain.clone()));
     assert_eq!(store.member(&"c".into()).await.unwrap(), None);
+    let address = member("Bob@x.example", None, None);
+    store.put_members(std::slice::from_ref(&address), "admin:kim").await.unwrap();
+    let asked = [full.id.clone(), "B".into(), "bob@X.example".into(), full.id.clone()];
+    assert_eq!(store.members_of(&asked).await.unwrap(), [address, full.clone()]);
     let mut grades = store.grades_of(&[full.id.clone(), "c".into(), "b".into()]).await.unwrap();
     grades.sort();
     assert_eq!(grades, [(plain.id, None), (full.id, Some("vip".into()))]);

@@ -65,4 +65,7 @@ pub(crate) async fn address_remembers_its_account_while_it_is_a_members(fixture:
     assert_eq!(read("b@x.example").await, (member.clone(), None, 3));
     assert!(store.update_account(&member, Some("c@x.example"), 5).await.unwrap());
     assert_eq!(read("c@x.example").await, (member, None, 5));
+    let keys = ["a@x.example", "b@x.example", "c@x.example"].map(String::from);
+    let rows = store.rows_of_addresses(&keys).await.unwrap();
+    assert_eq!(Vec::from_iter(rows.iter().map(|row| row.is_chosen)), [false, true]);
 }

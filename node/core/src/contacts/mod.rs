@@ -3,6 +3,7 @@
 mod access;
 mod accounts;
 mod holder;
+mod import;
 mod indexing;
 mod mailboxes;
 mod references;
@@ -12,9 +13,8 @@ mod share;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use earlybird_persistence::{BuyerId, ContactBookStore, ContactRow, PerformanceId, StoreError, UnixMillis};
+use earlybird_persistence::{BuyerId, ContactBookStore, ContactRow, PerformanceId, StoreError};
 use earlybird_proto::names::organiser_of;
-use earlybird_text::contacts::email_key;
 use quick_cache::sync::Cache;
 use ring::hmac;
 use tokio::sync::{Mutex, MutexGuard};
@@ -22,6 +22,7 @@ use tokio::sync::{Mutex, MutexGuard};
 pub use access::{Visitor, derive_order_key};
 pub use accounts::BuyerAccount;
 pub use holder::{ContactReader, HolderContact, TicketHolder};
+pub use import::{AddressRefusal, ContactImport, ListedContact};
 pub(crate) use indexing::keep_indexing;
 pub use search::{ContactFilter, ContactPage, FoundContact};
 pub use share::{PayerShare, ShareClaim};
@@ -97,46 +98,6 @@ impl Contacts {
             return self.store.delete_contact(&contact.buyer, &contact.organiser).await;
         }
         self.store.put_contacts(std::slice::from_ref(contact)).await
-    }
-
-    /// Stores the house's contacts of imported members, and lets their addresses sign in as them. An empty field keeps its stored value.
-    /// Returns the number of contacts that have changed, and the former contacts of those whose address has.
-    ///
-    /// # Errors
-    /// The store does not answer. The call may be repeated.
-    pub async fn import(
-        &self,
-        contacts: Vec<ContactRow>,
-        now: UnixMillis,
-    ) -> Result<(u64, Vec<ContactRow>), StoreError> {
-        let stored =
-            self.of_buyers(&contacts.iter().map(|row| row.buyer.clone()).collect::<Vec<_>>()).await?;
-        let (mut merged, mut addresses) = (BTreeMap::new(), BTreeMap::new());
-        for contact in contacts {
-            if !contact.email.is_empty() {
-                addresses.insert(email_key(&contact.email), contact.buyer.clone());
-            }
-            let contact =
-                fill_gaps(contact.clone(), merged.get(&contact.buyer).or(stored.get(&contact.buyer, "")));
-            merged.insert(contact.buyer.clone(), contact);
-        }
-        addresses.retain(|key, buyer| *key == email_key(&merged[buyer].email));
-        let is_changed = |row: &ContactRow| {
-            stored
-                .get(&row.buyer, "")
-                .is_none_or(|old| *row != ContactRow { updated_at: row.updated_at, ..old.clone() })
-        };
-        let changed: Vec<ContactRow> = merged.into_values().filter(is_changed).collect();
-        if !addresses.is_empty() {
-            self.store.put_addresses(&Vec::from_iter(addresses), now.0).await?;
-        }
-        if !changed.is_empty() {
-            self.store.put_contacts(&changed).await?;
-        }
-        let find_former = |row: &ContactRow| {
-            stored.get(&row.buyer, "").filter(|old| email_key(&old.email) != email_key(&row.email)).cloned()
-        };
-        Ok((changed.len() as u64, changed.iter().filter_map(find_former).collect()))
     }
 }
 

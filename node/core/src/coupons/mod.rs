@@ -109,7 +109,10 @@ impl Coupons {
         now: Timestamp,
     ) -> Result<(ReservedCoupon, CouponRow, Terms), CouponError> {
         let row = self.store.coupon(coupon).await?.ok_or(CouponError::NotFound)?;
-        check_usable(&row, buyer, token, to_store(now))?;
+        if !self.is_owner(buyer, &row).await? {
+            return Err(CouponError::NotOwner);
+        }
+        check_usable(&row, token, to_store(now))?;
         let terms = self.terms(&row.campaign).await?.ok_or(CouponError::CampaignNotFound)?;
         match terms.valid_from {
             // A coupon that is reserved for the hold has passed this check before.
@@ -131,6 +134,15 @@ impl Coupons {
             row,
             terms,
         ))
+    }
+
+    /// A member also owns the coupons of the id that its account had before a member import.
+    async fn is_owner(&self, buyer: &BuyerId, coupon: &CouponRow) -> Result<bool, StoreError> {
+        if coupon.member == *buyer {
+            return Ok(true);
+        }
+        let addresses = self.store.address_rows(std::slice::from_ref(buyer), None).await?;
+        Ok(addresses.iter().any(|address| address.former.as_ref() == Some(&coupon.member)))
     }
 
     /// Whether a campaign has `orders_max` orders at the moment. The store enforces the limit when it reserves a coupon.
@@ -181,7 +193,7 @@ impl Coupons {
         }
         // Another hold has reserved it since the quote, or has taken the campaign's last order.
         let row = self.store.coupon(coupon).await?.ok_or(CouponError::NotFound)?;
-        check_usable(&row, buyer, token, now)?;
+        check_usable(&row, token, now)?;
         Err(if terms.orders_max.is_some() { CouponError::OutOfOrders } else { CouponError::Reserved })
     }
 
@@ -197,9 +209,10 @@ impl Coupons {
         token: &HoldToken,
     ) -> Result<bool, StoreError> {
         let now = to_store(self.clock.now());
-        let Some(row) = self.store.coupon(coupon).await?.filter(|row| row.member == *buyer) else {
+        let Some(row) = self.store.coupon(coupon).await? else { return Ok(false) };
+        if !self.is_owner(buyer, &row).await? {
             return Ok(false);
-        };
+        }
         let Some(terms) = self.terms(&row.campaign).await? else { return Ok(false) };
         let row = self.reserve_row(&row, &terms, token, now).await?;
         Ok(row.is_some_and(|row| row.order.is_none()))
@@ -214,16 +227,8 @@ impl Coupons {
     }
 }
 
-/// Checks from a coupon's row whether a buyer's hold may use it.
-fn check_usable(
-    row: &CouponRow,
-    buyer: &BuyerId,
-    token: &HoldToken,
-    now: UnixMillis,
-) -> Result<(), CouponError> {
-    if row.member != *buyer {
-        return Err(CouponError::NotOwner);
-    }
+/// Checks from a coupon's row whether a hold of its owner may use it.
+fn check_usable(row: &CouponRow, token: &HoldToken, now: UnixMillis) -> Result<(), CouponError> {
     match row.state {
         CouponState::Issued if now < row.expires_at => Ok(()),
         CouponState::Issued | CouponState::Expired => Err(CouponError::Expired),

@@ -2,38 +2,32 @@
 
 mod birth;
 mod grades;
+mod import;
 mod long_ids;
 
 use std::sync::Arc;
 
-use earlybird_persistence::{BuyerId, MemberRow, MemberStore, StoreError};
+use earlybird_persistence::{BuyerId, MemberStore, StoreError};
+use tokio::sync::Mutex;
 
 pub use birth::{parse_birth_date, show_birth_date};
 use grades::Grades;
 pub use grades::GradesBusy;
+pub use import::{FieldChange, MemberChange};
 pub use long_ids::{LONG_BUYER_BYTES_MAX, stored_buyer_id};
 
 pub struct Members {
     store: Arc<dyn MemberStore>,
     grades: Grades,
+    /// An import reads members before it writes them, so this node's imports take turns.
+    importing: Mutex<()>,
 }
 
 impl Members {
     /// Grades are looked up once [`Members::run_grades`] runs.
     #[must_use]
     pub fn new(store: Arc<dyn MemberStore>) -> Arc<Self> {
-        Arc::new(Self { grades: Grades::new(), store })
-    }
-
-    /// Adds members, or replaces their data. Returns the number of rows written.
-    ///
-    /// # Errors
-    /// The store does not answer. The call may be repeated.
-    pub async fn put_members(&self, members: &[MemberRow], by: &str) -> Result<u64, StoreError> {
-        let written = self.store.put_members(members, by).await;
-        // Also after an error, since the rows may have been written.
-        self.grades.forget_buyers(members.iter().map(|member| &member.id));
-        written
+        Arc::new(Self { grades: Grades::new(), importing: Mutex::default(), store })
     }
 
     /// Deletes a member, if there is one of that id.

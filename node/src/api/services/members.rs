@@ -1,13 +1,17 @@
 //! The `Members` service.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
-use earlybird_core::contacts::ContactReader;
-use earlybird_core::members::{parse_birth_date, show_birth_date, stored_buyer_id};
+use earlybird_core::contacts::{AddressRefusal, ContactImport, ContactReader, ListedContact};
+use earlybird_core::members::{
+    FieldChange, MemberChange, parse_birth_date, show_birth_date, stored_buyer_id,
+};
 use earlybird_core::runtime::time::{from_store, to_calendar, to_store};
 use earlybird_engine::Timestamp;
-use earlybird_persistence::{ContactRow, MEMBERS_MAX, MemberFilter, MemberRow};
+use earlybird_persistence::{BuyerId, ContactRow, MEMBERS_MAX, MemberFilter, MemberRow};
 use earlybird_proto::v1;
+use earlybird_text::contacts::email_key;
 use earlybird_text::names::{Matching, comparison_key, is_invisible};
 use futures::stream::BoxStream;
 use jiff::civil::Date;
@@ -30,19 +34,18 @@ struct Import {
     api: Arc<Api>,
     caller: Caller,
     messages: Streaming<v1::ImportMembersRequest>,
-    /// The totals so far.
+    /// The totals so far, and the faults of the present message.
     progress: v1::ImportMembersResponse,
     /// What ends the import before its client does.
     end: StreamEnd,
 }
 
-/// The valid parts of one message, and the faults of the rest.
-#[derive(Default)]
-struct CheckedMembers {
-    rows: Vec<MemberRow>,
-    contacts: Vec<ContactRow>,
-    faults: Vec<v1::MemberFault>,
-    contact_faults: Vec<v1::MemberFault>,
+/// A valid row of a message.
+struct CheckedMember {
+    /// Counted from 1 over all messages.
+    row: u64,
+    change: MemberChange,
+    listed: ListedContact,
 }
 
 impl Import {
@@ -57,78 +60,149 @@ impl Import {
             let what = format!("has {} entries, at most {MEMBERS_MAX} in a message", message.members.len());
             return Err(Problem::invalid_field("members", what).into());
         }
-        let CheckedMembers { rows, contacts, faults, contact_faults } = self.check_members(message.members);
-        if !contacts.is_empty() {
-            let node = &self.api.node;
-            let imported = node.contacts.import(contacts, to_store(node.clock.now())).await;
-            let (written, former) = imported.map_err(Problem::from)?;
-            self.progress.contacts_written += written;
-            node.mail.tell_former_addresses(former).await.map_err(Problem::from)?;
-        }
-        let written = self.api.node.members.put_members(&rows, self.caller.name_as_cause(None)).await;
-        self.progress.written += written.map_err(Problem::from)?;
-        metrics::counter!("earlybird_members_imported_total").increment(rows.len() as u64);
+        self.store_members(message.members).await?;
+        let [faults, contact_faults] =
+            [&mut self.progress.faults, &mut self.progress.contact_faults].map(take_first_faults);
         Ok(Some(v1::ImportMembersResponse { faults, contact_faults, ..self.progress.clone() }))
     }
 
-    fn check_members(&mut self, members: Vec<v1::Member>) -> CheckedMembers {
-        let now = self.api.node.clock.now();
-        let (today, mut checked) = (latest_date(now), CheckedMembers::default());
+    async fn store_members(&mut self, members: Vec<v1::Member>) -> Result<(), Problem> {
+        let node = Arc::clone(&self.api.node);
+        let now = node.clock.now();
+        let mut members = self.check_members(members, now);
+        let ids = members.iter_mut().map(|member| &mut member.change.id).collect();
+        node.members.unify_address_ids(ids).await?;
+        self.reject_conflicts(&mut members);
+
+        let (mut changes, mut contacts, mut address_rows) = (Vec::new(), Vec::new(), Vec::new());
+        for CheckedMember { row, change, mut listed } in members {
+            listed.contact.buyer = change.id.clone();
+            if !listed.contact.email.is_empty() {
+                address_rows.push((row, change.id.clone()));
+            }
+            contacts.extend(Some(listed).filter(|listed| !listed.contact.is_blank()));
+            changes.push(change);
+        }
+        if !contacts.is_empty() {
+            let ContactImport { written, former, refusals } =
+                node.contacts.import(contacts, to_store(now)).await?;
+            self.progress.contacts_written += written;
+            node.mail.tell_former_addresses(former).await?;
+            for (row, id) in address_rows {
+                let fault =
+                    refusals.get(&id).map(|refusal| new_fault(row, "email", describe_refusal(*refusal)));
+                self.progress.contact_faults.extend(fault);
+            }
+        }
+        let cause = self.caller.name_as_cause(None);
+        self.progress.written += node.members.import(&changes, to_store(now), cause).await?;
+        metrics::counter!("earlybird_members_imported_total").increment(changes.len() as u64);
+        Ok(())
+    }
+
+    fn check_members(&mut self, members: Vec<v1::Member>, now: Timestamp) -> Vec<CheckedMember> {
+        let (today, mut checked) = (latest_date(now), Vec::new());
         for mut member in members {
             self.progress.received += 1;
-            let number = self.progress.received;
-            let add_fault = |faults: &mut Vec<_>, field: &str, description: &str| {
-                if faults.len() < FAULTS_TOLD_MAX {
-                    faults.push(v1::MemberFault {
-                        row: number,
-                        field: field.to_owned(),
-                        description: description.to_owned(),
+            let row = self.progress.received;
+            let v1::MemberContact { name, email, phone, language, overrides_sign_in } =
+                member.contact.take().unwrap_or_default();
+            match check_member(member, today) {
+                Ok(change) => {
+                    let mut contact =
+                        ContactRow { updated_at: to_store(now), ..ContactRow::blank(change.id.clone(), "") };
+                    let faults = set_fields(&mut contact, [&name, &email, &phone, &language].map(Some));
+                    let faults = faults.into_iter().map(|(field, what)| new_fault(row, field, what));
+                    self.progress.contact_faults.extend(faults);
+                    checked.push(CheckedMember {
+                        row,
+                        change,
+                        listed: ListedContact { contact, overrides_sign_in },
                     });
                 }
-            };
-            let v1::MemberContact { name, email, phone, language } =
-                member.contact.take().unwrap_or_default();
-            match check_member(member, now, today) {
-                Ok(row) => {
-                    let mut contact =
-                        ContactRow { updated_at: row.updated_at, ..ContactRow::blank(row.id.clone(), "") };
-                    for (field, what) in
-                        set_fields(&mut contact, [&name, &email, &phone, &language].map(Some))
-                    {
-                        add_fault(&mut checked.contact_faults, field, what);
-                    }
-                    checked.contacts.extend(Some(contact).filter(|contact| !contact.is_blank()));
-                    checked.rows.push(row);
-                }
-                Err((field, description)) => {
-                    self.progress.rejected += 1;
-                    add_fault(&mut checked.faults, field, &description);
-                }
+                Err((field, description)) => self.reject(row, field, &description),
             }
         }
         checked
     }
+
+    /// Leaves out all rows of a member if two of them contradict each other, because nothing tells which one is right.
+    fn reject_conflicts(&mut self, members: &mut Vec<CheckedMember>) {
+        let mut conflicts = HashMap::new();
+        for (field, ids) in [
+            ("email", find_conflicts(members, CheckedMember::address_key)),
+            ("birth_date", find_conflicts(members, |member| member.change.birth.stated())),
+            ("grade", find_conflicts(members, |member| member.change.grade.stated())),
+        ] {
+            conflicts.extend(ids.into_iter().map(|id| (id, field)));
+        }
+        members.retain(|member| {
+            let Some(field) = conflicts.get(&member.change.id) else { return true };
+            self.reject(member.row, field, "differs between the rows of this member; keep one row");
+            false
+        });
+    }
+
+    fn reject(&mut self, row: u64, field: &str, description: &str) {
+        self.progress.rejected += 1;
+        self.progress.faults.push(new_fault(row, field, description));
+    }
+}
+
+impl CheckedMember {
+    fn address_key(&self) -> Option<String> {
+        Some(email_key(&self.listed.contact.email)).filter(|key| !key.is_empty())
+    }
+}
+
+/// The members whose rows state different values of one field.
+fn find_conflicts<'m, T: PartialEq>(
+    members: &'m [CheckedMember],
+    read_field: impl Fn(&'m CheckedMember) -> Option<T>,
+) -> Vec<BuyerId> {
+    let (mut values, mut conflicts) = (HashMap::new(), Vec::new());
+    for member in members {
+        let (id, Some(value)) = (&member.change.id, read_field(member)) else { continue };
+        if values.get(id).is_some_and(|earlier| *earlier != value) {
+            conflicts.push(id.clone());
+        }
+        values.insert(id, value);
+    }
+    conflicts
+}
+
+fn new_fault(row: u64, field: &str, description: &str) -> v1::MemberFault {
+    v1::MemberFault { row, field: field.to_owned(), description: description.to_owned() }
+}
+
+fn take_first_faults(faults: &mut Vec<v1::MemberFault>) -> Vec<v1::MemberFault> {
+    faults.sort_by_key(|fault| fault.row);
+    faults.truncate(FAULTS_TOLD_MAX);
+    std::mem::take(faults)
+}
+
+fn describe_refusal(refusal: AddressRefusal) -> &'static str {
+    match refusal {
+        AddressRefusal::MemberHasChosen => "the member has verified another address, which stays",
+        AddressRefusal::Taken => "signs in as another member, who keeps that sign-in",
+    }
 }
 
 /// Checks one member. An error has the invalid field and its description.
-fn check_member(
-    member: v1::Member,
-    now: Timestamp,
-    today: Date,
-) -> Result<MemberRow, (&'static str, String)> {
+fn check_member(member: v1::Member, today: Date) -> Result<MemberChange, (&'static str, String)> {
     check_member_id(&member.member_id).map_err(|what| ("member_id", what))?;
     validate::grade_form(&member.grade).map_err(|what| ("grade", what))?;
     let birth = match member.birth_date.as_str() {
-        "" => None,
-        text => Some(parse_birth_date(text, today).map_err(|what| ("birth_date", what))?),
+        "" if member.clears_birth_date => FieldChange::Clear,
+        "" => FieldChange::Keep,
+        text => FieldChange::Set(parse_birth_date(text, today).map_err(|what| ("birth_date", what))?),
     };
-    let grade = normalise_grade(&member.grade);
-    Ok(MemberRow {
-        id: stored_buyer_id(member.member_id).into_owned().into(),
-        grade: Some(grade).filter(|grade| !grade.is_empty()).map(Into::into),
-        birth,
-        updated_at: to_store(now),
-    })
+    let grade = match normalise_grade(&member.grade).as_str() {
+        "" if member.clears_grade => FieldChange::Clear,
+        "" => FieldChange::Keep,
+        grade => FieldChange::Set(grade.into()),
+    };
+    Ok(MemberChange { id: stored_buyer_id(member.member_id).into_owned().into(), grade, birth })
 }
 
 /// Ids are compared byte by byte, so a member whose id has stray characters from a file would never match its buyer.
@@ -175,7 +249,7 @@ fn wire_member(member: &MemberRow) -> v1::Member {
         grade: member.grade.as_deref().unwrap_or_default().to_owned(),
         birth_date: member.birth.map(show_birth_date).unwrap_or_default(),
         update_time: Some(wire_time(from_store(member.updated_at))),
-        contact: None,
+        ..Default::default()
     }
 }
 

@@ -163,7 +163,7 @@ impl Client {
         });
         let (member_id, members) = (
             member.member_id.clone(),
-            vec![v1::Member { grade: "silver".into(), ..member.clone() }, wrong, member],
+            vec![v1::Member { grade: String::new(), ..member.clone() }, wrong, member],
         );
         let progress = self.obtain(v1::ImportMembersRequest { members }).await?;
         self.expect((progress.received, progress.rejected) == (3, 1), || {

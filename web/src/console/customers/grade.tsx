@@ -32,8 +32,7 @@ export const useMember = (memberId: string): UseQueryResult<Member | null> =>
 
 /** Resolves to what is wrong with the grade; empty if it is stored. */
 async function storeGrade(memberId: string, grade: string): Promise<string> {
-  // An import replaces the date of birth too.
-  const members = [{ memberId, grade, birthDate: (await readMember(memberId))?.birthDate }];
+  const members = [{ memberId, grade, clearsGrade: true }];
   const request = (async function* () {
     yield { members };
   })();
@@ -44,13 +43,21 @@ async function storeGrade(memberId: string, grade: string): Promise<string> {
 }
 
 export function ChangeGrade({ buyerId }: { buyerId: string }): JSX.Element {
-  const form = useForm(`grade ${buyerId}`, { grade: useMember(buyerId).data?.grade ?? "" });
+  const member = useMember(buyerId);
+  const form = useForm(`grade ${buyerId}`, { grade: member.data?.grade ?? "" });
   const run = async (): Promise<void> => {
     const fault = await storeGrade(buyerId, form.text("grade"));
     if (fault) form.refuse("grade", words.refused(toSentence(fault)));
   };
   return (
-    <Action opener={words.changeGrade} label={words.save} form={form} run={run} done={words.saved}>
+    <Action
+      opener={words.changeGrade}
+      label={words.save}
+      form={form}
+      run={run}
+      done={words.saved}
+      disabled={member.data === undefined}
+    >
       <Field form={form} name="grade" label={words.grade} hint={words.gradeNote} />
     </Action>
   );

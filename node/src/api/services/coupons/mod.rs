@@ -67,7 +67,10 @@ impl Api {
         let found = self.node.store.coupon(id).await?;
         let row = found.ok_or_else(no_coupon)?;
         caller.may_see(row.campaign.as_str())?;
-        caller.may_act_for(row.member.as_str())?;
+        if caller.may_act_for(row.member.as_str()).is_err() {
+            // A member import may have given the coupon's account another id.
+            caller.may_act_for(self.node.contacts.find_account(&row.member).await?.ids[0].as_str())?;
+        }
         Ok(wire_coupon(&row, self.node.clock.now()))
     }
 }
@@ -133,6 +136,12 @@ impl Api {
         let (size, before) = COUPONS.check_page(member.as_str(), request.page_size, &request.page_token)?;
         let before = before.as_deref().and_then(earlybird_persistence::CouponId::parse);
         let mut rows = self.node.store.list_coupons(&member, before, size + 1).await?;
+        if let [present, former] = &self.node.contacts.find_account(&member).await?.ids[..]
+            && *present == member
+        {
+            rows.extend(self.node.store.list_coupons(former, before, size + 1).await?);
+            rows.sort_by_key(|row| std::cmp::Reverse(row.id));
+        }
         let next_page_token = COUPONS.cut_page(member.as_str(), &mut rows, size, |row| row.id.to_string());
         rows.retain(|row| caller.sees(row.campaign.as_str()));
         let now = self.node.clock.now();

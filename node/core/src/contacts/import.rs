@@ -1,0 +1,210 @@
+//! Stores the contacts of imported members, and decides which of their addresses sign in as them.
+//!
+//! A list can correct what a list has stated. It takes no sign-in that a member has chosen, and none from another member.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+use earlybird_persistence::{AddressRow, BuyerId, ContactRow, StoreError, UnixMillis};
+use earlybird_text::buyers::is_drawn_id;
+use earlybird_text::contacts::email_key;
+
+use super::{Contacts, fill_gaps};
+
+/// The house's contact of a member, as a list states it.
+pub struct ListedContact {
+    pub contact: ContactRow,
+    /// Whether the address signs in as the member despite an [`AddressRefusal`].
+    pub overrides_sign_in: bool,
+}
+
+/// Why a listed address does not sign in as its member.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AddressRefusal {
+    /// The member has verified another address in the shop.
+    MemberHasChosen,
+    /// The address signs in as another member.
+    Taken,
+}
+
+pub struct ContactImport {
+    /// The number of contacts that have changed.
+    pub written: u64,
+    /// The former contacts of members whose address has changed.
+    pub former: Vec<ContactRow>,
+    pub refusals: HashMap<BuyerId, AddressRefusal>,
+}
+
+/// A list's wish that an address signs in as a member.
+struct AddressClaim {
+    member: BuyerId,
+    key: String,
+    overrides: bool,
+}
+
+/// The stored sign-ins that claims touch.
+struct SignIns {
+    /// The address of each claiming member who has one.
+    of_members: HashMap<BuyerId, AddressRow>,
+    /// The member that each claimed address signs in as. An account that is no member becomes its claimant instead.
+    holders: HashMap<String, BuyerId>,
+}
+
+impl Contacts {
+    /// An empty field keeps its stored value. The rows of one member must not differ in their address.
+    ///
+    /// # Errors
+    /// The store does not answer. The call may be repeated.
+    pub async fn import(
+        &self,
+        listed: Vec<ListedContact>,
+        now: UnixMillis,
+    ) -> Result<ContactImport, StoreError> {
+        let _changing = self.lock_changes().await;
+        let members = Vec::from_iter(listed.iter().map(|row| row.contact.buyer.clone()));
+        let (stored, claims) = (self.of_buyers(&members).await?, list_claims(&listed));
+        let sign_ins = self.read_sign_ins(&claims).await?;
+        let refusals = refuse_claims(&claims, &sign_ins);
+
+        let mut merged = BTreeMap::new();
+        for ListedContact { mut contact, .. } in listed {
+            // A member who cannot sign in, such as a child, still gets mail at a shared address.
+            if refusals.contains_key(&contact.buyer) && sign_ins.of_members.contains_key(&contact.buyer) {
+                contact.email.clear();
+            }
+            let earlier = merged.get(&contact.buyer).or(stored.get(&contact.buyer, ""));
+            let contact = fill_gaps(contact, earlier);
+            merged.insert(contact.buyer.clone(), contact);
+        }
+        let is_changed = |row: &ContactRow| match stored.get(&row.buyer, "") {
+            Some(old) => *row != ContactRow { updated_at: row.updated_at, ..old.clone() },
+            None => !row.is_blank(),
+        };
+        let changed: Vec<ContactRow> = merged.into_values().filter(is_changed).collect();
+
+        let granted = claims.into_iter().filter(|claim| !refusals.contains_key(&claim.member));
+        let addresses = BTreeMap::from_iter(granted.map(|claim| (claim.key, claim.member)));
+        if !addresses.is_empty() {
+            self.store.put_addresses(&Vec::from_iter(addresses), now.0).await?;
+        }
+        if !changed.is_empty() {
+            self.store.put_contacts(&changed).await?;
+        }
+        let find_former = |row: &ContactRow| {
+            stored.get(&row.buyer, "").filter(|old| email_key(&old.email) != email_key(&row.email)).cloned()
+        };
+        let former = changed.iter().filter_map(find_former).collect();
+        Ok(ContactImport { written: changed.len() as u64, former, refusals })
+    }
+
+    async fn read_sign_ins(&self, claims: &[AddressClaim]) -> Result<SignIns, StoreError> {
+        let (members, keys): (Vec<_>, Vec<_>) =
+            claims.iter().map(|claim| (claim.member.clone(), claim.key.clone())).unzip();
+        let mut own = self.store.address_rows(&members, None).await?;
+        own.retain(|row| !row.is_identity());
+        let mut claimed = self.store.rows_of_addresses(&keys).await?;
+        // A list may name an account by the id that its sign-in has drawn, which makes that account a member.
+        let accounts = claimed.iter().map(|row| row.buyer.clone()).filter(|id| is_drawn_id(id.as_str()));
+        let listed_before = self.store.members_of(&Vec::from_iter(accounts)).await?;
+        let known: HashSet<&BuyerId> =
+            listed_before.iter().map(|member| &member.id).chain(&members).collect();
+        claimed.retain(|row| !is_drawn_id(row.buyer.as_str()) || known.contains(&row.buyer));
+        Ok(SignIns {
+            of_members: own.into_iter().map(|row| (row.buyer.clone(), row)).collect(),
+            holders: claimed.into_iter().map(|row| (row.email_key, row.buyer)).collect(),
+        })
+    }
+}
+
+/// One claim for each member with an address, in the order of the list.
+fn list_claims(listed: &[ListedContact]) -> Vec<AddressClaim> {
+    let mut seen = HashSet::new();
+    let rows = listed.iter().filter(|row| !row.contact.email.is_empty() && seen.insert(&row.contact.buyer));
+    rows.map(|ListedContact { contact, overrides_sign_in }| AddressClaim {
+        member: contact.buyer.clone(),
+        key: email_key(&contact.email),
+        overrides: *overrides_sign_in,
+    })
+    .collect()
+}
+
+/// An address stays with its member, unless that member moves to another one. A free address goes to its first claim.
+fn refuse_claims(claims: &[AddressClaim], sign_ins: &SignIns) -> HashMap<BuyerId, AddressRefusal> {
+    let mut refusals = HashMap::new();
+    let mut winners: BTreeMap<&str, &AddressClaim> = BTreeMap::new();
+    let rank =
+        |claim: &AddressClaim| (sign_ins.holders.get(&claim.key) == Some(&claim.member), claim.overrides);
+    for claim in claims {
+        let other_address = sign_ins.of_members.get(&claim.member).filter(|own| own.email_key != claim.key);
+        let has_chosen = other_address.is_some_and(|own| own.is_chosen || is_drawn_id(own.buyer.as_str()));
+        if has_chosen && !claim.overrides {
+            refusals.insert(claim.member.clone(), AddressRefusal::MemberHasChosen);
+            continue;
+        }
+        let loser = match winners.get(&*claim.key) {
+            Some(earlier) if rank(earlier) >= rank(claim) => Some(claim),
+            _ => winners.insert(&claim.key, claim),
+        };
+        refusals.extend(loser.map(|loser| (loser.member.clone(), AddressRefusal::Taken)));
+    }
+    // A member whose claim fails keeps the present address, which can make the claim to that address fail in turn.
+    let moving: HashSet<&BuyerId> = winners.values().map(|claim| &claim.member).collect();
+    let held = sign_ins.holders.iter().filter(|(_, holder)| !moving.contains(holder));
+    let mut kept = Vec::from_iter(held.map(|(key, _)| key.as_str()));
+    while let Some(key) = kept.pop() {
+        if let Some(claim) = winners.remove(key).filter(|claim| !claim.overrides) {
+            refusals.insert(claim.member.clone(), AddressRefusal::Taken);
+            kept.extend(sign_ins.of_members.get(&claim.member).map(|own| own.email_key.as_str()));
+        }
+    }
+    refusals
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Each pair is a member and an address. Returns the members whose claim is refused.
+    fn list_refused(stored: &[(&str, &str)], listed: &[(&str, &str)]) -> Vec<String> {
+        let row = |&(member, key): &(&str, &str)| AddressRow {
+            email_key: key.to_owned(),
+            buyer: member.into(),
+            former: None,
+            generation: 0,
+            is_separate: false,
+            is_chosen: key.starts_with("chosen"),
+        };
+        let sign_ins = SignIns {
+            of_members: stored.iter().map(row).map(|row| (row.buyer.clone(), row)).collect(),
+            holders: stored.iter().map(row).map(|row| (row.email_key, row.buyer)).collect(),
+        };
+        let claim = |&(member, key): &(&str, &str)| AddressClaim {
+            member: member.into(),
+            key: key.to_owned(),
+            overrides: false,
+        };
+        let refusals = refuse_claims(&Vec::from_iter(listed.iter().map(claim)), &sign_ins);
+        let mut refused = Vec::from_iter(refusals.keys().map(ToString::to_string));
+        refused.sort_unstable();
+        refused
+    }
+
+    #[test]
+    fn address_stays_with_its_member_wherever_the_list_has_that_member() {
+        assert_eq!(list_refused(&[("mum", "a")], &[("son", "a")]), ["son"]);
+        assert_eq!(list_refused(&[("mum", "a")], &[("son", "a"), ("mum", "a")]), ["son"]);
+        assert_eq!(list_refused(&[], &[("mum", "a"), ("son", "a")]), ["son"]);
+    }
+
+    #[test]
+    fn members_can_pass_on_and_swap_addresses() {
+        assert_eq!(list_refused(&[("mum", "a")], &[("son", "a"), ("mum", "b")]), [""; 0]);
+        assert_eq!(list_refused(&[("mum", "a"), ("son", "b")], &[("son", "a"), ("mum", "b")]), [""; 0]);
+    }
+
+    #[test]
+    fn member_who_cannot_move_keeps_the_address_from_the_next_claim() {
+        let stored = [("ann", "chosen"), ("bob", "b"), ("cy", "c")];
+        let listed = [("di", "c"), ("cy", "b"), ("bob", "chosen"), ("ann", "a")];
+        assert_eq!(list_refused(&stored, &listed), ["ann", "bob", "cy", "di"]);
+    }
+}
