@@ -34,12 +34,24 @@ const CODE_TABLE: ListKind<3> = ListKind { key: 0, bytes_max: BYTES_MAX, columns
 ] };
 const PLAIN_LIST: ListKind<1> = ListKind { key: 0, bytes_max: BYTES_MAX, columns: [CODE_TABLE.columns[0]] };
 
-/// States in lower case. Any other state is named in a note.
+/// States in lower case. Any other state makes its row wrong.
 const VALID_STATES: &[&str] = &["", "unused", "active", "valid", "new", "aktiv", "gültig", "미사용"];
 #[rustfmt::skip]
 const REVOKED_STATES: &[&str] = &[
     "revoked", "cancelled", "canceled", "void", "blocked", "disabled", "gesperrt", "storniert", "widerrufen", "취소", "폐기",
     "expired", "inactive", "invalid", "deactivated", "abgelaufen", "inaktiv", "ungültig", "만료",
+];
+const USED_STATES: &[&str] = &[
+    "used",
+    "partly_used",
+    "redeemed",
+    "claimed",
+    "benutzt",
+    "eingelöst",
+    "사용",
+    "사용됨",
+    "사용 완료",
+    "사용완료",
 ];
 /// Texts that stand for an empty cell, in lower case.
 const PLACEHOLDERS: &[&str] = &["", "null", "none", "n/a", "n.a.", "tbd", "tba", "???", "없음"];
@@ -62,7 +74,7 @@ pub(crate) struct CodeList {
 /// The codes of a file, each once.
 #[derive(Debug, Default)]
 pub(crate) struct ListedCodes {
-    /// Without the revoked ones.
+    /// Without the revoked and the used ones.
     pub(crate) codes: Vec<String>,
     /// The keys of the codes that any row marks as revoked.
     pub(crate) revoked_keys: HashSet<String>,
@@ -74,6 +86,7 @@ pub(crate) struct ListedCodes {
     pub(crate) notes: Vec<String>,
     row_notes: Notes,
     keys: HashSet<String>,
+    used_keys: HashSet<String>,
     faults: Vec<RowFault>,
     fault_count: usize,
 }
@@ -114,7 +127,10 @@ impl CodeList {
             return Err(TableError::WrongOption(causes.join("; ")));
         }
         listed.notes = [notes, std::mem::take(&mut listed.row_notes).into_lines()].concat();
-        listed.codes.retain(|code| !listed.revoked_keys.contains(&folded_key(code)));
+        listed.codes.retain(|code| {
+            let key = folded_key(code);
+            !listed.revoked_keys.contains(&key) && !listed.used_keys.contains(&key)
+        });
         Ok(listed)
     }
 }
@@ -140,13 +156,14 @@ impl ListedCodes {
     }
 
     fn add_plain_list(&mut self, bytes: &[u8], options: &ListOptions) -> Result<Vec<String>, TableError> {
-        let add = |TableRow { line, cells }: TableRow<1>| {
-            self.add(TableRow { line, cells: cells.map(|[code]| [code, Cell::Empty, Cell::Empty]) })
+        let add = |TableRow { line, cells, .. }: TableRow<1>| {
+            let cells = cells.map(|[code]| [code, Cell::Empty, Cell::Empty]);
+            self.add(TableRow { line, cells, is_mentioned: [true, false, false] })
         };
         read_list(Cursor::new(bytes), &PLAIN_LIST, options, add).map(list_notes)
     }
 
-    fn add(&mut self, TableRow { line, cells }: TableRow<3>) -> Result<(), TableError> {
+    fn add(&mut self, TableRow { line, cells, .. }: TableRow<3>) -> Result<(), TableError> {
         if let Err(cause) = cells.and_then(|cells| self.add_code(line, &cells)) {
             self.fault_count += 1;
             if self.faults.len() < FAULTS_LISTED_MAX {
@@ -172,10 +189,14 @@ impl ListedCodes {
         if has_revoke_time || REVOKED_STATES.contains(&state.as_str()) {
             self.row_notes.add("revoked codes, which are not added", || format!("line {line} {code:?}"));
             self.revoked_keys.insert(key.clone());
+        } else if USED_STATES.contains(&state.as_str()) {
+            // An import cannot carry over a code's buyers, so the code would be good for new ones.
+            self.row_notes.add("used codes, which are not added", || format!("line {line} {code:?}"));
+            self.used_keys.insert(key.clone());
         } else if !VALID_STATES.contains(&state.as_str()) {
-            self.row_notes.add("states that are not imported, so a new code is unused", || {
-                format!("line {line} {state:?}")
-            });
+            return Err(format!(
+                "the state {state:?} is not unused, used or revoked; --column state= adds all codes as unused"
+            ));
         }
         if self.keys.insert(key) {
             self.codes.push(code);
@@ -306,14 +327,14 @@ mod tests {
     fn revoked_codes_and_unread_columns_are_named() {
         let export = "code,grade,state,revoke_time\nAB12,fan,UNUSED,\nCD34,fan,REVOKED,\nEF56,fan,USED,\nGH78,fan,,\ngh-78,fan,,2027-01-05\n";
         let listed = read(export, &[]).unwrap();
-        assert_eq!(listed.codes, ["AB12", "EF56"]);
+        assert_eq!(listed.codes, ["AB12"]);
         assert_eq!(listed.revoked_keys, HashSet::from(["CD34", "GH78"].map(code_key)));
         assert_eq!(
             listed.notes,
             [
                 r#"columns that are not read (1): "grade""#,
                 r#"revoked codes, which are not added (2): line 3 "CD34", line 6 "gh-78""#,
-                r#"states that are not imported, so a new code is unused (1): line 4 "used""#,
+                r#"used codes, which are not added (1): line 4 "EF56""#,
                 "lines that repeat a code (1): line 6",
             ]
         );
@@ -327,6 +348,8 @@ mod tests {
             "{cause}"
         );
         assert!(parse("code\nAB12\n7.30264e+11\n", &[]).unwrap_err().contains("was rounded"));
+        assert!(parse("code,state\nAB12,stolen\n", &[]).unwrap_err().contains("--column state="));
+        assert_eq!(parse("code,state\nAB12,stolen\n", &["--column=state="]).unwrap(), ["AB12"]);
         assert!(parse("AB12,ann\n", &["--no-header"]).unwrap_err().starts_with("line 1: 2 values"));
         assert_eq!(parse("code\n", &[]).unwrap_err(), "the file has no codes");
     }

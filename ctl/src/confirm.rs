@@ -4,7 +4,6 @@ use std::io::{IsTerminal as _, Write as _, stderr, stdin};
 
 use crate::cli::Manner;
 use crate::failure::Failure;
-use crate::list_flags::print_notes;
 use crate::output::escape_lines;
 
 /// Whether somebody could be asked, or nobody has to be. Known before anything is sent.
@@ -29,12 +28,6 @@ pub(crate) fn ask(what: &str) -> Result<bool, Failure> {
     let mut answer = String::new();
     stdin().read_line(&mut answer).map_err(Failure::failed)?;
     Ok(matches!(answer.trim().to_ascii_lowercase().as_str(), "y" | "yes"))
-}
-
-/// Prints warnings. If there are any, a person at a terminal must confirm, but a script goes on.
-pub(crate) fn confirm_despite(manner: Manner, warnings: &[String], what: &str) -> Result<(), Failure> {
-    print_notes(warnings);
-    if warnings.is_empty() || can_ask(manner).is_err() { Ok(()) } else { confirm(manner, what) }
 }
 
 /// As [`confirm`], but Ctrl-C declines, so that the caller can give back what it holds.

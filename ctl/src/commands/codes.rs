@@ -1,6 +1,6 @@
 //! `codes`: generates, imports, lists, exports, frees and revokes access codes.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::io::{Write as _, stdout};
 
 use earlybird_proto::Reason;
@@ -8,7 +8,8 @@ use earlybird_proto::v1::{
     AccessCode, CreateAccessCodesRequest, FreeAccessCodeRequest, ListAccessCodesRequest,
     RevokeAccessCodeRequest,
 };
-use earlybird_tables::escape_controls;
+use earlybird_tables::{Notes, escape_controls};
+use earlybird_text::names::{Matching, comparison_key};
 use uuid::Uuid;
 
 use super::pages::{read_all, read_first};
@@ -36,7 +37,10 @@ pub(super) async fn codes(on: &Node, manner: Manner, command: CodesCommand) -> R
             print_csv(manner.output, create_codes(on, requests, count as usize).await?)
         }
         CodesCommand::Add { terms, codes } => {
-            print_table(manner.output, add_codes(on, &write_request(on, terms).await?, &codes).await?)
+            let terms = write_request(on, terms).await?;
+            let added = add_codes(on, &terms, &codes).await?;
+            let outcome = require_terms(&terms, &added);
+            print_table(manner.output, added).and(outcome)
         }
         CodesCommand::Import { terms, list } => import(on, manner, terms, &list).await,
         CodesCommand::List { set, rows } => {
@@ -78,7 +82,7 @@ async fn import(on: &Node, manner: Manner, terms: CodeTerms, list: &CodeList) ->
     }
     confirm(manner, &escape_controls(&(question + "?")))?;
     let newly_revoked = revoke_codes(on, &terms.parent, to_revoke).await?.len();
-    add_codes(on, &terms, &codes).await?;
+    let outcome = require_terms(&terms, &add_codes(on, &terms, &codes).await?);
     manner.output.print(&CodeImport {
         set: terms.parent,
         codes: codes.len(),
@@ -87,7 +91,25 @@ async fn import(on: &Node, manner: Manner, terms: CodeTerms, list: &CodeList) ->
         revoked_codes: revoked_keys.len(),
         newly_revoked,
         notes,
-    })
+    })?;
+    outcome
+}
+
+/// Fails if the set had one of the codes already, and with other terms than the command states.
+fn require_terms(terms: &CreateAccessCodesRequest, stored: &[AccessCode]) -> Result<(), Failure> {
+    let grade = comparison_key(&terms.grade, Matching::Name);
+    let dates = BTreeSet::from_iter(&terms.performances);
+    let differs = |code: &&AccessCode| {
+        comparison_key(&code.grade, Matching::Name) != grade
+            || (code.buyers_max, code.tickets_max, &code.show) != (terms.buyers_max, terms.tickets_max, &terms.show)
+            // A show brings its own dates.
+            || terms.show.is_empty() && BTreeSet::from_iter(&code.performances) != dates
+    };
+    let mut others = Notes::default();
+    for code in stored.iter().filter(|code| code.revoke_time.is_none()).filter(differs) {
+        others.add("codes that the set has with other terms, which never change", || code.code.clone());
+    }
+    others.into_lines().pop().map_or(Ok(()), |line| Err(Failure::failed(line)))
 }
 
 /// The codes of a set that have one of these keys, and are not revoked.
@@ -104,7 +126,7 @@ async fn find_valid_codes(on: &Node, set: &str, keys: &HashSet<String>) -> Resul
 }
 
 /// Adds `codes` with the other fields of `terms`. A code that the set has already stays as it is.
-pub(super) async fn add_codes(
+async fn add_codes(
     on: &Node,
     terms: &CreateAccessCodesRequest,
     codes: &[String],

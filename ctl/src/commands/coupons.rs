@@ -16,10 +16,9 @@ use super::jobs::print_started;
 use super::pages::read_first;
 use super::target::find_scope;
 use crate::cli::{CampaignTerms, CouponsCommand, Manner, Recipients};
-use crate::confirm::{confirm, confirm_despite};
+use crate::confirm::confirm;
 use crate::connect::Node;
 use crate::failure::Failure;
-use crate::list_flags::print_notes;
 use crate::names::id_of;
 use crate::output::{Listing, Output};
 use crate::rows::{CampaignRow, CouponRow};
@@ -85,11 +84,12 @@ async fn create(on: &Node, output: Output, terms: CampaignTerms) -> Result<(), F
 }
 
 async fn issue(on: &Node, manner: Manner, recipients: Recipients) -> Result<(), Failure> {
-    let Recipients { campaign, mut members, grade, waiting, .. } = recipients;
+    let Recipients { campaign, mut members, grade, waiting, allow_unknown, .. } = recipients;
     let request_id = Uuid::new_v4().to_string();
-    let warnings = warn_of_unknown_ids(on, &members).await;
+    if !allow_unknown {
+        require_known_ids(on, &members).await?;
+    }
     if let [member] = members.as_slice() {
-        confirm_despite(manner, &warnings, "Issue the coupon anyway?")?;
         let request = IssueCouponRequest { campaign, member_id: member.clone(), request_id };
         let coupon = on.call(request).await?;
         return manner.output.print(&CouponRow::from(coupon));
@@ -106,27 +106,24 @@ async fn issue(on: &Node, manner: Manner, recipients: Recipients) -> Result<(), 
     };
     let found = on.call(GetCampaignRequest { name: campaign.clone() }).await?;
     let discount = CampaignRow::from(found).describe_discount();
-    print_notes(&warnings);
     confirm(manner, &format!("Issue a coupon of {} ({discount} off) to {described}?", id_of(&campaign)))?;
     let request = IssueCouponsRequest { campaign, audience: Some(audience), request_id };
     let job = on.call(request).await?;
     print_started(on, manner, waiting, job).await
 }
 
-/// Refuses a mistyped grade, whose job would succeed without issuing a coupon. A caller who may not list members is not stopped.
+/// Refuses a mistyped grade, whose job would succeed without issuing a coupon.
 async fn require_members(on: &Node, grade: &str) -> Result<(), Failure> {
     let request = ListMembersRequest { grade: grade.to_owned(), page_size: 1, ..Default::default() };
-    match on.call(request).await {
-        Ok(page) if page.members.is_empty() => {
-            Err(Failure::failed(format!("no member has the grade {grade}, so no coupon was issued")))
-        }
-        _ => Ok(()),
+    if is_absent(on.call(request).await.map(|page| page.members.is_empty()))? {
+        return Err(Failure::failed(format!("no member has the grade {grade}, so no coupon was issued")));
     }
+    Ok(())
 }
 
 /// The node issues a coupon to any id, also to a mistyped one or to an address.
-async fn warn_of_unknown_ids(on: &Node, ids: &[String]) -> Vec<String> {
-    let (mut notes, is_missing) = (Notes::default(), |status: Status| status.code() == Code::NotFound);
+async fn require_known_ids(on: &Node, ids: &[String]) -> Result<(), Failure> {
+    let mut unknown = Notes::default();
     for id in ids {
         let member = GetMemberRequest { member_id: id.clone() };
         let contact = GetContactRequest { buyer_id: id.clone(), ..Default::default() };
@@ -136,14 +133,24 @@ async fn warn_of_unknown_ids(on: &Node, ids: &[String]) -> Vec<String> {
             page_size: 1,
             ..Default::default()
         };
-        if on.call(member).await.is_err_and(is_missing)
-            && on.call(contact).await.is_err_and(is_missing)
-            && on.call(orders).await.is_ok_and(|page| page.orders.is_empty())
+        if is_absent(on.call(member).await.map(|_| false))?
+            && is_absent(on.call(contact).await.map(|_| false))?
+            && is_absent(on.call(orders).await.map(|page| page.orders.is_empty()))?
         {
-            notes.add("ids of no member, contact or order; `contacts search` finds a buyer's id", || {
-                id.clone()
-            });
+            unknown.add("ids of no member, contact or order", || id.clone());
         }
     }
-    notes.into_lines()
+    let Some(line) = unknown.into_lines().pop() else { return Ok(()) };
+    Err(Failure::failed(format!(
+        "{line}. No coupon was issued. `contacts search` finds a buyer's id, and --allow-unknown accepts a future one"
+    )))
+}
+
+/// Whether a look-up has found nothing. A caller who may not look is not stopped.
+fn is_absent(is_empty: Result<bool, Status>) -> Result<bool, Failure> {
+    match is_empty {
+        Err(status) if status.code() == Code::NotFound => Ok(true),
+        Err(status) if status.code() == Code::PermissionDenied => Ok(false),
+        is_empty => Ok(is_empty?),
+    }
 }

@@ -163,7 +163,7 @@ fn follow_copies(state: &FinalState<'_>, wanted: &mut CodeSet, known: &[(usize, 
     }
 }
 
-/// Warns of existing codes that are not what the request states.
+/// Refuses other terms for an existing code, which would have no effect. Warns of a revoked code, and of another scope.
 fn review_known_codes(
     plan: &mut Plan,
     place: &RequestPlace,
@@ -172,24 +172,32 @@ fn review_known_codes(
     known: &[(usize, &AccessCodeRow)],
 ) {
     let states = |field| paths.iter().any(|path| path == field);
-    let has_terms = |AccessCodeRow { terms, buyers_max, revoked_at, .. }: &AccessCodeRow| {
-        revoked_at.is_none()
-            && find_name(&[&terms.grade], &wanted.grade).is_some()
+    let has_terms = |AccessCodeRow { terms, buyers_max, .. }: &AccessCodeRow| {
+        find_name(&[&terms.grade], &wanted.grade).is_some()
             && (!states("buyers_max") || *buyers_max == wanted.buyers_max)
             && (!states("tickets_max") || terms.tickets_max == wanted.tickets_max)
             && (!states("frees_when_unused") || terms.frees_when_unused == wanted.frees_when_unused())
     };
-    let differing: Vec<usize> =
-        known.iter().filter(|(_, row)| !has_terms(row)).map(|(index, _)| *index).collect();
+    let (revoked, valid): (Vec<_>, Vec<_>) =
+        known.iter().copied().partition(|(_, row)| row.revoked_at.is_some());
+    if let Some((first, _)) = revoked.first() {
+        plan.warn(
+            place,
+            &format!("codes[{first}]"),
+            format!("is revoked for good ({} in all)", revoked.len()),
+        );
+    }
+    let differing = Vec::from_iter(valid.iter().filter(|(_, row)| !has_terms(row)).map(|(index, _)| index));
     if let Some(first) = differing.first() {
-        let count = differing.len();
-        let message =
-            format!("is revoked or has other terms ({count} in all); an existing code never changes");
-        plan.warn(place, &format!("codes[{first}]"), message);
+        let message = format!(
+            "has other terms ({} in all), and an existing code never changes; state its terms, or revoke it",
+            differing.len()
+        );
+        plan.refuse(place, &format!("codes[{first}]"), message);
     }
 
     // The widest scope is the one that matters.
-    let valid = known.iter().filter(|(_, row)| row.revoked_at.is_none()).map(|(_, row)| &row.terms);
+    let valid = valid.iter().map(|(_, row)| &row.terms);
     let Some(terms) = valid.min_by_key(|terms| (!terms.performances.is_empty(), terms.created_at)) else {
         return;
     };
