@@ -288,9 +288,8 @@ pub(crate) enum Command {
         /// With --output json, searches for the text if no buyer with this id has an order. A table always does
         #[arg(long)]
         search: bool,
-        /// Maximum number of orders, newest first
-        #[arg(long, value_name = "N", default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
-        limit: u32,
+        #[command(flatten)]
+        rows: RowLimit,
     },
     /// Shows the history of an order, a seat or a buyer, oldest event first
     History {
@@ -358,9 +357,8 @@ pub(crate) enum Command {
     },
     /// Lists the changes made by administrators, with caller, time and address, newest first
     Calls {
-        /// Maximum number of calls
-        #[arg(long, value_name = "N", default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
-        limit: u32,
+        #[command(flatten)]
+        rows: RowLimit,
     },
     /// Replays the journals of performances and checks their invariants, without interrupting sales
     Audit {

@@ -4,14 +4,17 @@ use clap::builder::NonEmptyStringValueParser;
 use clap::{ArgGroup, Args, Subcommand};
 
 use crate::names;
+use crate::output::Output;
 use crate::period::Period;
 
 /// The length of a list.
 #[derive(Clone, Copy, Debug, Args)]
 pub(crate) struct RowLimit {
-    /// Maximum number of rows
-    #[arg(long, value_name = "N", default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
-    pub(crate) limit: u32,
+    /// Maximum number of rows [default: all, or 50 of a table at a terminal]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    pub(crate) limit: Option<u32>,
+    #[arg(from_global)]
+    pub(crate) output: Output,
 }
 
 /// Whether a command waits for the job that it starts.
@@ -47,7 +50,7 @@ pub(crate) struct OrderFilter {
     /// Lists the oldest orders first
     #[arg(long)]
     pub(crate) oldest_first: bool,
-    /// Prints CSV; --limit also applies to it
+    /// Prints CSV
     #[arg(long, conflicts_with = "output")]
     pub(crate) csv: bool,
     #[command(flatten)]
@@ -80,8 +83,8 @@ pub(crate) struct RefundTerms {
     /// Records money that was already returned in the provider's console
     #[arg(long)]
     pub(crate) paid_by_provider: bool,
-    /// Bank code of the buyer's account, for an order that was paid by bank transfer
-    #[arg(long, value_name = "CODE", requires_all = ["account", "holder"])]
+    /// The buyer's bank, such as "Shinhan Bank", 신한은행 or 88, for an order that was paid by bank transfer
+    #[arg(long, value_name = "BANK", requires_all = ["account", "holder"])]
     pub(crate) bank: Option<String>,
     /// Number of the buyer's account
     #[arg(long, value_name = "NUMBER", requires = "bank")]
@@ -207,6 +210,9 @@ pub(crate) struct Recipients {
     /// Issues a coupon to every member
     #[arg(long, group = "audience")]
     pub(crate) everyone: bool,
+    /// Also issues coupons to ids that have no member, contact or order yet
+    #[arg(long)]
+    pub(crate) allow_unknown: bool,
     #[command(flatten)]
     pub(crate) waiting: Waiting,
 }

@@ -9,10 +9,11 @@ use crate::rows::DuplicateRow;
 
 pub(super) async fn list_duplicates(on: &Node, output: Output, parent: String) -> Result<(), Failure> {
     let report = on.call_patiently(ListDuplicatesRequest { parent }).await?;
-    if report.left_out > 0 {
-        eprintln!("warning: the list is full, and leaves out {} more rows", report.left_out);
+    output.print(&Listing::<DuplicateRow>::of(report.duplicates, "no duplicates"))?;
+    match report.left_out {
+        0 => Ok(()),
+        count => Err(Failure::failed(format!("the list is full, and leaves out {count} more rows"))),
     }
-    output.print(&Listing::<DuplicateRow>::of(report.duplicates, "no duplicates"))
 }
 
 pub(super) async fn separate_account(on: &Node, buyer_id: String, undo: bool) -> Result<(), Failure> {

@@ -5,7 +5,8 @@ use std::collections::HashSet;
 use earlybird_proto::v1::{GetClusterRequest, ListAdminCallsRequest, ListPlacementsRequest, Placement};
 
 use super::catalog::read_performances;
-use super::pages::{read_all, read_up_to};
+use super::pages::{read_all, read_first};
+use crate::cli::RowLimit;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::output::{Listing, Output};
@@ -26,8 +27,8 @@ async fn read_paused(on: &Node) -> Result<HashSet<String>, Failure> {
     Ok(paused.map(|performance| performance.name).collect())
 }
 
-pub(crate) async fn calls(on: &Node, output: Output, limit: u32) -> Result<(), Failure> {
-    let calls = read_up_to(on, limit as usize, ListAdminCallsRequest::default()).await?;
+pub(crate) async fn calls(on: &Node, output: Output, rows: RowLimit) -> Result<(), Failure> {
+    let calls = read_first(on, rows, ListAdminCallsRequest::default()).await?;
     output.print(&Listing::<CallRow>::of(calls, "nothing was changed yet"))
 }
 

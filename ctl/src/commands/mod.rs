@@ -27,7 +27,6 @@ mod list;
 mod look;
 mod mail;
 mod member_lookup;
-mod member_losses;
 mod members;
 mod order_contact;
 mod orders;
@@ -174,7 +173,7 @@ async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), 
         Command::Cancel { target, reason, waiting } => {
             sale::cancel(on, manner, &target, reason, waiting).await
         }
-        Command::Find { what, search, limit } => find::find(on, manner.output, &what, search, limit).await,
+        Command::Find { what, search, rows } => find::find(on, manner.output, &what, search, rows).await,
         Command::History { what, subject } => history::history(on, manner.output, &what, &subject).await,
         Command::Changes { targets, types, cursor, follow } => {
             let performances = target::expand(on, &targets).await?;
@@ -185,7 +184,7 @@ async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), 
         Command::Audit { targets } => {
             audit::audit(on, manner.output, target::expand(on, &targets).await?).await
         }
-        Command::Calls { limit } => look::calls(on, manner.output, limit).await,
+        Command::Calls { rows } => look::calls(on, manner.output, rows).await,
         Command::Report(terms) => report::report(on, manner.output, terms).await,
         Command::Differences { action: None, all } => differences::list(on, manner.output, all).await,
         Command::Differences { action: Some(DifferencesCommand::Close { payment_key, reason }), .. } => {

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use earlybird_proto::v1::ListOrdersRequest;
 
 use super::catalog::{VenueZones, read_performance};
-use super::pages::read_first;
+use super::pages::{read_all, read_first};
 use super::report::read_bounds;
 use super::seats::read_seats;
 use super::target::Target;
@@ -40,7 +40,11 @@ pub(super) async fn orders(on: &Node, output: Output, filter: OrderFilter) -> Re
         Some(Target::Show { name, .. }) => request.show = name,
         None => {}
     }
-    let orders = read_first(on, filter.rows, request).await?;
+    let orders = if filter.csv && filter.rows.limit.is_none() {
+        read_all(on, request).await?
+    } else {
+        read_first(on, filter.rows, request).await?
+    };
 
     let (mut venues, mut seats, mut zones) = (HashMap::new(), HashMap::new(), VenueZones::default());
     let mut rows = Vec::new();

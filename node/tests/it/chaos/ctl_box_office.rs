@@ -100,14 +100,6 @@ impl BoxOffice {
         self.json(line).await.as_array().expect("rows").iter().map(|row| row[field].clone()).collect()
     }
 
-    /// The error stream of a command that succeeds.
-    async fn warnings(&self, line: &str) -> String {
-        let output = run(&self.endpoint, &Vec::from_iter(line.split(' '))).await;
-        let said = String::from_utf8(output.stderr).expect("text");
-        assert!(output.status.success(), "{line}: {said}");
-        said
-    }
-
     /// The error stream of a command that fails.
     async fn failure(&self, line: &str) -> String {
         let output = run(&self.endpoint, &Vec::from_iter(line.split(' '))).await;
@@ -230,38 +222,35 @@ async fn coupons_are_issued_to_members() {
 }
 
 #[tokio::test]
-async fn coupon_for_an_unknown_id_gets_a_warning() {
+async fn coupon_for_an_unknown_id_is_refused() {
     let office = BoxOffice::open().await;
     office.json("coupons create spring --percent 10 --valid-days 9").await;
     office.json("contacts update dora --name Dora").await;
     office.buy("carmen-second", "eve", &[5], "A-1003").await;
-    assert!(office.warnings("coupons issue spring cy@example.com").await.contains("(1): cy@example.com\n"));
-    assert!(office.warnings("coupons issue spring cy dora eve fay --yes").await.contains("(1): fay\n"));
+    assert!(office.failure("coupons issue spring cy@example.com").await.contains("(1): cy@example.com."));
+    assert!(office.failure("coupons issue spring cy dora eve fay --yes").await.contains("(1): fay."));
+    assert_eq!(office.json("coupons issue spring fay --allow-unknown").await["member_id"], "fay");
 }
 
 #[tokio::test]
-async fn import_names_what_stored_members_lose() {
+async fn list_for_a_file_or_a_program_is_complete() {
     let office = BoxOffice::open().await;
-    let file = office.server.file("members.csv");
-    let import = format!("members import {}", file.display());
-    let full = "id,grade,born,email\n007,vip,1990-01-02,a@x.example\n8,vip,,b@x.example\n";
-    for (list, loss) in [
-        ("id,grade,born,email\n007,vip,1990-01-02,A@x.example\n8,,,\n9,,,c@x.example\n", ""),
-        ("id,born\n007,\n8,\ncy,\n", "lose their grade (2): 007, 8"),
-        ("id,grade\n007,vip\n8,vip\n", "lose their birth date (1): 007"),
-        ("id,grade,born,email\n8,vip,,d@x.example\n", "changed it in the shop (1): 8 <b@x.example>"),
-        ("id,grade,born,email\n7,vip,,a@x.example\n", "leading zeros (1): 007"),
-        ("id,grade,born,email\nm8,vip,,b@x.example\n", "as another member (1): 8 <b@x.example>"),
-    ] {
-        std::fs::write(&file, full).expect("a file");
-        office.warnings(&import).await;
-        std::fs::write(&file, list).expect("a file");
-        let said = office.warnings(&import).await;
-        let losses = Vec::from_iter(said.lines().filter(|line| line.starts_with("members who")));
-        assert!(
-            losses.len() == usize::from(!loss.is_empty()) && losses.concat().ends_with(loss),
-            "{list}: {said}"
-        );
+    for seat in 2..54 {
+        office.buy("carmen-premiere", &format!("buyer-{seat}"), &[seat], &format!("B-{seat}")).await;
+    }
+    let count_lines = async |arguments: &[&str]| {
+        let printed = String::from_utf8(run(&office.endpoint, arguments).await.stdout).expect("text");
+        printed.lines().filter(|line| line.contains("buyer-")).count()
+    };
+    eventually("all orders are exported", async || {
+        (count_lines(&["orders", "--csv"]).await == 52).then_some(())
+    })
+    .await;
+    assert_eq!(count_lines(&["orders"]).await, 52);
+    assert_eq!(count_lines(&["orders", "--csv", "--limit", "3"]).await, 3);
+    for (line, count) in [("orders", 54), ("tickets list carmen-premiere", 54), ("find buyer- --search", 52)]
+    {
+        assert_eq!(office.json(line).await.as_array().expect("rows").len(), count, "{line}");
     }
 }
 
