@@ -137,7 +137,7 @@ impl MemberList {
         let file = File::open(&self.file).map_err(|error| refuse(error.to_string()))?;
         let today = jiff::Timestamp::now().to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
         let (mut notes, mut contacts) = (Vec::new(), ContactNotes::default());
-        let mut visit_row = |TableRow { line, cells, is_mentioned }| {
+        let mut visit_row = |TableRow { line, cells, is_mentioned }: TableRow<13>| {
             let read = |[id, grade, birth, contact @ ..]: [Cell; 13]| {
                 let is_address = id != Cell::Empty && id == contact[EMAIL_COLUMN];
                 let has_no_year = birth.text().is_ok_and(lacks_year);
