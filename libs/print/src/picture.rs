@@ -11,8 +11,8 @@ use crate::picture_memory::estimate_decoding_bytes;
 
 const FILE_BYTES_MAX: usize = 10 << 20;
 const PIXELS_MAX: u64 = 50_000_000;
-/// Enough for a camera's JPEG file with [`PIXELS_MAX`].
-const DECODING_BYTES_MAX: u64 = 160 << 20;
+/// Enough for a camera's JPEG file with 35 million pixels.
+const DECODING_BYTES_MAX: u64 = 112 << 20;
 /// For the texts, the unpacked colour profile and one row of a PNG file. A larger profile is ignored.
 const METADATA_BYTES_MAX: u64 = 8 << 20;
 const SIDE_MAX: u32 = 1_200;
@@ -35,7 +35,7 @@ pub enum PictureError {
     #[error("the picture has {0} × {1} pixels: at most 50 million are accepted")]
     TooManyPixels(u32, u32),
     #[error(
-        "decoding the picture may need {0} MiB, and at most 160 are allowed: save it with fewer pixels, as JPEG or PNG"
+        "decoding the picture may need {0} MiB, and at most 112 are allowed: save it with fewer pixels, as JPEG or PNG"
     )]
     TooMuchMemory(u64),
     #[error("the picture has more than 8 MiB of metadata, or in one row: save it without metadata")]

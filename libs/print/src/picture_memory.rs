@@ -24,7 +24,9 @@ pub(crate) fn estimate_decoding_bytes(format: ImageFormat, file: &[u8], decoder:
     let pixels = u64::from(width) * u64::from(height);
     match format {
         ImageFormat::Jpeg => {
-            decoder.total_bytes() + count_buffered_planes(file) * pixels * JPEG_BYTES_PER_BLOCK / 64
+            let coefficient_bytes = count_buffered_planes(file) * pixels * JPEG_BYTES_PER_BLOCK / 64;
+            // The decoder copies the file.
+            decoder.total_bytes() + coefficient_bytes + file.len() as u64
         }
         ImageFormat::WebP => estimate_webp_bytes(file, pixels),
         _ => decoder.total_bytes() + file.len() as u64 * PNG_BYTES_PER_FILE_BYTE,

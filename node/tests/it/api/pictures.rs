@@ -87,17 +87,15 @@ fn read_peak_bytes(server: &Server) -> Option<u64> {
 
 #[tokio::test]
 async fn four_hostile_pictures_at_once_add_at_most_300_mb() {
-    let server = Server::start().await;
-    let before = read_peak_bytes(&server);
     let huge_frame = write_riff_chunk(b"VP8 ", &[0x10, 0, 0, 0x9d, 0x01, 0x2a, 0xff, 0x3f, 0xff, 0x3f, 0, 0]);
     let huge_exif = b"EXIF\xf0\xff\xff\x7f";
     for (what, file, is_accepted) in [
         ("PNG with a profile of 500 MiB", write_png(10, 500 * MIB), true),
         ("PNG of 49 million pixels", write_png(7_000, 0), false),
-        ("largest PNG", write_png(4_500, 7 * MIB), true),
+        ("largest PNG", write_png(3_800, 7 * MIB), true),
         ("progressive JPEG of 49 million pixels", write_jpeg(7_000, true), false),
-        ("largest progressive JPEG", write_jpeg(4_200, true), true),
-        ("largest JPEG", write_jpeg(7_070, false), true),
+        ("largest progressive JPEG", write_jpeg(3_370, true), true),
+        ("largest JPEG", write_jpeg(5_960, false), true),
         ("small WebP", write_webp(&[&write_lossless_frame(10, 0)]), true),
         ("WebP of 49 million pixels", write_webp(&[&write_lossless_frame(7_000, 0)]), false),
         ("WebP with room for 65,536 Huffman tables", write_webp(&[&write_lossless_frame(1, MIB)]), false),
@@ -108,6 +106,8 @@ async fn four_hostile_pictures_at_once_add_at_most_300_mb() {
             false,
         ),
     ] {
+        let server = Server::start().await;
+        let before = read_peak_bytes(&server);
         let upload = async |_| {
             let request = UploadPictureRequest { content: file.clone() };
             CatalogClient::new(server.channel()).upload_picture(request).await
@@ -115,7 +115,7 @@ async fn four_hostile_pictures_at_once_add_at_most_300_mb() {
         for answer in join_all((0..4).map(upload)).await {
             let refusal = answer.err().map(|status| status.message().to_owned());
             assert_eq!(refusal.is_none(), is_accepted, "{what}: {refusal:?}");
-            assert!(refusal.as_ref().is_none_or(|text| text.contains("at most 160")), "{what}: {refusal:?}");
+            assert!(refusal.as_ref().is_none_or(|text| text.contains("at most 112")), "{what}: {refusal:?}");
         }
         let growth = read_peak_bytes(&server).zip(before).map_or(0, |(peak, before)| peak - before);
         println!("{what}: {growth} bytes");
