@@ -114,7 +114,7 @@ pub struct Picture {
 /// Request of `UploadPicture` and `ValidatePicture`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct UploadPictureRequest {
-    /// A JPEG, PNG or WebP file of at most 10 MiB and 50 million pixels.
+    /// A JPEG, PNG or WebP file of at most 10 MiB and 50 million pixels, whose decoding needs at most 112 MiB.
     #[prost(bytes = "vec", tag = "1")]
     pub content: ::prost::alloc::vec::Vec<u8>,
 }
@@ -8258,6 +8258,7 @@ pub mod admin_client {
 pub struct Member {
     /// The buyer's id: 1 to 255 bytes, without control characters, a byte order mark, or spaces or invisible characters around it.
     /// An id of more than 64 bytes is stored and returned as its SHA-256 in hex.
+    /// In an import, an id that is an e-mail address names the member who has that id in any letter case.
     #[prost(string, tag = "1")]
     pub member_id: ::prost::alloc::string::String,
     /// The grade that presales name, such as `vip`: at most 32 bytes, kept trimmed and in lower case. Empty for none.
@@ -8272,6 +8273,12 @@ pub struct Member {
     /// For `ImportMembers` only; `Contacts.GetContact` reads it.
     #[prost(message, optional, tag = "5")]
     pub contact: ::core::option::Option<MemberContact>,
+    /// For `ImportMembers` only: an empty `grade` removes the stored one.
+    #[prost(bool, tag = "6")]
+    pub clears_grade: bool,
+    /// For `ImportMembers` only: an empty `birth_date` removes the stored one.
+    #[prost(bool, tag = "7")]
+    pub clears_birth_date: bool,
 }
 /// The fields of a member's `Contact` for the house. An empty field keeps its stored value.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8279,7 +8286,8 @@ pub struct MemberContact {
     /// As in `Contact`.
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
-    /// As in `Contact`. From now on this address, and no other, signs in as the member.
+    /// As in `Contact`. From now on this address, and no other, signs in as the member. That does not happen, and
+    /// `contact_faults` says so, if the member has chosen another address, or if this one signs in as another member.
     #[prost(string, tag = "2")]
     pub email: ::prost::alloc::string::String,
     /// As in `Contact`.
@@ -8288,11 +8296,15 @@ pub struct MemberContact {
     /// As in `Contact`.
     #[prost(string, tag = "4")]
     pub language: ::prost::alloc::string::String,
+    /// `email` signs in as the member in those two cases too, as is needed after a stranger has taken over the account.
+    #[prost(bool, tag = "5")]
+    pub overrides_sign_in: bool,
 }
 /// A message of `ImportMembers`.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ImportMembersRequest {
-    /// At most 10,000. The last of several with one id counts. Fields that the server sets are ignored.
+    /// At most 10,000. Several with one id are merged, but all are wrong if they differ in the grade, the birth date or
+    /// the address. Fields that the server sets are ignored.
     #[prost(message, repeated, tag = "1")]
     pub members: ::prost::alloc::vec::Vec<Member>,
 }
@@ -8314,7 +8326,8 @@ pub struct ImportMembersResponse {
     /// Contacts that are new or differ from the stored ones.
     #[prost(uint64, tag = "5")]
     pub contacts_written: u64,
-    /// Invalid fields of contacts in this message; at most 100. Only the field is left out, and not its member.
+    /// Invalid fields of contacts in this message, and addresses that do not sign in as their member; at most 100. The
+    /// member is imported all the same.
     #[prost(message, repeated, tag = "6")]
     pub contact_faults: ::prost::alloc::vec::Vec<MemberFault>,
 }
@@ -8469,7 +8482,8 @@ pub mod members_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Adds members, or replaces what is known of them, in bulk: a million in one call. Needs the role `admin`.
+        /// Adds or changes members in bulk: a million in one call. An empty field keeps its stored value. Needs the role
+        /// `admin`.
         ///
         /// Each message is written in one transaction and answered with the progress so far, so a client that sends no more than
         /// a few messages ahead of the answers is never stopped. Rows that are wrong are left out and named; the others are

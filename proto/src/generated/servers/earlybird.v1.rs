@@ -3359,7 +3359,8 @@ pub mod members_server {
             >
             + std::marker::Send
             + 'static;
-        /// Adds members, or replaces what is known of them, in bulk: a million in one call. Needs the role `admin`.
+        /// Adds or changes members in bulk: a million in one call. An empty field keeps its stored value. Needs the role
+        /// `admin`.
         ///
         /// Each message is written in one transaction and answered with the progress so far, so a client that sends no more than
         /// a few messages ahead of the answers is never stopped. Rows that are wrong are left out and named; the others are
