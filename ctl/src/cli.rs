@@ -204,7 +204,7 @@ pub(crate) enum Command {
         /// Folder for hall.csv and sale.toml; it is created if needed [default: the current folder]
         #[arg(value_hint = ValueHint::DirPath)]
         folder: Option<PathBuf>,
-        /// Also writes earlybird.toml, shop.toml, a Caddyfile and nginx.conf, for a shop on one machine with PostgreSQL and HTTPS
+        /// Also writes the settings of the node, the shop, the proxy and the backup, for one machine with PostgreSQL
         #[arg(long)]
         live: bool,
         /// Your domain; the shop is then at tickets.DOMAIN [default: example.com]

@@ -99,8 +99,8 @@ with_own_statements!(
         async fn address_rows(&self, ids: &[BuyerId], email_key: Option<&str>) -> Result<Vec<AddressRow>, StoreError> {
             // Each page of a signed-in buyer asks for one id. PostgreSQL plans a list for a hundred.
             if let ([id], None) = (ids, email_key) {
-                let sql = "SELECT email_key, buyer_id, former_id, generation, is_separate, is_chosen FROM sign_in_address \
-                           WHERE buyer_id = $1 OR former_id = $1 ORDER BY email_key";
+                let sql = "SELECT email_key, buyer_id, former_id, generation, is_separate, is_chosen \
+                           FROM sign_in_address WHERE buyer_id = $1 OR former_id = $1 ORDER BY email_key";
                 let query = sqlx::query_as(sql).bind(id.as_str());
                 return run!(self.readers, query.fetch_all);
             }

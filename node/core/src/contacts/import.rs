@@ -1,6 +1,7 @@
 //! Stores the contacts of imported members, and decides which of their addresses sign in as them.
 //!
-//! A list can correct what a list has stated. It takes no sign-in that a member has chosen, and none from another member.
+//! A list can correct what a list has stated. It takes no sign-in that a member has chosen, and none from
+//! another member.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
