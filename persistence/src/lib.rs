@@ -72,7 +72,7 @@ pub use access_codes::{
 };
 pub use admin_changes::{AdminChangeStore, ChangeOutcome, ChangeRequest, VenueChangesRow};
 pub use admin_log::{AdminCallRow, AdminLogStore};
-pub use api_keys::{ApiKeyRow, ApiKeyStore};
+pub use api_keys::{ApiKeyRow, ApiKeyStore, PairingRow};
 pub use ballots::{ApplicationRow, BallotRow, BallotStore, WinPlace, WinRow};
 pub use base::columns::PAGE_ROWS_MAX;
 pub use base::disk_error::DiskError;

@@ -1,5 +1,6 @@
 //! The contacts of single orders, recipients and waiters.
 
+use std::collections::BTreeSet;
 use std::fmt::Debug;
 
 use async_trait::async_trait;
@@ -47,6 +48,8 @@ pub struct OrderContactRow {
     pub review_at: Option<UnixMillis>,
     /// Whether the owner of its mailbox has said that the order is another person's.
     pub is_disowned: bool,
+    /// The names of the fields of `contact` that were emptied on purpose. No other contact fills them.
+    pub cleared_fields: BTreeSet<String>,
 }
 
 #[derive(Clone, Copy)]

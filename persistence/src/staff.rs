@@ -16,6 +16,7 @@ pub struct StaffRow {
     pub role: String,
     pub created_by: String,
     pub created_at: UnixMillis,
+    pub expires_at: Option<UnixMillis>,
     pub removed_at: Option<UnixMillis>,
 }
 
@@ -24,6 +25,11 @@ impl StaffRow {
     #[must_use]
     pub fn organiser(&self) -> &str {
         self.id.split_once("--").map_or("", |(organiser, _)| organiser)
+    }
+
+    #[must_use]
+    pub fn is_live(&self, now: UnixMillis) -> bool {
+        self.removed_at.is_none() && self.expires_at.is_none_or(|at| now < at)
     }
 }
 
@@ -38,4 +44,15 @@ pub trait StaffStore: Debug + Send + Sync {
 
     /// Removes an account, if there is one of that id, and forgets its address. The first time of removal stays.
     async fn remove_staff(&self, id: &str, at: UnixMillis) -> Result<(), StoreError>;
+
+    /// The account and the expiry of each token that was signed out and has not expired.
+    async fn ended_staff_tokens(&self, now: UnixMillis) -> Result<Vec<(String, UnixMillis)>, StoreError>;
+
+    /// Records a sign-out, and forgets those whose tokens have expired.
+    async fn end_staff_token(
+        &self,
+        id: &str,
+        expires_at: UnixMillis,
+        now: UnixMillis,
+    ) -> Result<(), StoreError>;
 }

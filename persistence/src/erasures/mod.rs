@@ -89,6 +89,13 @@ pub trait ErasureStore: Debug + Send + Sync {
     /// # Errors
     /// [`StoreError::Unavailable`]; it may be repeated.
     async fn erase_person(&self, person: &BuyerId, alias: &BuyerId, job: &JobId) -> Result<(), StoreError>;
+
+    /// Ends an erasure that has only deleted contacts: forgets the arguments of this job, also where another one has
+    /// had them, and what the search index and the database's log still have of those contacts.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`]; it may be repeated.
+    async fn finish_erasure(&self, job: &JobId) -> Result<(), StoreError>;
 }
 
 #[cfg(test)]

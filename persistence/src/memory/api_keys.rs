@@ -2,10 +2,10 @@
 
 use async_trait::async_trait;
 
-use crate::api_keys::{ApiKeyRow, ApiKeyStore};
+use crate::api_keys::{ApiKeyRow, ApiKeyStore, PairingRow};
 use crate::base::columns::PAGE_ROWS_MAX;
 use crate::base::error::StoreError;
-use crate::base::ids::UnixMillis;
+use crate::base::ids::{PerformanceId, UnixMillis};
 
 use super::MemoryStore;
 use super::pages::take_page;
@@ -35,5 +35,27 @@ impl ApiKeyStore for MemoryStore {
             }
         })
         .await
+    }
+
+    async fn pairings(&self, creators: &[String], now: UnixMillis) -> Result<Vec<PairingRow>, StoreError> {
+        self.read("pairings", |tables, _| {
+            let rows = tables.pairings.values();
+            let rows = rows.filter(|row| now < row.expires_at && creators.contains(&row.created_by));
+            Ok(take_page(rows.cloned(), PAGE_ROWS_MAX))
+        })
+        .await
+    }
+
+    async fn put_pairing(&self, pairing: &PairingRow, now: UnixMillis) -> Result<(), StoreError> {
+        self.change("put_pairing", |tables| {
+            tables.pairings.retain(|_, row| now < row.expires_at);
+            tables.pairings.insert((pairing.performance.clone(), pairing.scanner), pairing.clone());
+        })
+        .await
+    }
+
+    async fn delete_pairing(&self, performance: &PerformanceId, scanner: u32) -> Result<(), StoreError> {
+        self.change("delete_pairing", |tables| drop(tables.pairings.remove(&(performance.clone(), scanner))))
+            .await
     }
 }

@@ -55,6 +55,13 @@ impl Tables {
         true
     }
 
+    fn forget_job_arguments(&mut self, job: &JobId) {
+        let own = self.jobs.get(job).map(|row| row.job.arguments.clone());
+        for row in self.jobs.values_mut().filter(|row| own.as_ref() == Some(&row.job.arguments)) {
+            replace_arguments(&mut row.job, "{}".into());
+        }
+    }
+
     fn erase_person(&mut self, person: &BuyerId, alias: &BuyerId, job: &JobId, now: UnixMillis) {
         self.delete_member(person, now, &job.as_cause());
         self.contacts.forget_buyer(person, alias, now);
@@ -67,12 +74,10 @@ impl Tables {
         for call in self.admin_calls.values_mut().filter(|call| call.request.contains(person)) {
             call.request = rename_in_request(&call.request, person, alias).into();
         }
-        let own_arguments = self.jobs.get(job).map(|row| row.job.arguments.clone());
+        self.forget_job_arguments(job);
         for row in self.jobs.values_mut() {
             let arguments = &row.job.arguments;
-            if own_arguments.as_ref() == Some(arguments) {
-                replace_arguments(&mut row.job, "{}".into());
-            } else if arguments.contains(&write_in_json(person)) {
+            if arguments.contains(&write_in_json(person)) {
                 let renamed = rename_in_arguments(arguments, person, alias);
                 replace_arguments(&mut row.job, renamed.into());
             }
@@ -125,5 +130,9 @@ impl ErasureStore for MemoryStore {
             Ok(())
         })
         .await
+    }
+
+    async fn finish_erasure(&self, job: &JobId) -> Result<(), StoreError> {
+        self.change("finish_erasure", |tables| tables.forget_job_arguments(job)).await
     }
 }

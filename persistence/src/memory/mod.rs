@@ -45,7 +45,7 @@ mod staff;
 mod ticket_keys;
 mod waiting_rooms;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -55,7 +55,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 
 use crate::admin_log::AdminCallRow;
-use crate::api_keys::ApiKeyRow;
+use crate::api_keys::{ApiKeyRow, PairingRow};
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, JobId, OrderId, PerformanceId, ReceiverId, Seat, Sequence, UnixMillis};
 use crate::base::options::StoreOptions;
@@ -103,7 +103,9 @@ struct Tables {
     shows: shows::ShowTables,
     show_plans: show_plans::ShowPlanTables,
     api_keys: BTreeMap<String, ApiKeyRow>,
+    pairings: BTreeMap<(PerformanceId, u32), PairingRow>,
     staff: BTreeMap<String, StaffRow>,
+    ended_staff_tokens: BTreeSet<(String, UnixMillis)>,
     sellers: BTreeMap<String, SellerRow>,
     pictures: BTreeMap<String, PictureRow>,
     ballots: ballots::BallotTables,

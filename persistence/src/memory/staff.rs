@@ -40,4 +40,25 @@ impl StaffStore for MemoryStore {
         })
         .await
     }
+
+    async fn ended_staff_tokens(&self, now: UnixMillis) -> Result<Vec<(String, UnixMillis)>, StoreError> {
+        self.read("ended_staff_tokens", |tables, _| {
+            let tokens = tables.ended_staff_tokens.iter().filter(|(_, expires_at)| now < *expires_at);
+            Ok(take_page(tokens.cloned(), PAGE_ROWS_MAX))
+        })
+        .await
+    }
+
+    async fn end_staff_token(
+        &self,
+        id: &str,
+        expires_at: UnixMillis,
+        now: UnixMillis,
+    ) -> Result<(), StoreError> {
+        self.change("end_staff_token", |tables| {
+            tables.ended_staff_tokens.insert((id.to_owned(), expires_at));
+            tables.ended_staff_tokens.retain(|(_, expires_at)| now < *expires_at);
+        })
+        .await
+    }
 }

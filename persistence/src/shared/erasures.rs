@@ -56,6 +56,14 @@ for_both_stores!(
             self.catch_up_index().await?;
             self.empty_log().await
         }
+
+        async fn finish_erasure(&self, job: &JobId) -> Result<(), StoreError> {
+            let query =
+                sqlx::query(include_str!("../../sql/shared/forget_job_arguments.sql")).bind(job.as_str());
+            run!(self.workers, query.execute)?;
+            self.catch_up_index().await?;
+            self.empty_log().await
+        }
     }
 
     async fn erase_buyer(connection: &mut SqlConnection, erasure: &Erasure) -> Result<bool, StoreError> {

@@ -12,7 +12,7 @@ use crate::contacts::ContactRow;
 use crate::order_contacts::{OrderContactFilter, OrderContactKey, OrderContactRow, OrderContactStore, Payer};
 
 const COLUMNS: &str = "buyer_id, performance_id, hold_id, received_order_id, name, email, phone, language, payer_id, is_account, \
-                       terms_version, secret, corrections, updated_at_ms, review_at_ms, is_disowned";
+                       terms_version, secret, corrections, updated_at_ms, review_at_ms, is_disowned, cleared_fields";
 const IS_UNCHANGED: &str = "buyer_id = $1 AND performance_id = $2 AND hold_id = $3 AND updated_at_ms = $4";
 
 macro_rules! bind_key {
@@ -71,6 +71,7 @@ with_own_statements!(
                 corrections: text("corrections")?,
                 review_at: number("review_at_ms")?.map(UnixMillis),
                 is_disowned: number("is_disowned")? == Some(1),
+                cleared_fields: text("cleared_fields")?.split_whitespace().map(String::from).collect(),
             })
         }
     }
@@ -94,7 +95,8 @@ with_own_statements!(
                 .bind(&row.corrections)
                 .bind(saturating(contact.updated_at.0))
                 .bind(row.review_at.map(|at| saturating(at.0)))
-                .bind(i64::from(row.is_disowned));
+                .bind(i64::from(row.is_disowned))
+                .bind(Vec::from_iter(row.cleared_fields.iter().map(String::as_str)).join(" "));
             run!(self.workers, query.execute).map(drop)
         }
 

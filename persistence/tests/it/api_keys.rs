@@ -1,6 +1,6 @@
 //! API keys.
 
-use earlybird_persistence::{ApiKeyRow, UnixMillis};
+use earlybird_persistence::{ApiKeyRow, PairingRow, UnixMillis};
 
 use crate::support::Fixture;
 
@@ -23,4 +23,20 @@ pub(crate) async fn key_is_added_once_and_keeps_its_first_revocation(fixture: &F
     assert_eq!(fixture.store.api_keys(false).await.unwrap(), [key("a", 2)]);
     let revoked = ApiKeyRow { revoked_at: Some(UnixMillis(5)), ..key("b", 1) };
     assert_eq!(fixture.store.api_keys(true).await.unwrap(), [key("a", 2), revoked]);
+}
+
+pub(crate) async fn pairings_are_found_by_their_creator_until_they_end(fixture: &Fixture) {
+    let pairing = |scanner, created_by: &str, expires_ms| PairingRow {
+        performance: "carmen".into(),
+        scanner,
+        created_by: created_by.into(),
+        expires_at: UnixMillis(expires_ms),
+    };
+    let rows = [(1, "kim", 9), (1, "kim", 9), (2, "ann", 9), (3, "kim", 5), (4, "kim", 9)];
+    for (scanner, created_by, expires_ms) in rows {
+        fixture.store.put_pairing(&pairing(scanner, created_by, expires_ms), UnixMillis(1)).await.unwrap();
+    }
+    fixture.store.delete_pairing(&"carmen".into(), 4).await.unwrap();
+    let found = fixture.store.pairings(&["kim".to_owned(), "bob".to_owned()], UnixMillis(5)).await.unwrap();
+    assert_eq!(found, [pairing(1, "kim", 9)]);
 }

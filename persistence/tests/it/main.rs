@@ -127,9 +127,11 @@ conformance! {
         },
         staff::{
             address_has_one_account_and_is_free_after_its_removal,
+            sign_out_is_kept_until_its_token_expires,
         },
         api_keys::{
             key_is_added_once_and_keeps_its_first_revocation,
+            pairings_are_found_by_their_creator_until_they_end,
         },
         contacts::{
             contacts_are_replaced_listed_and_erased,

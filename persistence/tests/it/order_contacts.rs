@@ -22,6 +22,7 @@ pub(crate) fn build_row(buyer: &str, payer: &str, email: &str) -> OrderContactRo
         corrections: String::new(),
         review_at: Some(UnixMillis(5)),
         is_disowned: false,
+        cleared_fields: ["language".to_owned(), "phone".to_owned()].into(),
     }
 }
 

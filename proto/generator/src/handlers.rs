@@ -9,11 +9,12 @@ const OTHER_NAMES: [(&str, &str); 2] =
     [("SettlePayment", "settle_outside_payment"), ("SettleRefund", "settle_outside_refund")];
 
 /// Routed methods with a `request_id` that have a handler. All others go straight to `run_mutation`, and must be a `Mutation`.
-const WITH_HANDLER: [&str; 12] = [
+const WITH_HANDLER: [&str; 13] = [
     "AcceptTransfer",
     "CopyPerformance",
     "CorrectOrderContact",
     "CreateLongHold",
+    "CreateScanner",
     "EndCampaign",
     "IssueComplimentary",
     "PostponePerformance",

@@ -484,7 +484,7 @@ impl v1::check_ins_server::CheckIns for Services {
         Ok(Response::new(self.0.get_door_status(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
     async fn create_scanner(&self, request: Request<v1::CreateScannerRequest>) -> Result<Response<v1::Scanner>, Status> {
-        self.0.run_mutation(request).await.map(Response::new)
+        Ok(Response::new(self.0.create_scanner(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
     async fn revoke_scanner(&self, request: Request<v1::RevokeScannerRequest>) -> Result<Response<v1::Scanner>, Status> {
         Ok(Response::new(self.0.revoke_scanner(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
@@ -596,6 +596,9 @@ impl v1::staff_server::Staff for Services {
     }
     async fn complete_staff_sign_in(&self, request: Request<v1::CompleteStaffSignInRequest>) -> Result<Response<v1::StaffSession>, Status> {
         Ok(Response::new(self.0.complete_staff_sign_in(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn end_staff_session(&self, request: Request<v1::EndStaffSessionRequest>) -> Result<Response<v1::EndStaffSessionResponse>, Status> {
+        Ok(Response::new(self.0.end_staff_session(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
     async fn get_caller(&self, request: Request<v1::GetCallerRequest>) -> Result<Response<v1::GetCallerResponse>, Status> {
         Ok(Response::new(self.0.get_caller(&Caller::of_request(&request), FromRequest::from_request(request)).await?))

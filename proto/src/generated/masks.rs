@@ -278,6 +278,37 @@ impl Contact {
         }
     }
 }
+impl crate::Masked for ContactDetails {
+    const PATHS: &[&str] = &["name", "email", "phone", "language"];
+
+    fn copy_field(&mut self, from: &Self, path: &str) {
+        match crate::masked::split_path(path) {
+            ("name", None) => self.r#name.clone_from(&from.r#name),
+            ("email", None) => self.r#email.clone_from(&from.r#email),
+            ("phone", None) => self.r#phone.clone_from(&from.r#phone),
+            ("language", None) => self.r#language.clone_from(&from.r#language),
+            _ => {}
+        }
+    }
+
+    fn has_same(&self, other: &Self, path: &str) -> bool {
+        match crate::masked::split_path(path) {
+            ("name", None) => self.r#name == other.r#name,
+            ("email", None) => self.r#email == other.r#email,
+            ("phone", None) => self.r#phone == other.r#phone,
+            ("language", None) => self.r#language == other.r#language,
+            _ => true,
+        }
+    }
+}
+impl ContactDetails {
+    /// Copies the named fields. The caller checks that each may be changed.
+    pub fn copy_fields(&mut self, from: &Self, paths: &[String]) {
+        for path in paths {
+            crate::Masked::copy_field(self, from, path);
+        }
+    }
+}
 impl crate::Masked for CreateAccessCodesRequest {
     const PATHS: &[&str] = &["parent", "grade", "performances", "buyers_max", "count", "codes", "request_id", "tickets_max", "frees_when_unused", "show"];
 
@@ -937,6 +968,37 @@ impl crate::Masked for VenueFront {
     }
 }
 impl VenueFront {
+    /// Copies the named fields. The caller checks that each may be changed.
+    pub fn copy_fields(&mut self, from: &Self, paths: &[String]) {
+        for path in paths {
+            crate::Masked::copy_field(self, from, path);
+        }
+    }
+}
+impl crate::Masked for Visitor {
+    const PATHS: &[&str] = &["account_id", "verified_email", "guest_id", "link_secrets"];
+
+    fn copy_field(&mut self, from: &Self, path: &str) {
+        match crate::masked::split_path(path) {
+            ("account_id", None) => self.r#account_id.clone_from(&from.r#account_id),
+            ("verified_email", None) => self.r#verified_email.clone_from(&from.r#verified_email),
+            ("guest_id", None) => self.r#guest_id.clone_from(&from.r#guest_id),
+            ("link_secrets", None) => self.r#link_secrets.clone_from(&from.r#link_secrets),
+            _ => {}
+        }
+    }
+
+    fn has_same(&self, other: &Self, path: &str) -> bool {
+        match crate::masked::split_path(path) {
+            ("account_id", None) => self.r#account_id == other.r#account_id,
+            ("verified_email", None) => self.r#verified_email == other.r#verified_email,
+            ("guest_id", None) => self.r#guest_id == other.r#guest_id,
+            ("link_secrets", None) => self.r#link_secrets == other.r#link_secrets,
+            _ => true,
+        }
+    }
+}
+impl Visitor {
     /// Copies the named fields. The caller checks that each may be changed.
     pub fn copy_fields(&mut self, from: &Self, paths: &[String]) {
         for path in paths {

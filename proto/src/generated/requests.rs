@@ -183,6 +183,7 @@ pub(crate) enum Request {
     RemoveStaff(v1::RemoveStaffRequest),
     BeginStaffSignIn(v1::BeginStaffSignInRequest),
     CompleteStaffSignIn(v1::CompleteStaffSignInRequest),
+    EndStaffSession(v1::EndStaffSessionRequest),
     GetCaller(v1::GetCallerRequest),
     ListMail(v1::ListMailRequest),
     PreviewMail(v1::PreviewMailRequest),
@@ -395,6 +396,7 @@ impl Request {
             Self::RemoveStaff(_) => "Staff/RemoveStaff",
             Self::BeginStaffSignIn(_) => "Staff/BeginStaffSignIn",
             Self::CompleteStaffSignIn(_) => "Staff/CompleteStaffSignIn",
+            Self::EndStaffSession(_) => "Staff/EndStaffSession",
             Self::GetCaller(_) => "Staff/GetCaller",
             Self::ListMail(_) => "Mail/ListMail",
             Self::PreviewMail(_) => "Mail/PreviewMail",
@@ -666,6 +668,7 @@ impl Request {
             Self::RemoveStaff(sent) => sent.encode_to_vec().into(),
             Self::BeginStaffSignIn(sent) => sent.encode_to_vec().into(),
             Self::CompleteStaffSignIn(sent) => sent.encode_to_vec().into(),
+            Self::EndStaffSession(sent) => sent.encode_to_vec().into(),
             Self::GetCaller(sent) => sent.encode_to_vec().into(),
             Self::ListMail(sent) => sent.encode_to_vec().into(),
             Self::PreviewMail(sent) => sent.encode_to_vec().into(),
@@ -876,6 +879,7 @@ impl From<v1::ListStaffRequest> for Request { fn from(sent: v1::ListStaffRequest
 impl From<v1::RemoveStaffRequest> for Request { fn from(sent: v1::RemoveStaffRequest) -> Self { Self::RemoveStaff(sent) } }
 impl From<v1::BeginStaffSignInRequest> for Request { fn from(sent: v1::BeginStaffSignInRequest) -> Self { Self::BeginStaffSignIn(sent) } }
 impl From<v1::CompleteStaffSignInRequest> for Request { fn from(sent: v1::CompleteStaffSignInRequest) -> Self { Self::CompleteStaffSignIn(sent) } }
+impl From<v1::EndStaffSessionRequest> for Request { fn from(sent: v1::EndStaffSessionRequest) -> Self { Self::EndStaffSession(sent) } }
 impl From<v1::GetCallerRequest> for Request { fn from(sent: v1::GetCallerRequest) -> Self { Self::GetCaller(sent) } }
 impl From<v1::ListMailRequest> for Request { fn from(sent: v1::ListMailRequest) -> Self { Self::ListMail(sent) } }
 impl From<v1::PreviewMailRequest> for Request { fn from(sent: v1::PreviewMailRequest) -> Self { Self::PreviewMail(sent) } }

@@ -311,6 +311,7 @@ impl Rpc for v1::ListStaffRequest { type Response = v1::ListStaffResponse; const
 impl Rpc for v1::RemoveStaffRequest { type Response = v1::StaffAccount; const PATH: &'static str = "/earlybird.v1.Staff/RemoveStaff"; }
 impl Rpc for v1::BeginStaffSignInRequest { type Response = v1::BeginSignInResponse; const PATH: &'static str = "/earlybird.v1.Staff/BeginStaffSignIn"; }
 impl Rpc for v1::CompleteStaffSignInRequest { type Response = v1::StaffSession; const PATH: &'static str = "/earlybird.v1.Staff/CompleteStaffSignIn"; }
+impl Rpc for v1::EndStaffSessionRequest { type Response = v1::EndStaffSessionResponse; const PATH: &'static str = "/earlybird.v1.Staff/EndStaffSession"; }
 impl Rpc for v1::GetCallerRequest { type Response = v1::GetCallerResponse; const PATH: &'static str = "/earlybird.v1.Staff/GetCaller"; }
 impl Rpc for v1::ListMailRequest { type Response = v1::ListMailResponse; const PATH: &'static str = "/earlybird.v1.Mail/ListMail"; }
 impl PagedRpc for v1::ListMailRequest {
