@@ -33,7 +33,11 @@ pub(crate) fn classify_refusal(step: SmtpStep, code: Option<u16>, answer: &str) 
         || status == "4.5"
         || status.starts_with("3.")
         || status.starts_with("7.") && !is_temporary;
+    // 552 is the code for a message that is too large (RFC 5321), but some servers also use it for a used-up quota.
+    let is_too_large =
+        code == 552 && matches!(status, "" | "2.3" | "3.4") && !says(&["daily", "quota", "sending"]);
     match step {
+        _ if is_too_large => SmtpOutcome::Refused,
         _ if is_temporary && is_too_fast && !names_mailbox => SmtpOutcome::Throttled,
         SmtpStep::Recipient if names_account && !names_mailbox => SmtpOutcome::Deferred,
         SmtpStep::Recipient if is_temporary => SmtpOutcome::RecipientDeferred,
@@ -74,6 +78,9 @@ mod tests {
             (Recipient, "452 4.2.2 Mailbox over its limit", RecipientDeferred),
             (Recipient, "450 4.7.1 Greylisted", RecipientDeferred),
             (Content, "552 5.3.4 Message too big", Refused),
+            (Content, "552 Message is too long.", Refused),
+            (Sender, "552 5.3.4 Message size exceeds fixed limit", Refused),
+            (Content, "552 Daily quota exceeded", Deferred),
             (Sender, "421 Closing", Unreachable),
         ] {
             assert_eq!(classify_refusal(step, answer[..3].parse().ok(), answer), outcome, "{answer}");
