@@ -19,6 +19,7 @@ use earlybird_proto::v1::{MailPreview, TicketsPdf};
 use earlybird_templates::{BuiltInTexts, Language, Texts};
 use earlybird_text::colours::parse_colour;
 
+use calendar::CalendarFile;
 use content::{MailContent, write_content, write_ticket_pages};
 use smtp::SmtpClient;
 
@@ -135,10 +136,16 @@ impl SmtpMailer {
         })
     }
 
-    fn write_entry(&self, letter: &Letter) -> anyhow::Result<String> {
+    fn write_entry(&self, letter: &Letter) -> anyhow::Result<CalendarFile> {
         let booking = self.write(letter, |language| content::summarize_booking(language, letter))?;
-        calendar::write_calendar(letter, &self.config.sender_of(&letter.organiser), &booking)
+        calendar::write_entry(letter, &self.config.sender_of(&letter.organiser), &booking)
             .context("the performance has no start")
+    }
+
+    fn write_calendar_files(&self, letter: &Letter) -> anyhow::Result<Vec<CalendarFile>> {
+        let mut files = calendar::write_cancellations(letter, &self.config.sender_of(&letter.organiser));
+        files.extend(calendar::is_published(letter).then(|| self.write_entry(letter)).transpose()?);
+        Ok(files)
     }
 
     fn write_mail(&self, letter: &Letter) -> anyhow::Result<RenderedMail> {
@@ -148,7 +155,7 @@ impl SmtpMailer {
             &self.config.sender_of(&letter.organiser),
             self.write_content(letter)?,
             tickets,
-            calendar::is_attached(letter).then(|| self.write_entry(letter)).transpose()?,
+            self.write_calendar_files(letter)?,
         )
     }
 }
@@ -162,13 +169,14 @@ impl Mailer for SmtpMailer {
     fn preview(&self, letter: &Letter) -> Result<MailPreview, String> {
         let MailContent { subject, text, html } =
             self.write_content(letter).map_err(|error| format!("{error:#}"))?;
-        let calendar = calendar::is_attached(letter).then(|| calendar::FILE_NAME.to_owned());
-        let attachments = name_pdf(letter).into_iter().chain(calendar).collect();
+        let calendars = self.write_calendar_files(letter).map_err(|error| format!("{error:#}"))?;
+        let attachments =
+            name_pdf(letter).into_iter().chain(calendars.into_iter().map(|file| file.name)).collect();
         Ok(MailPreview { email: letter.email.clone(), subject, text, html, attachments })
     }
 
     fn write_calendar(&self, letter: &Letter) -> Result<String, String> {
-        self.write_entry(letter).map_err(|error| format!("{error:#}"))
+        self.write_entry(letter).map(|file| file.content).map_err(|error| format!("{error:#}"))
     }
 
     fn render(&self, letter: &Letter) -> Result<RenderedMail, String> {

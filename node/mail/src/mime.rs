@@ -12,7 +12,7 @@ use lettre::address::Envelope;
 use lettre::message::header::{ContentType, HeaderName, HeaderValue};
 use lettre::message::{Attachment, Mailbox, MultiPart, SinglePart};
 
-use crate::calendar;
+use crate::calendar::CalendarFile;
 use crate::content::{MailContent, list_pictures};
 
 pub(crate) fn write_message(
@@ -20,7 +20,7 @@ pub(crate) fn write_message(
     sender: &MailSender,
     content: MailContent,
     tickets: Option<TicketsPdf>,
-    calendar_entry: Option<String>,
+    calendars: Vec<CalendarFile>,
 ) -> anyhow::Result<RenderedMail> {
     let read_setting = |text: &str| {
         parse_mailbox(text)
@@ -53,11 +53,9 @@ pub(crate) fn write_message(
             Attachment::new(tickets.file_name).body(tickets.content, ContentType::parse("application/pdf")?),
         );
     }
-    if let Some(entry) = calendar_entry {
-        files.push(
-            Attachment::new(calendar::FILE_NAME.to_owned())
-                .body(entry, ContentType::parse("text/calendar; charset=utf-8")?),
-        );
+    for CalendarFile { name, method, content } in calendars {
+        let media_type = ContentType::parse(&format!("text/calendar; method={method}; charset=utf-8"))?;
+        files.push(Attachment::new(name).body(content, media_type));
     }
     let mut pictures = Vec::new();
     for (id, jpeg) in

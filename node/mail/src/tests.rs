@@ -65,6 +65,44 @@ fn title_stays_text_in_html_headers_and_the_calendar() {
 }
 
 #[test]
+fn calendar_entry_of_each_order_is_published_moved_and_cancelled() {
+    let config = MailConfig {
+        from: "tickets@hall.example".into(),
+        order_url: "https://hall.example/{order}?key={key}".into(),
+        ..MailConfig::default()
+    };
+    let (mailer, _) = SmtpMailer::open(&config).unwrap();
+    let write = |kind, number, revision| {
+        let mut letter = sample_in("en", kind);
+        let (order, performance) = (letter.order.as_mut().unwrap(), letter.performance.as_mut().unwrap());
+        (order.number, order.name) = (number, format!("orders/{number}"));
+        (performance.revision, performance.created_at) = (revision, NOW_MS);
+        letter.ended_orders.extend((kind == Kind::Cancelled).then_some(number));
+        let file = mailer.write_calendar_files(&letter).unwrap().remove(0);
+        let message = String::from_utf8(mailer.render(&letter).unwrap().bytes).unwrap();
+        assert!(message.contains(&format!("text/calendar; method={}", file.method)), "{message}");
+        file.content
+    };
+    let (first, second) = ("UID:sample.1@hall.example", "UID:sample.2@hall.example");
+    for (file, lines) in [
+        (
+            write(Kind::Confirmation, 1, 0),
+            ["METHOD:PUBLISH", first, "SEQUENCE:0", "URL:https://hall.example/orders/1"],
+        ),
+        (
+            write(Kind::Confirmation, 2, 0),
+            ["METHOD:PUBLISH", second, "SEQUENCE:0", "URL:https://hall.example/orders/2"],
+        ),
+        (write(Kind::Postponed, 1, 1), ["METHOD:PUBLISH", first, "SEQUENCE:1", "LOCATION:Sample hall"]),
+        (write(Kind::Cancelled, 1, 1), ["METHOD:CANCEL", first, "SEQUENCE:2", "STATUS:CANCELLED"]),
+    ] {
+        for line in lines.into_iter().chain(["ORGANIZER:mailto:tickets@hall.example"]) {
+            assert!(file.lines().any(|other| other == line), "{line} is not in:\n{file}");
+        }
+    }
+}
+
+#[test]
 fn place_of_a_date_is_the_address_of_its_hall_and_never_the_sellers() {
     let (mailer, _) = open_mailer(&[]);
     let mut letter = sample_in("en", Kind::Confirmation);

@@ -1,6 +1,6 @@
 //! Copies a message for each ticket holder of a performance, and each customer with a long hold.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use earlybird_engine::{HoldId, LONG_HOLD_MAX, OrderId, OrderStateName, OrderView, State, Timestamp};
 use earlybird_persistence::{MailFilter, MailRow, PerformanceId, StoreError, UnixMillis};
@@ -12,11 +12,23 @@ use super::compose::has_paid_nothing;
 use super::error::MailError;
 use super::postponement::has_listing;
 use super::row::{Addressee, MailDetails, Urgency, kind_of, new_row, queue_of};
-use crate::contacts::{ContactReader, HolderContact, TicketHolder};
+use crate::contacts::{ContactReader, TicketHolder};
 use crate::runtime::time::from_store;
 use crate::sale::shard::Shard;
 
 const ORDERS_PER_LOCK: usize = 500;
+/// Each is an attachment of its own, and the address of a group's organiser may have hundreds.
+const ENDED_ORDERS_MAX: usize = 20;
+
+/// The message for one address.
+struct MailCopy {
+    buyer: String,
+    addressee: Option<Addressee>,
+    /// Set for a new start, which has a copy for each order.
+    order: Option<u64>,
+    /// Set for a cancellation.
+    ended_orders: Vec<u64>,
+}
 
 impl Mail {
     /// Each address gets one copy, or for a new start one for each order, with its tickets.
@@ -46,34 +58,52 @@ impl Mail {
             holders.extend(earlier.map(|hold| TicketHolder::of_hold(id, hold.hold, &hold.buyer.0)));
         });
         self.add_former_holders(&shard, kind_of(row), &mut holders).await?;
-        let mut addresses = BTreeSet::new();
+        for copies in self.plan_copies(&shard, kind_of(row), &holders).await?.chunks(ORDERS_PER_LOCK) {
+            self.queue(copies.iter().map(|copy| self.write_copy(row, copy)).collect()).await?;
+        }
+        Ok(())
+    }
+
+    async fn plan_copies(
+        &self,
+        shard: &Shard,
+        kind: Kind,
+        holders: &[TicketHolder],
+    ) -> Result<Vec<MailCopy>, StoreError> {
+        let (mut copies, mut places) = (Vec::new(), BTreeMap::new());
         for holders in holders.chunks(ORDERS_PER_LOCK) {
-            let mut copies = Vec::new();
             for found in self.parts.contacts.of_holders(holders).await? {
-                let order = if kind_of(row) == Kind::Postponed {
-                    shard.read_state(|state| find_order(state, &found.holder))
-                } else {
-                    None
-                };
-                let account = self.find_other_account(&found).filter(|_| kind_of(row) != Kind::Announcement);
+                let of_holder = shard.read_state(|state| find_order(state, &found.holder));
+                let order = of_holder.filter(|_| kind == Kind::Postponed);
+                let account = self.find_other_account(&found).filter(|_| kind != Kind::Announcement);
                 for (person, is_account) in
                     [(&found.contact, false)].into_iter().chain(account.map(|account| (account, true)))
                 {
                     // A buyer without an address may still get one.
                     // Each reservation has a deadline of its own to tell.
-                    let is_own_copy = kind_of(row) == Kind::Postponed && order.is_none();
-                    if addresses.insert((
-                        order,
-                        email_key(&person.email),
-                        (is_own_copy || person.email.is_empty()).then(|| person.buyer.clone()),
-                    )) {
-                        copies.push(self.write_copy(row, &found, order, is_account));
+                    let is_own_copy = person.email.is_empty() || kind == Kind::Postponed && order.is_none();
+                    let address =
+                        (order, email_key(&person.email), is_own_copy.then(|| person.buyer.clone()));
+                    let place = *places.entry(address).or_insert(copies.len());
+                    if place == copies.len() {
+                        let key = &found.holder.key;
+                        let addressee = Some(Addressee { hold: key.hold.0, is_account })
+                            .filter(|_| found.own.is_some() || is_account);
+                        copies.push(MailCopy {
+                            buyer: key.buyer.to_string(),
+                            addressee,
+                            order,
+                            ended_orders: Vec::new(),
+                        });
+                    }
+                    let ended = &mut copies[place].ended_orders;
+                    if kind == Kind::Cancelled && ended.len() < ENDED_ORDERS_MAX {
+                        ended.extend(of_holder);
                     }
                 }
             }
-            self.queue(copies).await?;
         }
-        Ok(())
+        Ok(copies)
     }
 
     /// A cancellation takes reservations and the recipients of transfers out of the state. Their messages still name them, also for a
@@ -114,20 +144,17 @@ impl Mail {
         }
     }
 
-    fn write_copy(
-        &self,
-        row: &MailRow,
-        found: &HolderContact,
-        order: Option<u64>,
-        is_account: bool,
-    ) -> MailRow {
-        let (buyer, hold) = (found.holder.key.buyer.to_string(), found.holder.key.hold.0);
-        let (mut cause, mut details) = (format!("{}/{buyer}", row.id), MailDetails::CopyOf(row.id.clone()));
-        if found.own.is_some() || is_account {
-            (cause, details) = (
-                format!("{hold}/{is_account}/{cause}"),
-                MailDetails::For(Addressee { hold, is_account }, Box::new(details)),
-            );
+    fn write_copy(&self, row: &MailRow, copy: &MailCopy) -> MailRow {
+        let (buyer, order) = (copy.buyer.clone(), copy.order);
+        let mut cause = format!("{}/{buyer}", row.id);
+        let mut details = if kind_of(row) == Kind::Cancelled {
+            MailDetails::EndedOrders(copy.ended_orders.clone())
+        } else {
+            MailDetails::CopyOf(row.id.clone())
+        };
+        if let Some(addressee) = copy.addressee {
+            cause = format!("{}/{}/{cause}", addressee.hold, addressee.is_account);
+            details = MailDetails::For(addressee, Box::new(details));
         }
         cause.extend(order.map(|order| format!("/orders/{order}")));
         let copy = new_row(&cause, kind_of(row), &row.performance, &details, self.parts.clock.now());

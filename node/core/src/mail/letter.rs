@@ -62,6 +62,9 @@ pub struct Letter {
     /// A shop's own link and description for the calendar entry; each may be empty.
     #[serde(skip)]
     pub calendar_texts: [String; 2],
+    /// The numbers of the orders whose calendar entries this message cancels.
+    #[serde(skip)]
+    pub ended_orders: Vec<u64>,
 }
 
 /// Every field may be empty.
@@ -122,6 +125,8 @@ pub struct LetterPerformance {
 pub struct LetterOrder {
     /// `performances/{performance}/orders/{order}`. Empty for the recipient of a transfer.
     pub name: String,
+    #[serde(skip)]
+    pub number: u64,
     pub booking_reference: String,
     pub lines: Vec<LetterLine>,
     pub booking_fees_minor: i64,

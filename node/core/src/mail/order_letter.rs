@@ -114,6 +114,7 @@ impl Mail {
         let (state, has_seats) = self.add_receipt(source, order, &row.buyer, letter).await?;
         match (letter.kind, details) {
             (_, MailDetails::Refund(refund)) => {
+                letter.ended_orders.extend((!has_seats).then_some(order.0));
                 shard.read_state(|state| describe_refund(source, state, RefundId(*refund), letter))?
             }
             (Kind::OrderLink, _) => {}
@@ -248,6 +249,18 @@ impl Mail {
     }
 }
 
+/// Whether the buyer still holds a seat of the order that is not being refunded.
+pub(super) fn holds_ticket(state: &State, order: OrderId, buyer: &str) -> bool {
+    let seats = state.order(order).into_iter().flat_map(|order| order.lines.sold_seats());
+    seats.filter_map(|&seat| state.ticket(seat)).any(|ticket| *ticket.buyer.0 == *buyer)
+}
+
+/// Whether a ticket of the order has got its code after a time.
+pub(super) fn is_issued_after(state: &State, order: OrderId, time: Timestamp) -> bool {
+    let seats = state.order(order).into_iter().flat_map(|order| order.lines.sold_seats());
+    seats.filter_map(|&seat| state.ticket(seat)).any(|ticket| ticket.issued_at > time)
+}
+
 fn is_with_other(state: &State, order: OrderId, seat: SeatIndex, buyer: &str) -> bool {
     let holder = state.recipient_of(order, seat).or_else(|| Some(state.order(order)?.buyer));
     holder.is_some_and(|holder| *holder.0 != *buyer)
@@ -289,6 +302,7 @@ fn describe_receipt(source: &LetterSource, state: &State, order: &OrderView<'_>)
     let taxes = sum_taxes(&tax_details(order.taxes));
     LetterOrder {
         name: String::new(),
+        number: order.order.0,
         booking_reference: String::new(),
         lines: order
             .lines

@@ -62,6 +62,8 @@ pub(super) enum MailDetails {
         title: String,
         expires_at_ms: u64,
     },
+    /// From format 12 on. The copy of a cancellation, with the orders whose calendar entries its address has got.
+    EndedOrders(Vec<u64>),
 }
 
 /// The contact that the row's buyer has for a hold, or the account that paid it.

@@ -72,7 +72,7 @@ async fn each_order_hears_of_a_new_date_and_each_holder_once_of_an_announcement_
         theatre.inbox.take(email, "Your booking").await;
     }
     theatre.call("Orders/RefundOrder", json!({"name": "performances/carmen/orders/3"})).await;
-    theatre.inbox.take(BOB, "Refund").await;
+    assert_eq!(Vec::from_iter(theatre.inbox.take(BOB, "Refund").await.files.keys()), ["cancelled-3.ics"]);
 
     theatre.update_performance("displayName", json!({"display_name": "Aida"})).await;
     theatre.update_performance("startTime", json!({"start_time": "2100-02-01T10:30:00Z"})).await;
@@ -91,7 +91,9 @@ async fn each_order_hears_of_a_new_date_and_each_holder_once_of_an_announcement_
     assert!(mail.text.contains("At <b>six</b>.") && !mail.html.contains("<b>"), "{mail:?}");
 
     theatre.call("Admin/CancelPerformance", json!({"name": CARMEN, "reason": "The tenor is ill."})).await;
-    theatre.inbox.take(ANN, "Cancelled: Aida").await.assert_says(&["The tenor is ill."]);
+    let mail = theatre.inbox.take(ANN, "Cancelled: Aida").await;
+    mail.assert_says(&["The tenor is ill."]);
+    assert_eq!(Vec::from_iter(mail.files.keys()), ["cancelled-1.ics", "cancelled-2.ics"]);
     for _ in 0..2 {
         theatre.inbox.take(ANN, "Refund").await.assert_says(&["₩50,000"]);
     }
