@@ -127,7 +127,7 @@ impl Ballots {
     /// Mails the next applicants who have not won the first round. After the last, it waits for the winners to pay.
     pub(super) async fn tell_losers(&self, ballot: &mut StoredBallot) -> Result<(), BallotError> {
         let (store, is_wanted) =
-            (&self.parts.store, self.parts.mail.require_on().is_ok() && ballot.body.rounds.len() <= 1);
+            (&self.parts.store, ballot.body.rounds.len() <= 1 && self.parts.mail.is_wanted().await?);
         let rows = if is_wanted {
             store.applications(&ballot.id, ballot.body.cursor, TOLD_PER_STEP).await?
         } else {

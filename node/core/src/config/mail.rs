@@ -18,6 +18,8 @@ use super::value::duration;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct MailConfig {
+    /// False turns mail off on purpose. A node that only lacks `smtp_url` keeps the messages for later.
+    pub enabled: bool,
     pub smtp_url: String,
     pub password_file: Option<PathBuf>,
     pub ca_file: Option<PathBuf>,
@@ -72,6 +74,7 @@ pub struct SmtpServer {
 impl Default for MailConfig {
     fn default() -> Self {
         Self {
+            enabled: true,
             smtp_url: String::new(),
             password_file: None,
             ca_file: None,
@@ -96,7 +99,7 @@ impl Default for MailConfig {
 impl MailConfig {
     #[must_use]
     pub fn is_on(&self) -> bool {
-        !self.smtp_url.is_empty()
+        self.enabled && !self.smtp_url.is_empty()
     }
 
     /// An organiser's settings, with those of the house where it has none.

@@ -28,7 +28,7 @@ impl Mail {
             (reminder.progress.ready_at, reminder.progress.due_at) = (remind_at, remind_at);
             rows.extend([self.new_win_row(Kind::BallotWon, news, win), reminder]);
         }
-        self.queue_if_on(rows).await
+        self.queue_if_wanted(rows).await
     }
 
     /// `losers` has each buyer with the performance of the first choice, whose owner sends the message.
@@ -48,7 +48,7 @@ impl Mail {
                 now,
             )
         };
-        self.queue_if_on(losers.into_iter().map(new_loss_row).collect()).await
+        self.queue_if_wanted(losers.into_iter().map(new_loss_row).collect()).await
     }
 
     pub(crate) async fn tell_void_wins(&self, wins: &[WinRow]) -> Result<(), StoreError> {
@@ -59,7 +59,7 @@ impl Mail {
                 win,
             )
         };
-        self.queue_if_on(wins.iter().map(new_void_row).collect()).await
+        self.queue_if_wanted(wins.iter().map(new_void_row).collect()).await
     }
 
     /// Tells the winners of a cancelled performance, in the ballots that have not finished.

@@ -34,7 +34,7 @@ impl BirthdayAnnouncer for Mail {
             );
             MailRow { buyer: coupon.member.to_string(), organiser: organiser.to_owned(), ..row }
         };
-        self.queue_if_on(
+        self.queue_if_wanted(
             coupons.iter().filter(|coupon| coupon.state == CouponState::Issued).map(write_row).collect(),
         )
         .await

@@ -31,7 +31,7 @@ impl Mail {
                 ..new_row(&cause, Kind::AddressChanged, "", &details, self.parts.clock.now())
             }
         };
-        self.queue_if_on(
+        self.queue_if_wanted(
             former.into_iter().filter(|contact| !contact.email.is_empty()).map(write_row).collect(),
         )
         .await
@@ -104,6 +104,6 @@ impl Mail {
     ) -> Result<(), StoreError> {
         let cause = format!("{}/{order}/{}/{cause}/{}", key.performance, kind.as_str_name(), key.buyer);
         let row = new_row(&cause, kind, key.performance.as_str(), details, self.parts.clock.now());
-        self.queue_if_on(vec![MailRow { buyer: key.buyer.to_string(), order: order.0, ..row }]).await
+        self.queue_if_wanted(vec![MailRow { buyer: key.buyer.to_string(), order: order.0, ..row }]).await
     }
 }

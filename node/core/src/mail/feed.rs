@@ -47,21 +47,34 @@ impl Mail {
         Bucket::new(bucket_of("mail")).is_some_and(|bucket| self.parts.directory.serves_bucket(bucket))
     }
 
-    /// Fixes the position in the change feed, so that every sale after the node's start gets its mail. A node without mail deletes that
-    /// position, so that turning mail on sends nothing for the past.
+    /// Fixes the position in the change feed, so that every sale after the node's start gets its mail. Only
+    /// `mail.enabled = false` deletes that position, so that turning mail on again sends nothing for the past.
     pub(crate) async fn fix_cursor(&self) -> Result<(), StoreError> {
         if self.parts.config.is_on() {
             self.read_cursor().await?;
         } else if self.parts.store.mail_cursor().await?.is_some() {
-            self.parts.store.delete_mail_cursor().await?;
+            if self.parts.config.enabled {
+                tracing::warn!(
+                    "mail.smtp_url is not set, so this node's mail waits; set it, or set mail.enabled = false"
+                );
+            } else {
+                self.parts.store.delete_mail_cursor().await?;
+            }
         }
         Ok(())
     }
 
-    /// The stored cursor. The first one stands at the present.
-    async fn read_cursor(&self) -> Result<String, StoreError> {
+    /// Whether messages are queued. A node without its settings queues them too, if the database has had mail.
+    pub(crate) async fn is_wanted(&self) -> Result<bool, StoreError> {
+        Ok(self.require_mailer().is_ok()
+            || self.parts.config.enabled && self.parts.store.mail_cursor().await?.is_some())
+    }
+
+    /// The stored cursor. A node with mail stores the first one, which stands at the present.
+    async fn read_cursor(&self) -> Result<Option<String>, StoreError> {
         loop {
-            if let Some(cursor) = self.parts.store.mail_cursor().await? {
+            let cursor = self.parts.store.mail_cursor().await?;
+            if cursor.is_some() || !self.parts.config.is_on() {
                 return Ok(cursor);
             }
             self.move_cursor_to_now(String::new()).await?;
@@ -86,7 +99,7 @@ impl Mail {
 
     /// Returns when another node reads the feed.
     async fn read_feed(&self) -> Result<(), ChangesError> {
-        let mut saved = self.read_cursor().await?;
+        let Some(mut saved) = self.read_cursor().await? else { return Ok(()) };
         let filter = ChangeFilter { types: TYPES.to_vec(), ..ChangeFilter::default() };
         let mut reader = match self.parts.changes.follow_for_node(&saved, filter).await {
             Err(error @ (ChangesError::Lost | ChangesError::Cursor(_))) => {

@@ -63,6 +63,9 @@ use crate::sale::directory::Directory;
 use crate::shows::Shows;
 use crate::tickets::TicketKeys;
 
+/// How often a node without mail settings looks whether another node has turned mail on.
+const LOOK_FOR_MAIL_EVERY: Duration = Duration::from_secs(30);
+
 pub(crate) struct MailParts {
     pub config: MailConfig,
     pub mailer: Option<Arc<dyn Mailer>>,
@@ -113,6 +116,12 @@ impl Mail {
     pub(crate) async fn run(self: Arc<Self>) {
         if let Ok(mailer) = self.require_mailer() {
             futures::join!(self.follow_feed(), self.keep_sending(mailer), self.keep_tidy());
+        } else if self.parts.config.enabled {
+            // This node may be the one that has to read the feed and report the backlog for the cluster.
+            while !self.is_wanted().await.is_ok_and(|is_wanted| is_wanted) {
+                tokio::time::sleep(LOOK_FOR_MAIL_EVERY).await;
+            }
+            futures::join!(self.follow_feed(), self.keep_tidy());
         }
     }
 
@@ -124,8 +133,8 @@ impl Mail {
         self.parts.store.queue_mail(&MailBatch { rows, ..MailBatch::default() }).await.map(drop)
     }
 
-    async fn queue_if_on(&self, rows: Vec<MailRow>) -> Result<(), StoreError> {
-        if rows.is_empty() || self.require_mailer().is_err() { Ok(()) } else { self.queue(rows).await }
+    async fn queue_if_wanted(&self, rows: Vec<MailRow>) -> Result<(), StoreError> {
+        if rows.is_empty() || !self.is_wanted().await? { Ok(()) } else { self.queue(rows).await }
     }
 
     /// Runs the work of the mailer at low priority, since a PDF takes milliseconds.

@@ -26,6 +26,6 @@ impl Mail {
             &details,
             self.parts.clock.now(),
         );
-        self.queue_if_on(vec![MailRow { buyer: buyer.to_owned(), ..row }]).await
+        self.queue_if_wanted(vec![MailRow { buyer: buyer.to_owned(), ..row }]).await
     }
 }
