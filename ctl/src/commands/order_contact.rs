@@ -6,7 +6,9 @@ use earlybird_proto::v1::{
     ContactDetails, CorrectOrderContactRequest, GetOrderContactRequest, ListOrdersRequest,
     ListTicketsRequest, OrderContact, ReturnTicketRequest,
 };
+use earlybird_text::contacts::email_key;
 use earlybird_text::search::parse_booking_reference;
+use prost_types::FieldMask;
 use uuid::Uuid;
 
 use super::retry::call_until_known;
@@ -56,37 +58,40 @@ pub(super) async fn correct_contact(
     manner: Manner,
     holder: OrderHolder,
     fields: &ContactFields,
-    reissue: bool,
+    (reissue_tickets, keep_codes): (bool, bool),
 ) -> Result<(), Failure> {
-    if [&fields.name, &fields.email, &fields.phone, &fields.language]
-        .iter()
-        .any(|field| field.as_deref() == Some(""))
-    {
-        return Err(Failure::usage("a correction cannot clear a field: give a value, or leave the flag out"));
-    }
     let (name, OrderContact { details, mail_off, .. }) = read_contact(on, &holder).await?;
     let old = details.unwrap_or_default().email;
     let new = fields.email.as_ref().unwrap_or(&old);
-    let mail = if mail_off || new.is_empty() {
+    let mail = if mail_off || new.trim().is_empty() {
         "without mail".to_owned()
     } else {
         format!("and mail the tickets to {new}")
     };
-    confirm(manner, &format!("Correct {}, end its links, {mail}?", holder.order))?;
-    let is_stray = !old.is_empty() && *new != old;
-    let question = format!("{old} may have received the tickets. Void their codes, and issue new ones?");
-    let reissue_tickets = reissue || is_stray && !manner.yes && confirm(manner, &question).is_ok();
+    let voids = reissue_tickets || !keep_codes && !old.is_empty() && email_key(new) != email_key(&old);
+    let codes = if voids { " void the codes of its tickets," } else { "" };
+    confirm(manner, &format!("Correct {}, end its links,{codes} {mail}?", holder.order))?;
+    let given = [
+        ("name", &fields.name),
+        ("email", &fields.email),
+        ("phone", &fields.phone),
+        ("language", &fields.language),
+    ];
+    let paths =
+        given.into_iter().filter(|(_, value)| value.is_some()).map(|(path, _)| path.to_owned()).collect();
     let request = CorrectOrderContactRequest {
         name,
         recipient_id: holder.recipient.clone().unwrap_or_default(),
         contact: Some(to_details(fields)),
+        update_mask: Some(FieldMask { paths }),
         reissue_tickets,
+        keep_codes,
         visitor: None,
         request_id: Uuid::new_v4().to_string(),
     };
     call_until_known(on, &request).await?;
-    if is_stray && !reissue_tickets {
-        eprintln!("The codes that went to the former address stay valid. --reissue voids them.");
+    if voids {
+        eprintln!("The tickets have new codes. Mailed and printed copies no longer enter.");
     }
     show_contact(on, manner.output, &holder).await
 }

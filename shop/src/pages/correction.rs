@@ -35,7 +35,7 @@ pub(crate) async fn correct_address(visit: &Visit) -> Outcome<Answer> {
         // A stranger may have received the first ones.
         reissue_tickets: true,
         visitor: visit.describe_visitor(),
-        recipient_id: String::new(),
+        ..Default::default()
     };
     match visit.shop.node.call(request).await {
         Err(error) if error.reason == Reason::CorrectionNotAllowed => {

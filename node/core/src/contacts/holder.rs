@@ -101,6 +101,12 @@ impl HolderContact {
         self.own.as_ref().is_some_and(|row| !row.contact.email.is_empty())
     }
 
+    /// Whether a correction or an erasure has taken the address away. The holder then gets no mail.
+    #[must_use]
+    pub fn is_address_removed(&self) -> bool {
+        self.own.as_ref().is_some_and(has_removed_address)
+    }
+
     /// The own row, or a blank one to fill in.
     #[must_use]
     pub fn draft_row(&self) -> OrderContactRow {
@@ -114,6 +120,7 @@ impl HolderContact {
             corrections: String::new(),
             review_at: None,
             is_disowned: false,
+            cleared_fields: BTreeSet::new(),
         })
     }
 }
@@ -186,7 +193,7 @@ fn resolve(
     let mut contact = own.map_or_else(|| ContactRow::blank(buyer.clone(), ""), |row| row.contact.clone());
     let mut for_organiser = contact.clone();
     // A visitor's typed contact is complete if it has an address. The buyer's contact may be another person's.
-    if payer.is_none() || contact.email.is_empty() {
+    if payer.is_none() || contact.email.is_empty() && !own.is_some_and(has_removed_address) {
         let organiser = organiser_of(performance);
         for_organiser = fill_gaps(for_organiser, contacts.get(buyer, organiser.unwrap_or_default()));
         contact = fill_gaps(
@@ -202,5 +209,27 @@ fn resolve(
             contact = for_organiser.clone();
         }
     }
+    if let Some(own) = own {
+        restore_cleared_fields(&mut contact, own);
+        restore_cleared_fields(&mut for_organiser, own);
+    }
     HolderContact { holder: holder.clone(), own: own.cloned(), contact, for_organiser, account, is_anonymous }
+}
+
+fn has_removed_address(row: &OrderContactRow) -> bool {
+    row.contact.email.is_empty() && row.cleared_fields.contains("email")
+}
+
+/// Takes back what other contacts have filled into the fields that were emptied on purpose.
+fn restore_cleared_fields(filled: &mut ContactRow, own: &OrderContactRow) {
+    for (name, field, value) in [
+        ("name", &mut filled.name, &own.contact.name),
+        ("email", &mut filled.email, &own.contact.email),
+        ("phone", &mut filled.phone, &own.contact.phone),
+        ("language", &mut filled.language, &own.contact.language),
+    ] {
+        if own.cleared_fields.contains(name) {
+            field.clone_from(value);
+        }
+    }
 }

@@ -14,13 +14,13 @@ use super::row::{Addressee, MailDetails, kind_of, new_row};
 use crate::contacts::{ContactReader, HolderContact, TicketHolder, derive_order_key};
 
 impl Mail {
-    /// Fills in the name, the address, the language and the link.
+    /// Fills in the name, the address, the language and the link. Returns the contact that has them.
     pub(super) async fn address_letter(
         &self,
         letter: &mut Letter,
         (row, addressee, details): (&MailRow, Option<Addressee>, &MailDetails),
         reader: ContactReader,
-    ) -> Result<(), MailError> {
+    ) -> Result<HolderContact, MailError> {
         let found = self.find_contact(row, addressee).await?;
         let is_for_account = addressee.is_some_and(|to| to.is_account)
             || letter.kind == Kind::OrderLink && !found.has_own_address();
@@ -28,6 +28,10 @@ impl Mail {
         let shown = if reader == ContactReader::House { person } else { found.show_to(reader) };
         (letter.name, letter.language) = (shown.name.clone(), person.language.clone());
         letter.email = if shown.email == person.email { person.email.clone() } else { MASK.to_owned() };
+        if found.is_address_removed() {
+            // The account's address may be the removed one.
+            letter.email.clear();
+        }
         letter.account_copy = (addressee.is_none() && self.find_other_account(&found).is_some())
             .then_some(found.holder.key.hold.0);
         let contacts = &self.parts.contacts;
@@ -55,7 +59,7 @@ impl Mail {
             }
             _ => {}
         }
-        Ok(())
+        Ok(found)
     }
 
     async fn find_contact(
@@ -112,6 +116,7 @@ impl Mail {
         found.account.as_ref().filter(|account| {
             let may_be_gift = is_random_id(account.buyer.as_str());
             (found.has_own_address() || may_be_gift)
+                && !found.is_address_removed()
                 && found.holder.received_order.is_none()
                 && has_other_address(account, &found.contact)
         })

@@ -3,15 +3,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use earlybird_engine::{HoldId, Millis, SeatIndex, SeatNote, State, Timestamp};
+use earlybird_engine::{HoldId, Millis, OrderId, SeatIndex, SeatNote, State, Timestamp};
 use earlybird_persistence::{MailRow, PerformanceId};
 use earlybird_proto::v1::mail_message::Kind;
 
 use super::Mail;
 use super::error::MailError;
 use super::letter::{Letter, LetterPerformance, LetterRefund, LetterSeat, LetterSeller, MASK};
+use super::order_letter::{holds_ticket, is_issued_after};
 use super::postponement::describe_new_start;
-use super::row::{MailDetails, is_for_all_holders, kind_of};
+use super::row::{Addressee, MailDetails, is_for_all_holders, kind_of};
 use crate::catalog::StoredVenue;
 use crate::contacts::ContactReader;
 use crate::runtime::time::from_store;
@@ -96,7 +97,10 @@ impl Mail {
         };
         let facts_by = from_store(row.created_at).plus(LATE_FACTS_WITHIN);
         if !is_for_all_holders(row) {
-            self.address_letter(&mut letter, (row, addressee, &details), reader).await?;
+            let found = self.address_letter(&mut letter, (row, addressee, &details), reader).await?;
+            if letter.email.is_empty() && found.is_address_removed() {
+                return Err(MailError::Outdated("the address was removed"));
+            }
             if letter.email.is_empty() {
                 const WHY: &str = "the buyer has no address";
                 // The pauses double, so that an address which is one second late delays the message by about a second.
@@ -167,21 +171,50 @@ impl Mail {
             MailDetails::TransferLink { token, .. } => describe_link(&source, token, &mut letter)?,
             MailDetails::Seats(seats) if matches!(kind, Kind::TransferAccepted | Kind::TransferVoid) => {
                 letter.seats = seats.into_iter().map(|seat| source.describe_seat(SeatIndex(seat))).collect();
+                if kind == Kind::TransferVoid
+                    && !source.shard.read_state(|state| holds_ticket(state, OrderId(row.order), &row.buyer))
+                {
+                    letter.ended_orders.push(row.order);
+                }
                 if is_cancelled {
                     letter.text = self.read_reason(&source.shard.performance().id, facts_by).await?;
                     letter.refund =
                         Some(LetterRefund { reason: "PERFORMANCE_CANCELLED", ..LetterRefund::default() });
                 }
             }
-            _ if kind == Kind::Cancelled => {
+            details if kind == Kind::Cancelled => {
+                if let MailDetails::EndedOrders(orders) = details {
+                    letter.ended_orders = orders;
+                }
                 letter.is_free = !row.buyer.is_empty()
                     && source.shard.read_state(|state| has_paid_nothing(state, &row.buyer));
                 letter.text = self.read_reason(&source.shard.performance().id, facts_by).await?
             }
             details => self.describe_order(&source, row, &details, &mut letter).await?,
         }
+        if !letter.tickets.is_empty()
+            && source.shard.read_state(|state| is_issued_after(state, OrderId(row.order), now))
+        {
+            self.require_same_address(&letter, (row, addressee), reader).await?;
+        }
         source.wait_until_durable().await?;
         Ok(letter)
+    }
+
+    /// A correction may have come between reading the address and signing the tickets. Its new codes must not go to the
+    /// former address.
+    async fn require_same_address(
+        &self,
+        letter: &Letter,
+        (row, addressee): (&MailRow, Option<Addressee>),
+        reader: ContactReader,
+    ) -> Result<(), MailError> {
+        let mut present = Letter { kind: letter.kind, ..Letter::default() };
+        self.address_letter(&mut present, (row, addressee, &MailDetails::None), reader).await?;
+        if present.email == letter.email {
+            return Ok(());
+        }
+        Err(MailError::Early("the address has just changed", self.parts.clock.now()))
     }
 
     pub(super) async fn find_shard(&self, row: &MailRow) -> Result<Arc<Shard>, MailError> {

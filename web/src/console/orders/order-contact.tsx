@@ -50,16 +50,21 @@ export const useOrderContact = (name: string): UseQueryResult<OrderContact> =>
 /** A declined payment shares its contact with the next try, whose tickets a correction here would not send. */
 export function OrderAddress({ order, contact }: { order: Order; contact: OrderContact }): JSX.Element {
   const { name, state } = order;
-  const { email, phone } = pickDetails(contact.details);
-  const form = useForm(`correct ${name}`, { details: pickDetails(contact.details), reissueTickets: false });
-  const { reissueTickets } = form.values;
+  const stored = pickDetails(contact.details);
+  const { email, phone } = stored;
+  const form = useForm(`correct ${name}`, { details: stored, voidsMailed: true, reissueTickets: false });
+  const typed = readDetails(form.group("details"));
+  const losesAddress = !!email && typed.email.toLowerCase() !== email.toLowerCase();
   const run = (requestId: string): Promise<unknown> =>
     api.orderContacts.correctOrderContact({
       name,
-      contact: readDetails(form.group("details")),
-      reissueTickets,
+      contact: typed,
+      updateMask: { paths: ["name", "email", "phone"] },
+      keepCodes: losesAddress && form.values.voidsMailed === false,
+      reissueTickets: !losesAddress && form.values.reissueTickets,
       requestId,
     });
+  const isMailed = !contact.mailOff && !!typed.email;
   return (
     <div class="acts order-address">
       <p>
@@ -69,13 +74,13 @@ export function OrderAddress({ order, contact }: { order: Order; contact: OrderC
       {state !== Order_State.DECLINED && (
         <Action
           opener={words.correct}
-          label={contact.mailOff ? words.save : words.saveAndResend}
+          label={isMailed ? words.saveAndResend : words.save}
           form={form}
           run={run}
-          done={contact.mailOff || !form.values.details.email ? words.saved : words.resent}
+          done={isMailed ? words.resent : words.saved}
         >
           <ContactFields form={form.group("details")} />
-          <Tick form={form} name="reissueTickets" label={words.reissue} />
+          <Tick form={form} name={losesAddress ? "voidsMailed" : "reissueTickets"} label={words.reissue} />
           <p class="hint">{words.correctionNote}</p>
         </Action>
       )}

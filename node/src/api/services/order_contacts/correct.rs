@@ -3,9 +3,9 @@
 
 use earlybird_core::contacts::fill_gaps;
 use earlybird_core::mail::BY_CORRECTION;
-use earlybird_core::runtime::time::{from_store, to_store};
+use earlybird_core::runtime::time::to_store;
 use earlybird_core::sale::reply::Failure;
-use earlybird_engine::{Action, Command, State, TransferRequest, TransferStep, caller_name};
+use earlybird_engine::{Action, Command, State, Timestamp, TransferRequest, TransferStep, caller_name};
 use earlybird_persistence::{ContactRow, OrderContactRow};
 use earlybird_proto::v1::{self, mail_message::Kind};
 use prost::Message as _;
@@ -17,11 +17,22 @@ use super::set::changes_address;
 use crate::api::Api;
 use crate::api::auth::{Caller, Role};
 use crate::api::errors::{Problem, Reason};
-use crate::api::services::contact_fields::{check_details, check_optional_buyer};
+use crate::api::services::contact_fields::{CONTACT_FIELDS, check_details, check_optional_buyer};
 use crate::api::services::order::read_durable_order;
 use crate::api::wire::{names, validate};
 
 const REQUESTS_KEPT_MAX: usize = 20;
+/// In the record of a correction, it stands before the time at which that has voided the codes.
+const VOIDED_AT: &str = " voided ";
+
+struct Correction {
+    /// An empty field keeps its value, unless `cleared` names it.
+    typed: ContactRow,
+    cleared: Vec<&'static str>,
+    /// The request's id and fingerprint.
+    record: String,
+    voids_codes: bool,
+}
 
 impl Api {
     pub(in crate::api::services) async fn correct_order_contact(
@@ -37,10 +48,18 @@ impl Api {
                 .to_string();
         let visitor = request.visitor.take();
         let record = format!("{request_id} {:x}", xxh3_64(&request.encode_to_vec()));
-        let (typed, recipient) = (
+        if request.reissue_tickets && request.keep_codes {
+            return Err(Problem::invalid_field("keep_codes", "cannot be combined with reissue_tickets"));
+        }
+        let mask = request.update_mask.filter(|mask| !mask.paths.is_empty());
+        let mask = mask.map(|mask| validate::update_mask(Some(mask), &CONTACT_FIELDS)).transpose()?;
+        let (mut typed, recipient) = (
             check_details(request.contact.as_ref())?,
             check_optional_buyer("recipient_id", request.recipient_id)?,
         );
+        if let Some(paths) = &mask {
+            clear_fields(&mut typed, |name| paths.iter().all(|path| path != name));
+        }
 
         let _changing = self.node.contacts.lock_changes().await;
         let holders = self.find_holders(caller, &request.name).await?;
@@ -49,8 +68,9 @@ impl Api {
             read_durable_order(&self.node, &holders.shard, holders.order).await?,
         );
         let mut row = found.draft_row();
+        let mut is_address_removed = found.is_address_removed();
         match row.corrections.lines().enumerate().find(|(_, line)| line.starts_with(&request_id)) {
-            Some((_, line)) if line != record => return Err(Problem::request_id_reused()),
+            Some((_, line)) if !line.starts_with(&record) => return Err(Problem::request_id_reused()),
             // A later correction has done all steps again.
             Some((1.., _)) => return Ok(v1::CorrectOrderContactResponse {}),
             Some(_) => {}
@@ -63,21 +83,28 @@ impl Api {
                         return Err(Problem::new(Reason::CorrectionNotAllowed, message));
                     }
                 }
-                let is_readdressed = !typed.email.is_empty() && changes_address(found, &typed);
-                if is_readdressed {
+                let cleared = list_cleared(mask.as_deref(), &typed, found.show_to(caller.as_reader()));
+                let is_replaced = !typed.email.is_empty() && changes_address(found, &typed);
+                let loses_address = is_replaced || cleared.contains(&"email");
+                is_address_removed = typed.email.is_empty() && (is_address_removed || loses_address);
+                if is_replaced {
                     self.node.mail.tell_former_holder(&request_id, found, holders.order).await?;
                 }
-                if (is_readdressed || request.reissue_tickets) && row.received_order.is_none() {
+                if (loses_address || request.reissue_tickets) && row.received_order.is_none() {
                     submit_all(caller, &holders, |state| list_cancellations(state, &holders)).await?;
                 }
-                row = self.apply_correction(row, typed, &record);
+                let voids_codes = request.reissue_tickets || loses_address && !request.keep_codes;
+                row = self.apply_correction(row, Correction { typed, cleared, record, voids_codes });
                 self.node.store.put_order_contact(&row).await?;
             }
         }
-        if request.reissue_tickets {
-            submit_all(caller, &holders, |state| list_reissues(state, &holders, &row))
+        if let Some(voided_at) = find_last_voiding(&row) {
+            submit_all(caller, &holders, |state| list_reissues(state, &holders, &row, voided_at))
                 .await
                 .map_err(Problem::after_execution)?;
+        }
+        if is_address_removed {
+            return Ok(v1::CorrectOrderContactResponse {});
         }
         let kind = match order.state() {
             _ if row.received_order.is_some() => Kind::TransferReceived,
@@ -89,18 +116,45 @@ impl Api {
         Ok(v1::CorrectOrderContactResponse {})
     }
 
-    fn apply_correction(&self, row: OrderContactRow, typed: ContactRow, record: &str) -> OrderContactRow {
-        let typed =
-            ContactRow { buyer: row.key.buyer.clone(), updated_at: to_store(self.node.clock.now()), ..typed };
+    fn apply_correction(&self, mut row: OrderContactRow, correction: Correction) -> OrderContactRow {
+        let Correction { typed, cleared, record, voids_codes } = correction;
+        let now = self.node.clock.now();
+        let typed = ContactRow { buyer: row.key.buyer.clone(), updated_at: to_store(now), ..typed };
+        row.contact = fill_gaps(typed, Some(&row.contact));
+        clear_fields(&mut row.contact, |name| cleared.contains(&name));
+        row.cleared_fields.extend(cleared.into_iter().map(String::from));
+        let record = if voids_codes { format!("{record}{VOIDED_AT}{}", now.0) } else { record };
         let records: Vec<&str> =
-            [record].into_iter().chain(row.corrections.lines()).take(REQUESTS_KEPT_MAX).collect();
+            [&*record].into_iter().chain(row.corrections.lines()).take(REQUESTS_KEPT_MAX).collect();
         OrderContactRow {
-            contact: fill_gaps(typed, Some(&row.contact)),
             secret: self.node.clock.machine().draw_uuid().simple().to_string(),
             corrections: records.join("\n"),
             ..row
         }
     }
+}
+
+fn clear_fields(contact: &mut ContactRow, is_chosen: impl Fn(&'static str) -> bool) {
+    let fields = [&mut contact.name, &mut contact.email, &mut contact.phone, &mut contact.language];
+    for (name, field) in CONTACT_FIELDS.into_iter().zip(fields) {
+        if is_chosen(name) {
+            field.clear();
+        }
+    }
+}
+
+/// The fields that the mask names without a value. A caller can remove only what it can see.
+fn list_cleared(mask: Option<&[String]>, typed: &ContactRow, shown: &ContactRow) -> Vec<&'static str> {
+    let [typed, shown] = [typed, shown].map(|row| [&row.name, &row.email, &row.phone, &row.language]);
+    let emptied =
+        (0..CONTACT_FIELDS.len()).filter(|&index| typed[index].is_empty() && !shown[index].is_empty());
+    let is_named = |name: &&str| mask.unwrap_or_default().iter().any(|path| path == name);
+    emptied.map(|index| CONTACT_FIELDS[index]).filter(is_named).collect()
+}
+
+/// Every later correction looks for the older codes again, in case this one was interrupted and not retried.
+fn find_last_voiding(row: &OrderContactRow) -> Option<Timestamp> {
+    row.corrections.lines().find_map(|line| line.split_once(VOIDED_AT)?.1.parse().ok()).map(Timestamp)
 }
 
 /// A holder of the stray link may have made these transfers.
@@ -114,14 +168,16 @@ fn list_cancellations(state: &State, holders: &OrderHolders) -> Vec<Action> {
 }
 
 /// Only tickets from before the correction, so that a retry reissues none twice.
-fn list_reissues(state: &State, holders: &OrderHolders, row: &OrderContactRow) -> Vec<Action> {
+fn list_reissues(
+    state: &State,
+    holders: &OrderHolders,
+    row: &OrderContactRow,
+    voided_at: Timestamp,
+) -> Vec<Action> {
     let seats = state.order(holders.order).into_iter().flat_map(|order| order.lines.sold_seats());
     let tickets = seats.filter_map(|&seat| state.ticket(seat));
     tickets
-        .filter(|ticket| {
-            *ticket.buyer.0 == *row.key.buyer.as_str()
-                && ticket.issued_at < from_store(row.contact.updated_at)
-        })
+        .filter(|ticket| *ticket.buyer.0 == *row.key.buyer.as_str() && ticket.issued_at < voided_at)
         .map(|ticket| Action::ReissueTicket { seat: ticket.seat })
         .collect()
 }

@@ -1,4 +1,5 @@
-//! A guest and an account of one mailbox buy seats. Requires who may open their orders, their common limit, and a correction.
+//! A guest and an account of one mailbox buy seats. Requires who may open their orders, their common limit,
+//! and the correction and the removal of an address.
 
 use anyhow::{Result, ensure};
 use earlybird_proto::v1::mail_message::Kind;
@@ -53,11 +54,12 @@ impl Client {
             found.contacts.iter().any(|contact| contact.buyer_id == guest && contact.email == email)
         })
         .await?;
-        self.demand_such(v1::ExportBuyerRequest { buyer_id: guest.clone() }, |export| {
+        self.demand_such(message!(ExportBuyerRequest { buyer_id: guest.clone() }), |export| {
             (export.orders.len(), export.order_contacts.len(), export.mail.len()) == (1, 1, 1)
         })
         .await?;
-        self.correct_address(&receipt, &guest).await
+        let corrected = self.correct_address(&receipt, &guest).await?;
+        self.remove_address(&performance, &corrected, &email).await
     }
 
     /// Holds seats, and stores the contact of the hold.
@@ -117,14 +119,14 @@ impl Client {
         .map(drop)
     }
 
-    /// The new address gets the tickets, and the old one loses its link.
-    async fn correct_address(&self, old: &SentLetter, guest: &str) -> Result<()> {
-        let (email, known, reissue_tickets) =
-            (address_of(&self.draw_spare_id()), self.count_letters(), self.dice.roll(0.5));
+    /// The new address gets the tickets, and the old one loses its link and its codes. Returns the new letter.
+    async fn correct_address(&self, old: &SentLetter, guest: &str) -> Result<SentLetter> {
+        let (email, known, keep_codes) =
+            (address_of(&self.draw_spare_id()), self.count_letters(), self.dice.roll(0.25));
         let correct = message!(CorrectOrderContactRequest {
             name: old.order.clone(),
             contact: Some(message!(ContactDetails { email: email.clone() })),
-            reissue_tickets,
+            keep_codes,
             visitor: as_guest(guest),
             request_id: self.dice.uuid()
         });
@@ -136,7 +138,7 @@ impl Client {
         let new = self.await_letter(known, Kind::Confirmation, &email).await?;
         ensure!(
             new.tickets == old.tickets
-                && (new.secrets.ticket_codes != old.secrets.ticket_codes) == reissue_tickets,
+                && (new.secrets.ticket_codes == old.secrets.ticket_codes) == keep_codes,
             "the tickets after a correction are wrong: {new:?}"
         );
         let open =
@@ -155,7 +157,41 @@ impl Client {
         self.demand_such(get, |told| {
             told.details.as_ref().is_some_and(|details| details.name == "Kim" && details.email == email)
         })
-        .await
-        .map(drop)
+        .await?;
+        Ok(new)
+    }
+
+    /// The mailed codes end, and the address gets no further mail. `other` is the address of another ticket holder.
+    async fn remove_address(&self, performance: &str, mailed: &SentLetter, other: &str) -> Result<()> {
+        let known = self.count_letters();
+        let remove = message!(CorrectOrderContactRequest {
+            name: mailed.order.clone(),
+            update_mask: Some(prost_types::FieldMask { paths: vec!["email".into()] }),
+            request_id: self.dice.uuid()
+        });
+        self.demand(remove.clone()).await?;
+        self.demand(remove).await?;
+        self.demand_such(message!(ListTicketsRequest { parent: mailed.order.clone() }), |list| {
+            list.tickets.len() == 2
+                && list.tickets.iter().all(|ticket| !mailed.secrets.ticket_codes.contains(&ticket.code))
+        })
+        .await?;
+        let open = v1::OpenOrderRequest { name: mailed.order.clone(), visitor: as_follower_of_link(mailed) };
+        self.demand_refusal(open, Reason::LinkOutdated).await?;
+
+        self.demand(v1::SendAnnouncementRequest {
+            performance: performance.into(),
+            subject: "Doors".into(),
+            text: "They open at six.".into(),
+            request_id: self.dice.uuid(),
+        })
+        .await?;
+        self.await_letter(known, Kind::Announcement, other).await?;
+        let state = v1::mail_message::State::Waiting.into();
+        let waiting = message!(ListMailRequest { performance: performance.into(), state });
+        self.demand_soon(waiting, |list| list.messages.is_empty()).await?;
+        let stray = self.list_letters(known, |letter| letter.to == mailed.to);
+        ensure!(stray.is_empty(), "a removed address has got {stray:?}");
+        Ok(())
     }
 }

@@ -100,7 +100,7 @@ impl Client {
         self.around.mail_server.letters.lock().len()
     }
 
-    fn list_letters(&self, known: usize, fits: impl Fn(&SentLetter) -> bool) -> Vec<SentLetter> {
+    pub(super) fn list_letters(&self, known: usize, fits: impl Fn(&SentLetter) -> bool) -> Vec<SentLetter> {
         self.around.mail_server.letters.lock()[known..]
             .iter()
             .filter(|letter| fits(letter))

@@ -1,0 +1,56 @@
+//! Staff replace or remove the address of an order.
+
+use serde_json::{Value, json};
+
+use super::{ANN, CARMEN, Theatre};
+
+const STRANGER: &str = "anne@example.com";
+const ORDER: &str = "performances/carmen/orders/1";
+
+impl Theatre {
+    /// Returns the code that the stranger has got. The counter also keeps the address as the buyer's own.
+    async fn sell_to_wrong_address(&self) -> Value {
+        self.run_ctl(&format!("sell|carmen|--seat|A/1|--cash|--buyer|ann|--name|Ann|--email|{STRANGER}"))
+            .await;
+        self.inbox.take(STRANGER, "Your booking").await;
+        self.read_codes("ann").await[0].clone()
+    }
+
+    async fn read_verdict(&self, code: &Value) -> Value {
+        self.scan(json!({"code": code})).await["verdict"].clone()
+    }
+}
+
+#[tokio::test]
+async fn new_address_voids_the_mailed_codes_unless_staff_keep_them() {
+    let Some(theatre) = Theatre::open().await else { return };
+    let stray = theatre.sell_to_wrong_address().await;
+    theatre
+        .call("OrderContacts/CorrectOrderContact", json!({"name": ORDER, "contact": {"email": ANN}}))
+        .await;
+    assert!(theatre.inbox.take(ANN, "Your booking").await.read_file(".pdf").is_some());
+    assert_eq!(theatre.read_verdict(&stray).await, "VOID");
+
+    let code = theatre.read_codes("ann").await[0].clone();
+    theatre.run_ctl("contacts|correct|carmen/1|--name|Ann Lee|--email|ANN@example.com").await;
+    theatre.run_ctl("contacts|correct|carmen/1|--email|lee@example.com|--keep-codes").await;
+    assert_eq!(theatre.read_verdict(&code).await, "VALID");
+}
+
+#[tokio::test]
+async fn removed_address_loses_its_codes_and_gets_no_mail() {
+    let Some(theatre) = Theatre::open().await else { return };
+    let stray = theatre.sell_to_wrong_address().await;
+    theatre.run_ctl("contacts|correct|carmen/1|--email=").await;
+    let contact = theatre.call("OrderContacts/GetOrderContact", json!({"name": ORDER})).await;
+    assert_eq!([&contact["details"]["name"], &contact["details"]["email"]], ["Ann", ""]);
+    assert_eq!(theatre.read_verdict(&stray).await, "VOID");
+
+    theatre.call("Tickets/ReissueTicket", json!({"performance": CARMEN, "seat": 0})).await;
+    theatre.wait_for_state("ann", "REISSUE", "DROPPED").await;
+    theatre.wait_until_idle().await;
+    theatre.inbox.assert_empty();
+
+    theatre.run_ctl(&format!("contacts|correct|carmen/1|--email|{ANN}")).await;
+    theatre.inbox.take(ANN, "Your booking").await;
+}
