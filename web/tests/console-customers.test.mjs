@@ -153,13 +153,43 @@ test("a refused address is shown with its cause, and is corrected and resent", a
   await press(page, "Save and resend");
   await page.locator(".field", { hasText: "E-mail address" }).getByRole("alert").waitFor();
   await fill(page, { "E-mail address": "gil@example.com" });
+  assert.ok(await page.getByLabel("Void the old tickets").isChecked());
   await press(page, "Save and resend");
   await house.inbox.take("gil@example.com", /Typo/);
   await page.locator(".order-address", { hasText: "gil@example.com" }).getByText("The mail is on its way").waitFor();
   await skipToNextPoll(page);
   await page.getByRole("listitem").filter({ hasText: "Confirmation Sent" }).getByRole("button", { name: "Resend" }).click();
   await house.inbox.take("gil@example.com", /Typo/);
+
+  await press(page, "Correct the address");
+  await fill(page, { "E-mail address": "" });
+  await page.locator(".order-address").getByRole("button", { name: "Save", exact: true }).click();
+  await page.locator(".order-address").getByText(/^No .*address/).waitFor();
   assert.deepEqual(page.faults, []);
+});
+
+test("the export and the erasure of a guest cover only the person who was searched for", async () => {
+  const [performance, buyerId] = [await open(house, "library", "Library"), "guest-0123456789abcdef0123"];
+  const orders = [];
+  for (const [seat, name] of ["Uma", "Vic"].entries()) {
+    const held = await hold(house, performance, buyerId, [seat]);
+    const contact = { name, email: `${name.toLowerCase()}@example.com` };
+    await house.api.orderContacts.setOrderContact({ name: held.name, visitor: { guestId: buyerId }, contact });
+    const payment = { hold: held.name, buyerId, amountMinor: held.amountMinor, paymentKey: `ctoken_sim.card.${name}` };
+    orders.push(await house.api.orders.payHold({ ...payment, requestId: randomUUID() }));
+  }
+  await house.api.orders.refundOrder({ name: orders[0].name, requestId: randomUUID() });
+  const page = await openHouse("customers");
+  await find(page, "uma@example.com", /Uma/);
+  const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Download the data")]);
+  const text = await readFile(await file.path(), "utf8");
+  assert.ok(text.includes("uma@example.com") && !text.includes("Vic"), text);
+  await press(page, "Erase: Uma");
+  await page.getByText("Only the details of uma@example.com are erased.").waitFor();
+  await press(page, "Erase for good");
+  await page.waitForURL(/erased/);
+  const contacts = await Promise.all(orders.map(({ name }) => house.api.orderContacts.getOrderContact({ name })));
+  assert.deepEqual(contacts.map(({ details }) => details.name), ["", "Vic"]);
 });
 
 async function refundAtCounter(id) {

@@ -28,14 +28,19 @@ pub(crate) enum ContactsCommand {
     /// Shows the contact of an order, and whether its mail was refused
     Show(OrderHolder),
     /// Changes the given fields of an order's contact, ends its links, and mails the tickets again
+    ///
+    /// An empty value removes its field. Replacing or removing the address also voids the codes of the tickets.
     Correct {
         #[command(flatten)]
         holder: OrderHolder,
         #[command(flatten)]
         fields: ContactFields,
-        /// Also voids the codes of the tickets, in case a stranger has them [default: ask after a new address; no with --yes]
+        /// Voids the codes of the tickets even if the address stays
         #[arg(long)]
         reissue: bool,
+        /// Leaves the codes valid although the address changes, as for a buyer who has the printed tickets
+        #[arg(long, conflicts_with = "reissue")]
+        keep_codes: bool,
     },
     /// Returns transferred tickets to the order's buyer, with new codes
     TakeBack {
@@ -64,6 +69,9 @@ pub(crate) enum ContactsCommand {
     Export {
         /// Buyer id
         buyer: String,
+        /// The one person with this address; required for a guest whose browser has bought for several
+        #[arg(long, value_name = "ADDRESS", value_parser = NonEmptyStringValueParser::new())]
+        email: Option<String>,
     },
     /// Lists the buyers who have asked to be erased
     Requests(RowLimit),
@@ -71,6 +79,9 @@ pub(crate) enum ContactsCommand {
     Erase {
         /// Buyer id
         buyer: String,
+        /// The one person with this address; required for a guest whose browser has bought for several
+        #[arg(long, value_name = "ADDRESS", value_parser = NonEmptyStringValueParser::new())]
+        email: Option<String>,
         #[command(flatten)]
         waiting: Waiting,
     },

@@ -1,14 +1,10 @@
 //! `contacts`: finds and changes contacts, and exports or erases a buyer's data.
 
-use std::collections::BTreeSet;
-
 use earlybird_proto::reflection::write_export_json;
 use earlybird_proto::v1::{
-    BuyerExport, Contact, ContactDetails, DismissErasureRequestRequest, ExportBuyerRequest,
-    GetContactRequest, ListErasureRequestsRequest, SearchContactsRequest, UpdateContactRequest,
+    Contact, ContactDetails, DismissErasureRequestRequest, ExportBuyerRequest, GetContactRequest,
+    ListErasureRequestsRequest, SearchContactsRequest, UpdateContactRequest,
 };
-use earlybird_text::buyers::is_guest_id;
-use earlybird_text::contacts::email_key;
 use prost_types::FieldMask;
 
 use super::duplicates::{list_duplicates, separate_account};
@@ -42,23 +38,24 @@ pub(super) async fn contacts(on: &Node, manner: Manner, command: ContactsCommand
             output.print(&Listing::new(vec![ContactRow::from(stored)], ""))
         }
         ContactsCommand::Show(holder) => show_contact(on, output, &holder).await,
-        ContactsCommand::Correct { holder, fields, reissue } => {
-            correct_contact(on, manner, holder, &fields, reissue).await
+        ContactsCommand::Correct { holder, fields, reissue, keep_codes } => {
+            correct_contact(on, manner, holder, &fields, (reissue, keep_codes)).await
         }
         ContactsCommand::TakeBack { order, recipient } => take_back(on, manner, &order, recipient).await,
         ContactsCommand::Duplicates { performance } => list_duplicates(on, output, performance).await,
         ContactsCommand::Separate { buyer, undo } => separate_account(on, buyer, undo).await,
-        ContactsCommand::Export { buyer } => {
-            let export = on.call_patiently(ExportBuyerRequest { buyer_id: buyer }).await?;
-            warn_of_shared_browser(&export);
+        ContactsCommand::Export { buyer, email } => {
+            let request = ExportBuyerRequest { buyer_id: buyer, email: email.unwrap_or_default() };
+            let export = on.call_patiently(request).await?;
             Output::print_json(&write_export_json(&export).map_err(Failure::failed)?)
         }
         ContactsCommand::Requests(rows) => {
             let requests = read_first(on, rows, ListErasureRequestsRequest::default()).await?;
             output.print(&Listing::<ErasureRow>::of(requests, "no requests for erasure"))
         }
-        ContactsCommand::Erase { buyer, waiting } => {
-            let arguments = vec![("buyer".to_owned(), buyer)];
+        ContactsCommand::Erase { buyer, email, waiting } => {
+            let mut arguments = vec![("buyer".to_owned(), buyer)];
+            arguments.extend(email.map(|email| ("email".to_owned(), email)));
             jobs(on, manner, JobsCommand::Start { kind: "buyer-erasure".to_owned(), arguments, waiting })
                 .await
         }
@@ -67,20 +64,6 @@ pub(super) async fn contacts(on: &Node, manner: Manner, command: ContactsCommand
             eprintln!("The buyer has no open request now.");
             Ok(())
         }
-    }
-}
-
-fn warn_of_shared_browser(export: &BuyerExport) {
-    let of_orders = export.order_contacts.iter().filter_map(|contact| Some(&contact.details.as_ref()?.email));
-    let addresses = of_orders.chain(export.contacts.iter().map(|contact| &contact.email));
-    let count = addresses
-        .filter(|email| !email.is_empty())
-        .map(|email| email_key(email))
-        .collect::<BTreeSet<_>>()
-        .len();
-    if is_guest_id(&export.buyer_id) && count > 1 {
-        eprintln!("This guest is a browser with {count} addresses, so the export may cover several people.");
-        eprintln!("Each can export or erase only their own data under \"My account\" in the shop.");
     }
 }
 

@@ -172,9 +172,15 @@ impl Contacts {
         Ok(of_hold.collect::<Result<_, _>>()?)
     }
 
-    /// One page of the buyer's orders in all performances, without damaged ones.
+    /// One page of the buyer's orders in all performances. A damaged one is an error, because it may have tickets.
     pub(crate) async fn list_latest_orders(&self, buyer: &BuyerId) -> Result<Vec<OrderRow>, StoreError> {
         let filter = OrderFilter { buyer: Some(buyer.clone()), ..OrderFilter::default() };
-        Ok(self.store.list_orders(&filter, None, PAGE_ROWS_MAX).await?.orders.into_iter().flatten().collect())
+        Ok(self
+            .store
+            .list_orders(&filter, None, PAGE_ROWS_MAX)
+            .await?
+            .orders
+            .into_iter()
+            .collect::<Result<_, _>>()?)
     }
 }

@@ -2,6 +2,7 @@
 
 mod access;
 mod accounts;
+mod guests;
 mod holder;
 mod import;
 mod indexing;
@@ -21,6 +22,7 @@ use tokio::sync::{Mutex, MutexGuard};
 
 pub use access::{Visitor, derive_order_key};
 pub use accounts::BuyerAccount;
+pub use guests::{Guest, GuestPerson};
 pub use holder::{ContactReader, HolderContact, TicketHolder};
 pub use import::{AddressRefusal, ContactImport, ListedContact};
 pub(crate) use indexing::keep_indexing;

@@ -88,14 +88,25 @@ impl ContactRetention {
     ) -> Result<BTreeSet<PerformanceId>, StoreError> {
         let ids = self.contacts.find_account(buyer).await?.ids;
         let own = self.contacts.list_latest_orders(buyer).await?;
-        let mut orders: Vec<_> = own.into_iter().map(|order| (order, false)).collect();
-        for row in self.contacts.list_order_contacts(buyer).await? {
+        let mut rows = self.contacts.list_order_contacts(buyer).await?;
+        rows.retain(|row| {
             let is_gift =
                 row.payer.as_ref().is_some_and(|payer| payer.is_account && !ids.contains(&payer.id));
-            if row.key.buyer != *buyer && !is_gift {
-                let of_row = self.contacts.list_orders_of(&row).await?;
-                orders.extend(of_row.into_iter().map(|order| (order, row.received_order.is_some())));
-            }
+            row.key.buyer != *buyer && !is_gift
+        });
+        self.find_open_orders(own, &rows).await
+    }
+
+    /// The performances in which these orders, or those of these contacts, have tickets or money.
+    pub(crate) async fn find_open_orders(
+        &self,
+        own: Vec<OrderRow>,
+        rows: &[OrderContactRow],
+    ) -> Result<BTreeSet<PerformanceId>, StoreError> {
+        let mut orders: Vec<_> = own.into_iter().map(|order| (order, false)).collect();
+        for row in rows {
+            let of_row = self.contacts.list_orders_of(row).await?;
+            orders.extend(of_row.into_iter().map(|order| (order, row.received_order.is_some())));
         }
         let mut open_in = BTreeSet::new();
         for (order, is_received) in orders {

@@ -27,17 +27,22 @@ use earlybird_persistence::{
 };
 use earlybird_proto::names;
 use earlybird_proto::v1::payment_difference::Kind;
+use earlybird_text::contacts::email_key;
 
 use super::contact_retention::ContactRetention;
 use super::directory::{ActivateError, Directory};
 use super::entrant_erasure::{EntrantMemory, erase_in_rooms};
 use super::reply::{Failure, Unavailable};
 use super::shard::Shard;
+use crate::contacts::GuestPerson;
 use crate::jobs::{Arguments, JobKind, Step, StepError, expect_arguments};
 use crate::members::stored_buyer_id;
+use crate::runtime::time::to_store;
 
 /// The job's argument: the buyer's id.
 const BUYER: &str = "buyer";
+/// The job's optional argument: the address of one of a guest's people.
+const EMAIL: &str = "email";
 /// Once the name is to be erased in so many performances, no others are looked for until their owners have done that.
 const NAMED_IN_MAX: usize = 1_000;
 /// How long the last entries may take to be durable, as for a handoff.
@@ -46,6 +51,7 @@ const SETTLE_MAX: Duration = Duration::from_secs(1);
 const CALLERS_WAIT_MAX: Duration = Duration::from_secs(2);
 /// Pause between attempts to find out whether a name was erased.
 const UNKNOWN_PAUSE: Duration = Duration::from_millis(50);
+const OPEN_ORDER: &str = "a ticket or an open payment or refund there, so nothing was erased";
 
 pub(crate) struct BuyerErasureJob {
     /// Weak, since the node's jobs must not keep its directory alive.
@@ -119,7 +125,7 @@ impl JobKind for BuyerErasureJob {
     }
 
     fn check(&self, arguments: &Arguments) -> Result<(), String> {
-        expect_arguments(arguments, &[BUYER])
+        expect_arguments(arguments, if arguments.contains_key(EMAIL) { &[BUYER, EMAIL] } else { &[BUYER] })
     }
 
     async fn do_step(&self, job: &JobRow, arguments: &Arguments) -> Result<Step, StepError> {
@@ -129,8 +135,11 @@ impl JobKind for BuyerErasureJob {
         };
         // An erasure cannot be undone, so the obstacles that the store shows stop it before it begins.
         if job.progress.cursor.is_empty() {
-            let what = "a ticket or an open payment or refund there, so nothing was erased";
-            self.require_unneeded(&buyer, BTreeSet::new(), what).await?;
+            if let Some(person) = self.choose_person(job, &buyer, arguments.get(EMAIL)).await? {
+                self.erase_person_of_guest(job, person).await?;
+                return Ok(Step::Done(job.progress.clone()));
+            }
+            self.require_unneeded(&buyer, BTreeSet::new(), OPEN_ORDER).await?;
         }
         let mut cursor = ErasureCursor::parse(&job.progress.cursor)?;
         let progress =
@@ -182,6 +191,39 @@ impl JobKind for BuyerErasureJob {
 }
 
 impl BuyerErasureJob {
+    /// The one person to erase of a guest who is several. None if the whole buyer id is to be erased.
+    async fn choose_person(
+        &self,
+        job: &JobRow,
+        buyer: &BuyerId,
+        email: Option<&String>,
+    ) -> Result<Option<GuestPerson>, StepError> {
+        let mut people = self.retention.contacts.describe_guest(buyer).await?.people;
+        let Some(email) = email else {
+            if people.len() > 1 {
+                return Err(StepError::Fatal(format!(
+                    "{EMAIL}: required, because {} addresses have used this guest's browser; nothing was erased",
+                    people.len()
+                )));
+            }
+            return Ok(None);
+        };
+        let Some(person) = people.remove(&email_key(email.trim())) else {
+            self.store.finish_erasure(&job.job.id).await?;
+            return Err(StepError::Fatal(format!("{EMAIL}: the buyer is no guest with this address")));
+        };
+        Ok((!people.is_empty()).then_some(person))
+    }
+
+    /// The guest id stays for its other people, and nothing links it to this person any more.
+    async fn erase_person_of_guest(&self, job: &JobRow, person: GuestPerson) -> Result<(), StepError> {
+        let ContactRetention { contacts, clock, .. } = &*self.retention;
+        require_no_business(&self.retention.find_open_orders(Vec::new(), &person.rows).await?, OPEN_ORDER)?;
+        let secret = clock.machine().draw_uuid().simple().to_string();
+        contacts.erase_guest_person(person, &secret, to_store(clock.now())).await?;
+        Ok(self.store.finish_erasure(&job.job.id).await?)
+    }
+
     /// Fails the job if `needed_in` has a performance, or the store shows an open order or application.
     async fn require_unneeded(
         &self,
@@ -190,12 +232,7 @@ impl BuyerErasureJob {
         what: &str,
     ) -> Result<(), StepError> {
         needed_in.extend(self.retention.find_open_business(buyer).await?);
-        if !needed_in.is_empty() {
-            let names = join_names(&needed_in, ", ");
-            return Err(StepError::Fatal(format!(
-                "{names}: the buyer has {what}: start the job again when that is over"
-            )));
-        }
+        require_no_business(&needed_in, what)?;
         if let Some(ballot) = find_running_ballot(&*self.store, buyer).await? {
             let what = "the buyer has an application there: start the job again when it is withdrawn, or the ballot has finished";
             return Err(StepError::Fatal(format!("{}: {what}", names::of_ballot(ballot))));
@@ -240,6 +277,14 @@ impl BuyerErasureJob {
         let erasing = tokio::spawn(async move { erase_suspended(&directory, &*store, plan).await });
         erasing.await.unwrap_or_else(|error| Err(StepError::Retry(error.to_string())))
     }
+}
+
+fn require_no_business(needed_in: &BTreeSet<PerformanceId>, what: &str) -> Result<(), StepError> {
+    if needed_in.is_empty() {
+        return Ok(());
+    }
+    let names = join_names(needed_in, ", ");
+    Err(StepError::Fatal(format!("{names}: the buyer has {what}: start the job again when that is over")))
 }
 
 /// An unfinished ballot in which the buyer has an application.

@@ -21,8 +21,8 @@ const NAMED_MESSAGES: [&str; 5] = ["Campaign", "Performance", "Receiver", "Show"
 /// Fields with access codes, which are secrets.
 const CODE_FIELDS: [&str; 3] = ["access_code", "code", "codes"];
 
-/// The argument of a job whose value is left out: who was erased is not to be kept.
-const ERASED_ARGUMENT: &[u8] = b"buyer";
+/// The arguments of a job whose values are left out: who was erased is not to be kept.
+const ERASED_ARGUMENTS: [&[u8]; 2] = [b"buyer", b"email"];
 
 /// The longest text of a single value.
 const VALUE_CHARS_MAX: usize = 200;
@@ -87,7 +87,7 @@ impl SaidValues {
     fn read_entry(&mut self, descriptor: &MessageDescriptor, entry: &[u8]) {
         if descriptor.fields().all(|part| part.kind() == Kind::String) {
             let [key, value] = [1, 2].map(|part| Fields(entry).bytes(part).unwrap_or_default());
-            let value = if key == ERASED_ARGUMENT { "…".to_owned() } else { shorten_text(value) };
+            let value = if ERASED_ARGUMENTS.contains(&key) { "…".to_owned() } else { shorten_text(value) };
             self.set_value(&shorten_text(key), value);
         }
     }

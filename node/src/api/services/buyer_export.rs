@@ -11,6 +11,7 @@ use earlybird_text::contacts::email_key;
 
 use super::contact_fields::{check_buyer, wire_contact, wire_order_contact};
 use super::coupons::wire_coupon;
+use super::guest_export::{choose_person, limit_export};
 use super::mail::{END_OF_TIME, wire_mail};
 use super::members::show_member;
 use super::order::{hide_payment, listed_order};
@@ -47,7 +48,16 @@ impl Api {
         request: v1::ExportBuyerRequest,
     ) -> Result<v1::BuyerExport, Problem> {
         caller.may_act_for(&request.buyer_id)?;
-        let buyer = &check_buyer(request.buyer_id)?;
+        let buyer = check_buyer(request.buyer_id)?;
+        // The people are read last, so one who has bought meanwhile is among them.
+        let all = self.export_buyer_id(caller, &buyer).await?;
+        Ok(match choose_person(self.node.contacts.describe_guest(&buyer).await?, &request.email)? {
+            Some((address, person)) => limit_export(all, &address, &person),
+            None => all,
+        })
+    }
+
+    async fn export_buyer_id(&self, caller: &Caller, buyer: &BuyerId) -> Result<v1::BuyerExport, Problem> {
         let (store, organiser, now) = (&self.node.store, caller.organiser(), self.node.clock.now());
         let (mut orders, claims) =
             (self.list_all_orders(caller, buyer).await?, self.list_claims(caller, buyer).await?);

@@ -4,6 +4,7 @@ mod account_faults;
 mod ballots;
 mod commands;
 mod contacts;
+mod corrections;
 mod faults;
 mod handovers;
 mod management;
@@ -12,8 +13,10 @@ mod messages;
 mod order_contacts;
 mod owed;
 mod pdf;
+mod shared_browser;
 mod sign_in;
 pub(crate) mod smtp_server;
+mod without_settings;
 
 use data_encoding::BASE64;
 use serde_json::{Value, json};

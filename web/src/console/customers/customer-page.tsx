@@ -20,7 +20,7 @@ import { Page, Section } from "../ui/page";
 import { Claims } from "./claims";
 import { type DatedOrder, type Person, useCustomer } from "./customer";
 import { CustomerOrders } from "./customer-orders";
-import { Erase, OtherNames } from "./erasure";
+import { Erase, findAddressInBrowser, OtherNames } from "./erasure";
 import { ChangeGrade, useMember } from "./grade";
 import { customerPath } from "./matches";
 import { words } from "./words";
@@ -66,7 +66,8 @@ function PersonalData({ person, orders }: { person: Person; orders: DatedOrder[]
   const { buyerId, title } = person;
   const others = orders.map(each => each.order).filter(order => order.buyerId !== buyerId);
   const save = async (): Promise<void> => {
-    const text = toJsonString(BuyerExportSchema, await api.contacts.exportBuyer({ buyerId }), { prettySpaces: 2 });
+    const data = await api.contacts.exportBuyer({ buyerId, email: await findAddressInBrowser(person) });
+    const text = toJsonString(BuyerExportSchema, data, { prettySpaces: 2 });
     download(`${suggestId(title, "customer")}.json`, text, "application/json");
   };
   return (

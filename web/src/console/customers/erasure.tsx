@@ -6,7 +6,7 @@ import type { ErasureRequest } from "../../../api/earlybird/v1/contacts_pb.js";
 import { Job_State } from "../../../api/earlybird/v1/jobs_pb.js";
 import { sleep } from "../../element/api";
 import { api } from "../api/client";
-import { Refusal, toSentence } from "../api/problem";
+import { Refusal, toSentence, unless } from "../api/problem";
 import { fetchDate, useTimeZones } from "../api/queries";
 import { useRead } from "../api/reads";
 import { navigate } from "../frame/route";
@@ -28,6 +28,7 @@ const PAGE_SIZE = 10;
 /** A job has no reason for its failure, only a text that begins with the ids of the dates or the ballot in the way. */
 export async function explainFailure(error: string): Promise<string> {
   if (error.startsWith("ballots/")) return words.blockedByBallot;
+  if (error.startsWith("email: required")) return words.severalPeople;
   const ids = /^(.+): the buyer has a ticket/.exec(error)?.[1].split(", ");
   if (!ids) return error ? words.refused(toSentence(error)) : words.erasureStopped;
   const dates = await Promise.all(ids.map(id => fetchDate(`performances/${id}`)));
@@ -35,8 +36,9 @@ export async function explainFailure(error: string): Promise<string> {
 }
 
 /** Resolves to false if the job takes longer than a person waits. */
-async function erase(buyer: string, requestId: string): Promise<boolean> {
-  const { name } = await api.jobs.startJob({ kind: "buyer-erasure", arguments: { buyer }, requestId });
+async function erase(buyer: string, email: string, requestId: string): Promise<boolean> {
+  const whom: Record<string, string> = email ? { buyer, email } : { buyer };
+  const { name } = await api.jobs.startJob({ kind: "buyer-erasure", arguments: whom, requestId });
   for (const deadline = Date.now() + PATIENCE_MS; Date.now() < deadline; await sleep(POLL_MS)) {
     const { state, error } = await api.jobs.getJob({ name });
     if (state === Job_State.SUCCEEDED) return true;
@@ -45,13 +47,23 @@ async function erase(buyer: string, requestId: string): Promise<boolean> {
   return false;
 }
 
-/** A guest's id is a browser, in which several people may have bought. */
-export function OtherNames({ person: { orders, details } }: { person: Person }): JSX.Element | null {
+const isGuest = (buyerId: string): boolean => buyerId.startsWith("guest-");
+
+/** The person's address if the node wants one, because several people have bought in a guest's browser. Else empty. */
+export async function findAddressInBrowser({ buyerId, details }: Person): Promise<string> {
+  const isShared = isGuest(buyerId) && !(await unless(api.contacts.exportBuyer({ buyerId }), "INVALID_FIELD"));
+  return isShared ? details.email : "";
+}
+
+/** An account's record also has the gifts that it has paid. */
+export function OtherNames({ person: { buyerId, orders, details } }: { person: Person }): JSX.Element | null {
+  if (isGuest(buyerId)) return null;
   const names = new Set(orders.map(order => order.buyerName).filter(name => name && name !== details.name));
   return names.size ? <p class="danger">{words.alsoCovers([...names].join(", "))}</p> : null;
 }
 
-export function Erase({ person }: { person: Person }): JSX.Element {
+/** A request names only a buyer id, so it does not tell which of a browser's people has made it. */
+export function Erase({ person, isRequest }: { person: Person; isRequest?: boolean }): JSX.Element {
   const { buyerId, title } = person;
   const page = location.hash;
   return (
@@ -59,15 +71,17 @@ export function Erase({ person }: { person: Person }): JSX.Element {
       kind="danger"
       label={words.erase}
       ariaLabel={`${words.erase}: ${title}`}
-      confirm={() => (
+      review={() => (isRequest ? "" : findAddressInBrowser(person))}
+      confirm={email => (
         <>
           <p>{words.askErase(title)}</p>
+          {email && <p>{words.onlyAddress(email)}</p>}
           <OtherNames person={person} />
           <p class="hint">{words.eraseNote}</p>
         </>
       )}
       confirmLabel={words.eraseNow}
-      run={requestId => erase(buyerId, requestId)}
+      run={(requestId, email) => erase(buyerId, email, requestId)}
       done={isErased => !isErased && <a href="#/activity">{words.erasureGoesOn}</a>}
       onDone={isErased => isErased && page === location.hash && navigate("/customers?erased", { replace: true })}
     />
@@ -86,7 +100,7 @@ function RequestLine({ request: { buyerId, createTime } }: { request: ErasureReq
               <b dir="auto">{person.title}</b> <span>{words.askedOn(date(createTime, timeZone))}</span>
             </a>
             <div class="acts">
-              <Erase person={person} />
+              <Erase person={person} isRequest />
               <Action
                 label={words.dismiss}
                 ariaLabel={`${words.dismiss}: ${person.title}`}

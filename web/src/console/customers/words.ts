@@ -65,6 +65,15 @@ export const words = {
   ),
   alsoCovers: (names: string): string =>
     t(`This record also covers the orders in the name of ${names}.`, `이 기록에는 ${names} 명의의 주문도 포함됩니다.`),
+  onlyAddress: (email: string): string =>
+    t(
+      `Other people have bought in the same browser. Only the details of ${email} are erased.`,
+      `같은 브라우저에서 다른 사람도 구매했습니다. ${email}의 정보만 삭제됩니다.`,
+    ),
+  severalPeople: t(
+    "Several people have used this browser, so nothing was erased. Search for the person's address, and erase there.",
+    "이 브라우저에서 여러 사람이 구매해 삭제하지 않았습니다. 해당 고객의 주소를 검색한 뒤 그 화면에서 삭제하세요.",
+  ),
   erase: t("Erase", "개인정보 삭제"),
   eraseNow: t("Erase for good", "영구 삭제"),
   askErase: (name: string): string =>
