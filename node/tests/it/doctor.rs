@@ -57,7 +57,7 @@ async fn each_service_that_is_down_is_a_problem() {
     let settings = format!(
         r#"
         store.url = "postgres://user:hidden@{CLOSED}/db"
-        auth = {{ enabled = true, issuer = "http://{CLOSED}", audience = "seats", discovery = true }}
+        auth = {{ enabled = true, issuer = "http://{CLOSED}", audience = "a", discovery = true, role_names.bff = "b" }}
         mail = {{ smtp_url = "smtp://user:hidden@{CLOSED}", from = "tickets@example.com" }}
         payments = {{ gateway = "toss", toss = {{ base_url = "http://{CLOSED}", secret_key = "test_hidden" }} }}
         waiting_rooms.beacon_url = "http://{CLOSED}/chain"

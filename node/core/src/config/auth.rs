@@ -12,8 +12,10 @@ use super::names::NameList;
 use super::value::{duration, text};
 use super::{ClientAuth, Config};
 
-/// The keys of `[auth.role_names]`.
+/// The keys of `[auth.role_names]` that are roles.
 pub const ROLE_NAMES: [&str; 4] = ["buyer", "bff", "cashier", "admin"];
+/// The key of `[auth.role_names]` whose names open all organisers to a token.
+const HOUSE: &str = "house";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -41,7 +43,8 @@ pub struct AuthConfig {
     #[serde(with = "duration")]
     pub stream_grace: Duration,
     pub allow_insecure: bool,
-    /// For each of our roles, the provider's names that grant it. If it is empty, each role is granted by its own name.
+    /// For each of our roles and for the house, the provider's names that grant it. It is empty only for tokens that
+    /// were made for this node. Each role is then granted by its own name.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub role_names: BTreeMap<String, NameList>,
 }
@@ -84,12 +87,37 @@ impl AuthConfig {
         has_file || self.fetches_keys() || !self.issuer.is_empty() || !self.audience.is_empty()
     }
 
+    /// Whether a token with these names in its role claims may be for all organisers.
+    #[must_use]
+    pub fn grants_house(&self, names: &[&str]) -> bool {
+        let of_house = self.role_names.get(HOUSE);
+        self.role_names.is_empty()
+            || of_house.is_some_and(|house| names.iter().any(|name| house.contains(name)))
+    }
+
+    /// Whether tokens may come from a provider that serves other applications too, where `admin` means something else.
+    /// A secret with the default claims is that of a backend which signs tokens for this node.
+    fn has_provider(&self) -> bool {
+        let default = Self::default();
+        self.jwks_file.is_some()
+            || self.fetches_keys()
+            || self.role_claims != default.role_claims
+            || self.organiser_claims != default.organiser_claims
+    }
+
     pub(super) fn check(&self, config: &Config, checks: &mut Checks) {
         checks.require_duration_ms("auth.leeway", self.leeway, 0, 300_000);
         checks.require_duration_ms("auth.stream_grace", self.stream_grace, 0, 3_600_000);
         self.check_key_source(checks);
         self.check_claims(checks);
         if self.enabled && self.accepts_jwts() {
+            if self.has_provider() && self.role_names.is_empty() {
+                checks.add_fault(
+                    "auth.role_names",
+                    "is needed with an identity provider: list the provider's names that grant buyer, bff, cashier \
+                     and admin, and under house those that are for all organisers",
+                );
+            }
             if self.issuer.is_empty() {
                 checks.add_fault("auth.issuer", "is needed when auth.enabled is true");
             }
@@ -147,7 +175,6 @@ impl AuthConfig {
                 checks.add_fault(key, "must name a claim");
             }
         }
-        // A claim that no token has would leave every organiser's token unrestricted.
         for (key, claims) in
             [("auth.role_claims", &self.role_claims), ("auth.organiser_claims", &self.organiser_claims)]
         {
@@ -155,8 +182,10 @@ impl AuthConfig {
                 checks.add_fault(key, r#"a claim has no comma; write several claims as ["a", "b"]"#);
             }
         }
-        for role in self.role_names.keys().filter(|role| !ROLE_NAMES.contains(&role.as_str())) {
-            let message = format!("is not a role: {} are accepted", ROLE_NAMES.join(", "));
+        for role in
+            self.role_names.keys().filter(|role| !ROLE_NAMES.contains(&role.as_str()) && *role != HOUSE)
+        {
+            let message = format!("is not a role: {} and {HOUSE} are accepted", ROLE_NAMES.join(", "));
             checks.add_fault(format!("auth.role_names.{role}"), message);
         }
     }

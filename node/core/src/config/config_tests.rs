@@ -387,7 +387,8 @@ fn certificates_alone_make_no_administrators() {
          including refunds: set auth.enabled, or accept that with auth.allow_insecure = true (--insecure) (set in EARLYBIRD_GRPC__LISTEN)",
         ],
     );
-    let tokens = "[auth]\nenabled = true\nissuer = \"i\"\naudience = \"a\"\njwks_file = \"j\"\n";
+    let tokens = "[auth]\nenabled = true\nissuer = \"i\"\naudience = \"a\"\njwks_file = \"j\"\n\
+                  role_names.admin = \"a\"\n";
     load(&sources(&file(&format!("{certificates}{tokens}")), &[public])).unwrap();
 }
 

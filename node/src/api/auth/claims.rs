@@ -28,9 +28,11 @@ pub(super) struct Claims {
 /// Checks every claim but the times, which the verifier checks at each call.
 ///
 /// # Errors
-/// `UNAUTHENTICATED` if a claim is missing or does not fit. `PERMISSION_DENIED` without a role, or with an invalid organiser.
+/// `UNAUTHENTICATED` if a claim is missing or does not fit. `PERMISSION_DENIED` without a role, with an invalid
+/// organiser, or with neither an organiser nor a name of the house.
 pub(super) fn read_claims(claims: &Map<String, Value>, config: &AuthConfig) -> Result<Claims, Status> {
-    let roles = read_roles(claims, config)?;
+    let names = read_role_names(claims, config)?;
+    let roles = grant_roles(&names, config);
     let organiser = read_organiser(claims, config)?;
     let require = |name: &str| find_claim(claims, name).ok_or_else(|| missing_claim(config));
     let subject = require(&config.subject_claim)?.as_str().ok_or_else(malformed)?.to_owned();
@@ -49,6 +51,12 @@ pub(super) fn read_claims(claims: &Map<String, Value>, config: &AuthConfig) -> R
     if organiser.as_deref().is_some_and(|organiser| !is_organiser(organiser)) {
         return Err(permission_denied("the token's organiser is not a valid organiser name").into());
     }
+    // A missing claim may be a misspelt one, so it does not open all organisers. A buyer acts only for that buyer.
+    if organiser.is_none() && roles != [Role::Buyer] && !config.grants_house(&names) {
+        return Err(
+            permission_denied("the token has no organiser claim, and none of auth.role_names.house").into()
+        );
+    }
     // A claim of another type opens nothing. It is no error, because an issuer may use the name for its own purposes.
     let allotments = claims.get("allotment").and_then(|claim| read_texts(claim).ok()).unwrap_or_default();
     let allotments = allotments.into_iter().map(str::to_owned).collect();
@@ -64,7 +72,10 @@ fn find_claim<'token>(claims: &'token Map<String, Value>, path: &str) -> Option<
     })
 }
 
-fn read_roles(claims: &Map<String, Value>, config: &AuthConfig) -> Result<Vec<Role>, Status> {
+fn read_role_names<'token>(
+    claims: &'token Map<String, Value>,
+    config: &AuthConfig,
+) -> Result<Vec<&'token str>, Status> {
     let mut names = Vec::new();
     for path in config.role_claims.iter() {
         match find_claim(claims, path) {
@@ -73,16 +84,16 @@ fn read_roles(claims: &Map<String, Value>, config: &AuthConfig) -> Result<Vec<Ro
             None => {}
         }
     }
+    Ok(names)
+}
+
+fn grant_roles(names: &[&str], config: &AuthConfig) -> Vec<Role> {
     let is_granted = |role: &str| match config.role_names.get(role) {
         Some(granting) => names.iter().any(|name| granting.contains(name)),
         // With a mapping, the provider's own `admin` may mean something else.
         None => config.role_names.is_empty() && names.contains(&role),
     };
-    Ok(ROLES
-        .into_iter()
-        .zip(ROLE_NAMES)
-        .filter_map(|(role, name)| is_granted(name).then_some(role))
-        .collect())
+    ROLES.into_iter().zip(ROLE_NAMES).filter_map(|(role, name)| is_granted(name).then_some(role)).collect()
 }
 
 /// A claim that is present must be one text. Treating another value as absent would grant access to all organisers.

@@ -6,7 +6,7 @@ use serde_json::json;
 
 use crate::support::run;
 
-const AUTH: &str = "[auth]\nenabled = true\nissuer = \"a\"\naudience = \"b\"\n";
+const AUTH: &str = "[auth]\nenabled = true\nissuer = \"a\"\naudience = \"b\"\nrole_names.admin = \"c\"\n";
 
 /// The exit code and the error stream for a configuration file with this content.
 async fn check(folder: &Path, content: impl AsRef<[u8]>) -> (Option<i32>, String) {

@@ -47,11 +47,26 @@ async fn only_mapped_names_grant_a_role() {
         (json!({"roles": ["admin", "buyer"]}), NO_ROLE),
     ];
     check(
-        "[auth.role_names]\nbuyer = \"member\"\nbff = [\"shop\", \"Box office\"]",
+        "[auth.role_names]\nbuyer = \"member\"\nbff = [\"shop\", \"Box office\"]\nhouse = \"Box office\"",
         Options::default(),
         &cases,
     )
     .await;
+}
+
+#[tokio::test]
+async fn misspelt_organiser_claim_opens_no_organiser() {
+    const NO_HOUSE: &str = "the token has no organiser claim, and none of auth.role_names.house";
+    let cases = [
+        (json!({"roles": ["manager"], "organiser": "blue"}), NO_HOUSE),
+        (json!({"roles": ["manager", "member"]}), NO_HOUSE),
+        (json!({"roles": ["manager"], "organsier": "blue"}), "admin"),
+        (json!({"roles": ["manager", "venue"]}), "admin"),
+        (json!({"roles": ["venue"]}), NO_ROLE),
+        (json!({"roles": ["member"]}), "buyer"),
+    ];
+    let names = r#"role_names = { buyer = "member", admin = "manager", house = "venue" }"#;
+    check(&format!("organiser_claims = \"organsier\"\n{names}"), Options::default(), &cases).await;
 }
 
 #[tokio::test]

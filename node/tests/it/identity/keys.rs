@@ -237,6 +237,11 @@ async fn wrong_settings_are_named() {
         ("role_claims = []", "auth.role_claims: must name a claim"),
         ("role_claims = {a = 1}", "auth.role_claims: text or a list of texts is accepted"),
         ("organiser_claims = \"org,organiser\"", "auth.organiser_claims: a claim has no comma"),
+        ("jwks_file = \"keys.json\"\nrole_names = {}", "auth.role_names: is needed"),
+        (
+            "hs256_secret_file = \"s\"\norganiser_claims = \"org\"\nrole_names = {}",
+            "auth.role_names: is needed",
+        ),
         ("role_names.boss = \"x\"", "auth.role_names.boss: is not a role"),
     ] {
         let file = write_file(&auth_section("login", settings));
