@@ -21,6 +21,8 @@ use crate::runtime::time::from_store;
 pub const START_AFTER_MIN: Duration = Duration::from_secs(10);
 /// How long a ring is used for new tickets. The rest of [`START_AFTER_MIN`] is a margin for the clocks.
 const FRESH_FOR: Duration = Duration::from_secs(5);
+/// The part of that margin which the store's clock may be behind the node's.
+const CLOCK_TOLERANCE: Duration = Duration::from_secs(2);
 
 #[derive(Debug, thiserror::Error)]
 pub enum RotationError {
@@ -30,6 +32,9 @@ pub enum RotationError {
     TooManyKeys,
     #[error("key {number} starts later")]
     StartsTooEarly { number: u8, start: Timestamp },
+    /// Tickets have the node's time, which never goes back. A key starts by the store's.
+    #[error("the store's clock is {} s behind", behind.as_secs())]
+    ClockBehind { behind: Duration },
     #[error(transparent)]
     Store(#[from] StoreError),
 }
@@ -136,6 +141,11 @@ impl TicketKeys {
                 return (key.start_after_ms == start_after_ms)
                     .then_some(key.number)
                     .ok_or(RotationError::RequestIdReused);
+            }
+            // A key that starts before existing tickets would change their codes.
+            let behind = Duration::from_millis(self.clock.now().since(self.clock.store_time()).0);
+            if behind + START_AFTER_MIN > Duration::from_millis(start_after_ms) + CLOCK_TOLERANCE {
+                return Err(RotationError::ClockBehind { behind });
             }
             let (last, start) =
                 rows.last().map_or((0, Timestamp(0)), |row| (row.key.number, from_store(row.start)));

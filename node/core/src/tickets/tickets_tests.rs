@@ -114,6 +114,17 @@ async fn a_rotation_keeps_old_codes_and_has_one_effect() {
 }
 
 #[tokio::test]
+async fn no_key_starts_before_existing_tickets_after_the_stores_clock_was_set_back() {
+    let house = House::new();
+    let store = house.open().await;
+    let clock = Arc::new(Clock::start(&*store, RealMachine::shared()).await.unwrap());
+    let keys = TicketKeys::start(store.clone(), Arc::clone(&clock)).await.unwrap();
+    clock.advance(2 * HOUR);
+    assert!(matches!(keys.rotate(HOUR, RequestId([1; 16])).await, Err(RotationError::ClockBehind { .. })));
+    assert!(keys.rotate(3 * HOUR, RequestId([1; 16])).await.unwrap().start > clock.now());
+}
+
+#[tokio::test]
 async fn a_scanner_token_outlives_its_node_and_fits_no_other_database() {
     let (house, other_house) = (House::new(), House::new());
     let store = house.open().await;

@@ -248,6 +248,12 @@ fn explain_rotation_error(error: RotationError) -> Problem {
             "start_after",
             format!("must end after the start of key {number}, at {}", rfc3339(start)),
         ),
+        RotationError::ClockBehind { behind } => {
+            let seconds = (behind + START_AFTER_MIN).as_secs();
+            let what =
+                format!("must be at least {seconds} seconds, because the database's clock was set back");
+            Problem::invalid_field("start_after", what)
+        }
         RotationError::Store(error) => error.into(),
     }
 }
