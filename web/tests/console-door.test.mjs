@@ -327,7 +327,10 @@ test("one pairing serves several dates, warns if it will not last, and is revoke
   await press("Pair a scanner");
   await page.getByLabel("Name", { exact: true }).fill("North");
   await page.getByLabel(/Encore/).check();
-  for (const warning of ["The pairing expires before", "Safari deletes the pairing"]) await shows(warning);
+  await shows("Safari deletes the pairing");
+  await page.getByLabel("Valid for").selectOption("1");
+  await shows("The pairing expires before");
+  await page.getByLabel("Valid for").selectOption("");
   await review(page, "door-pair-dates");
   await press("Show pairing code");
   const link = await page.getByLabel("Pairing link").inputValue();
@@ -335,7 +338,8 @@ test("one pairing serves several dates, warns if it will not last, and is revoke
   const fields = new URLSearchParams(new URL(link).hash.slice(1));
   assert.deepEqual(fields.getAll("performance").map(id => `performances/${id}`), [performance, encore]);
   const readTables = () => [performance, encore].map((name, index) => house.client(CheckIns).getScannerTable({ performance: name }, as(fields.getAll("token")[index])));
-  await Promise.all(readTables());
+  const [, { scanner }] = await Promise.all(readTables());
+  assert.ok(scanner.expireTime.seconds > fromNow(10 * 86_400).seconds);
 
   const scans = [{ id: randomUUID(), ticket: { case: "code", value: "junk" }, offlineVerdict: VALID }];
   await house.client(CheckIns).checkIn({ performance, scans }, as(fields.get("token")));

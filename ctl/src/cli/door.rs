@@ -77,9 +77,9 @@ pub(crate) struct PairingTerms {
     /// Forbids the scanner to decide without the node
     #[arg(long)]
     pub(crate) online_only: bool,
-    /// Time until the scanner's token expires, at most 31 days
-    #[arg(long, value_name = "DURATION", default_value = "24h", value_parser = humantime::parse_duration)]
-    pub(crate) ttl: Duration,
+    /// Time until the scanner's token expires, at most 31 days [default: until 24 hours after the start of its date]
+    #[arg(long, value_name = "DURATION", value_parser = humantime::parse_duration)]
+    pub(crate) ttl: Option<Duration>,
 }
 
 #[derive(Debug, Args)]

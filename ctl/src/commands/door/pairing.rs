@@ -21,6 +21,8 @@ use crate::seat_names::{SeatGroup, SeatSelection};
 
 /// A link with more tokens makes a QR code that phones cannot read from a screen.
 const DATES_MAX: usize = 12;
+/// Without `--ttl`, a show is paired for the dates that start within this time.
+const DATES_WITHIN: Duration = Duration::from_hours(31 * 24);
 /// A door is needed for about this long after the start, for latecomers and the interval.
 const DOOR_OPEN_SECONDS: i64 = 4 * 3_600;
 /// Safari deletes the data of a site that was not used for seven days.
@@ -33,14 +35,15 @@ pub(super) async fn pair_scanner(
     terms: PairingTerms,
 ) -> Result<(), Failure> {
     let PairingTerms { name, zones, online_only, ttl } = terms;
-    let wire_ttl = ttl.try_into().map_err(|_| Failure::usage("--ttl may be at most 31 days"))?;
+    let wire_ttl =
+        ttl.map(TryInto::try_into).transpose().map_err(|_| Failure::usage("--ttl may be at most 31 days"))?;
     let now = Timestamp::from(SystemTime::now()).seconds;
     let mut dates = Vec::new();
     for performance in target.performances() {
         dates.push(read_performance(on, performance).await?);
     }
     if let Target::Show { name: show, .. } = &target {
-        dates = choose_dates(show, dates, now, ttl)?;
+        dates = choose_dates(show, dates, now, ttl.unwrap_or(DATES_WITHIN))?;
     }
     // Every zone is checked before the first scanner is added.
     let mut requests = Vec::new();
@@ -50,7 +53,7 @@ pub(super) async fn pair_scanner(
         requests.push(CreateScannerRequest {
             performance: date.name.clone(),
             scanner: Some(Scanner { display_name: name.clone(), zones, online_only, ..Default::default() }),
-            ttl: Some(wire_ttl),
+            ttl: wire_ttl,
             request_id: Uuid::new_v4().to_string(),
         });
     }
@@ -67,7 +70,8 @@ pub(super) async fn pair_scanner(
         {
             let [start, end] = [date.start_time, scanner.expire_time].map(|time| write_local(time, &zone));
             eprintln!(
-                "warning: the pairing expires at {end}, and {id} starts at {start}. Pair later, or with a longer --ttl."
+                "warning: the pairing expires at {end}, and {id} starts at {start}. \
+                 Pair without --ttl, and with a key that lasts."
             );
         }
         scanners.push((id, scanner));
@@ -91,7 +95,7 @@ pub(super) async fn pair_scanner(
     }
 }
 
-/// The dates that are not over or cancelled, and start before the pairing expires. It names the first one that it leaves out.
+/// The dates that are not over or cancelled, and start within `ttl`. It names the first one that it leaves out.
 fn choose_dates(
     show: &str,
     mut dates: Vec<Performance>,
@@ -110,13 +114,17 @@ fn choose_dates(
         None => {}
         Some(next) if dates.is_empty() => {
             return Err(Failure::failed(format!(
-                "the pairing would expire before {next}, the next date of {show}; pair later, or with a longer --ttl"
+                "{next}, the next date of {show}, is more than {} ahead; pair later, or name that date",
+                humantime::format_duration(ttl)
             )));
         }
         Some(next) if in_time > DATES_MAX => {
             eprintln!("A pairing serves at most {DATES_MAX} dates, so those from {next} on are left out.");
         }
-        Some(next) => eprintln!("The pairing expires before {next}, so the dates from then on are left out."),
+        Some(next) => eprintln!(
+            "The dates from {next} on are more than {} ahead, so they are left out.",
+            humantime::format_duration(ttl)
+        ),
     }
     Ok(dates)
 }

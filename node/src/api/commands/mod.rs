@@ -43,6 +43,8 @@ use earlybird_engine::{Action, Answer, BuyerId, Millis, RequestStamp, SeatIndex}
 use earlybird_proto::v1::{self, session_request::Command};
 use tokio::time::Instant;
 
+pub(super) use create_scanner::ScannerPairing;
+
 use super::Api;
 use super::errors::Problem;
 use super::metrics::CommandKind;
@@ -73,7 +75,7 @@ pub(super) const MUTATIONS: &[(CommandKind, &str, Option<u32>)] = &[
     describe::<v1::IssueComplimentaryRequest>(),
     describe::<v1::ExchangeSeatsRequest>(),
     describe::<v1::ReissueTicketRequest>(),
-    describe::<v1::CreateScannerRequest>(),
+    describe::<ScannerPairing>(),
     describe::<v1::CreateLongHoldRequest>(),
     describe::<v1::TransferTicketRequest>(),
     describe::<v1::AcceptTransferRequest>(),

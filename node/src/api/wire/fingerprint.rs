@@ -379,10 +379,12 @@ mod tests {
         );
         check!(266_350_372_658_223_292, ReissueTicketRequest { performance: performance, seat: 7_u32 });
         let scanner = v1::Scanner { display_name: "N".into(), scans: 3, ..Default::default() };
-        check!(
-            5_306_030_492_344_254_448,
-            CreateScannerRequest { performance: performance, scanner: scanner }
-        );
+        let pairing = crate::api::commands::ScannerPairing {
+            request: request!(CreateScannerRequest { performance: performance, scanner: scanner }),
+            ttl_default: earlybird_engine::Millis(1),
+            ttl_max: None,
+        };
+        assert_eq!(pairing.fingerprint(&mut Fingerprinter::default()), 5_306_030_492_344_254_448);
         check!(
             15_101_631_731_600_859_387,
             CreateLongHoldRequest { performance: performance, buyer_id: "a", count: 2_u32 }

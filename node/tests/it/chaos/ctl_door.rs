@@ -186,11 +186,13 @@ async fn offline_scans_of_paired_and_revoked_scanners_are_listed_as_conflicts() 
 }
 
 #[tokio::test]
-async fn pairing_warns_of_its_expiry_and_serves_the_next_dates_of_a_show() {
+async fn pairing_lasts_until_after_its_date_and_serves_the_next_dates_of_a_show() {
     let door = Entrance::open().await;
     for warning in ["and carmen starts at 2099-05-01 19:30 KST", "Safari deletes the pairing"] {
         door.assert_says("door pair carmen --name Early --ttl 31days", 0, warning).await;
     }
+    let lasting = door.json("door pair carmen --name Early").await;
+    assert!(lasting["expire_time"].as_str().is_some_and(|end| end.starts_with("2099-05-02")), "{lasting}");
     let day =
         |days: i64| (jiff::Timestamp::now() + jiff::SignedDuration::from_hours(24 * days)).strftime("%F");
     let dates = [("past", -3, 19), ("evening", 2, 19), ("matinee", 2, 14), ("later", 20, 19)]
@@ -199,8 +201,14 @@ async fn pairing_warns_of_its_expiry_and_serves_the_next_dates_of_a_show() {
     let show = "[show]\nid = \"aida\"\ntitle = \"Aida\"\n";
     door.apply(&format!("{head}{show}[[performances]]\nid = \"aida\"\ndates = [{}]", dates.join(", "))).await;
 
-    door.assert_says("door pair shows/aida --name North --ttl 1h", 1, "would expire before matinee").await;
-    door.assert_says("door pair shows/aida --name South --ttl 5days", 0, "expires before later").await;
+    door.assert_says(
+        "door pair shows/aida --name North --ttl 1h",
+        1,
+        "matinee, the next date of shows/aida, is more than 1h",
+    )
+    .await;
+    door.assert_says("door pair shows/aida --name South --ttl 5days", 0, "from later on are more than 5days")
+        .await;
     let paired = door.json("door pair shows/aida --name North --ttl 5days --zone stalls").await;
     let [first, second] = [0, 1].map(|index| paired["scanners"][index]["token"].as_str().expect("a token"));
     let link = format!(

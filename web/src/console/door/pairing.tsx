@@ -29,7 +29,7 @@ const DATES_MAX = 12;
 const OPEN_TICKS_MAX = 8;
 
 type Ticks = Record<string, boolean>;
-const BLANK = { name: "", days: "1", onlineOnly: false, blocks: {} as Ticks, dates: {} as Ticks };
+const BLANK = { name: "", days: "", onlineOnly: false, blocks: {} as Ticks, dates: {} as Ticks };
 
 /** One scanner for each date. */
 interface Paired {
@@ -47,7 +47,8 @@ export function Pairing({ door }: { door: Door }): JSX.Element {
   });
   const blocks = [...new Set(hall.blocks.map(({ name }) => name))];
   const dates = [performance, ...(others.data ?? []).filter(({ name }) => form.values.dates[name])];
-  const ttlMs = Number(form.values.days) * DAY_MS;
+  // Without a number of days, the node lets each scanner last until after its date.
+  const ttlMs = form.values.days ? Number(form.values.days) * DAY_MS : undefined;
 
   async function pair(requestId: string): Promise<Paired> {
     const scanner = {
@@ -55,12 +56,11 @@ export function Pairing({ door }: { door: Door }): JSX.Element {
       zones: blocks.filter(name => form.values.blocks[name]),
       onlineOnly: form.values.onlineOnly,
     };
+    const ttl = ttlMs === undefined ? undefined : durationFromMs(ttlMs);
     const scanners: Scanner[] = [];
     // Each date remembers its own request ids, so one id serves all.
     for (const { name } of dates)
-      scanners.push(
-        await api.checkIns.createScanner({ performance: name, requestId, ttl: durationFromMs(ttlMs), scanner }),
-      );
+      scanners.push(await api.checkIns.createScanner({ performance: name, requestId, ttl, scanner }));
     return { scanners, dates };
   }
 
@@ -81,7 +81,7 @@ export function Pairing({ door }: { door: Door }): JSX.Element {
           form={form}
           name="days"
           label={text.validFor}
-          options={DAYS.map(days => [String(days), text.days(days)])}
+          options={["", ...DAYS].map(days => [String(days), days ? text.days(Number(days)) : text.untilOver])}
         />
       </div>
       <Tick form={form} name="onlineOnly" label={text.onlineOnlyHint} />
@@ -100,7 +100,7 @@ export function Pairing({ door }: { door: Door }): JSX.Element {
           )
         }
       </Loaded>
-      <Warnings dates={dates} expireMs={Date.now() + ttlMs} timeZone={timeZone} />
+      <Warnings dates={dates} expiriesMs={dates.map(() => Date.now() + (ttlMs ?? Infinity))} timeZone={timeZone} />
     </Action>
   );
 }
@@ -128,14 +128,15 @@ function TickList({
 
 function Warnings({
   dates,
-  expireMs,
+  expiriesMs,
   timeZone,
 }: {
   dates: Performance[];
-  expireMs: number;
+  /** One for each date. */
+  expiriesMs: number[];
   timeZone: string;
 }): JSX.Element {
-  const late = dates.find(({ startTime }) => expiresEarly(toMs(startTime), expireMs));
+  const late = dates.find(({ startTime }, index) => expiresEarly(toMs(startTime), expiriesMs[index]));
   return (
     <div class="stack danger" role="status">
       {late && <p>{text.expiresEarly(day(late.startTime, timeZone))}</p>}
@@ -147,7 +148,7 @@ function Warnings({
 function PairingCode({ door, scanners, dates, onClose }: Paired & { door: Door; onClose: () => void }): JSX.Element {
   const root = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => root.current?.focus(), []);
-  const [{ number, displayName, expireTime, pairingLink }, ...others] = scanners;
+  const [{ number, displayName, pairingLink }, ...others] = scanners;
   const link = pairingLink && [pairingLink, ...others.map(other => other.pairingLink.split("#")[1])].join("&");
   const isConnected = door.scanners.some(each => each.number === number && each.contactTime);
   return (
@@ -156,7 +157,7 @@ function PairingCode({ door, scanners, dates, onClose }: Paired & { door: Door; 
       {link && <QrCode text={link} label={text.pairingCode} />}
       <Status class="connected">{isConnected && text.paired}</Status>
       <p>{link ? text.pairHint : text.noLink}</p>
-      <Warnings dates={dates} expireMs={toMs(expireTime)} timeZone={door.timeZone} />
+      <Warnings dates={dates} expiriesMs={scanners.map(each => toMs(each.expireTime))} timeZone={door.timeZone} />
       {link.startsWith("http:") && <p class="danger">{text.notHttps}</p>}
       <FieldFrame path="link" label={link ? text.link : text.token}>
         {attributes => (

@@ -148,6 +148,7 @@ export const doorWords = {
   nameExample: t("North door 2", "북문 2"),
   blocks: t("Blocks (none selected: all)", "구역(선택하지 않으면 전체)"),
   validFor: t("Valid for", "유효 기간"),
+  untilOver: t("Until the day after the performance", "공연 다음 날까지"),
   days: (days: number): string => t(days === 1 ? "1 day" : `${days} days`, `${days}일`),
   onlineOnlyHint: t("Online only: admit no tickets without a connection", "온라인 전용: 연결이 끊기면 입장 불가"),
   create: t("Show pairing code", "연결 코드 표시"),
