@@ -45,6 +45,10 @@ pub struct RequestedCode {
 }
 
 // Each loop repeats only after another call has used up a code or an attempt, so the rate limits also bound the loops.
+fn hash_identity(issuer: &str, subject: &str) -> String {
+    HEXLOWER.encode(digest(&SHA256, format!("{} {issuer} {subject}", issuer.len()).as_bytes()).as_ref())
+}
+
 impl Mail {
     /// Queues the valid code again, or else a new one. Without `is_mailed`, the answer is the same, and the code is sent to nobody.
     ///
@@ -127,6 +131,15 @@ impl Mail {
         Ok(Some(buyer))
     }
 
+    /// The buyer of an identity that has signed in before.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn find_identity(&self, issuer: &str, subject: &str) -> Result<Option<BuyerId>, MailError> {
+        let mut rows = self.parts.store.address_rows(&[], Some(&hash_identity(issuer, subject))).await?;
+        Ok(rows.pop().map(|row| row.buyer))
+    }
+
     /// The buyer of an identity that a shop has verified. `email` is empty unless the identity's provider has verified it.
     ///
     /// # Errors
@@ -137,8 +150,7 @@ impl Mail {
         subject: &str,
         email: &str,
     ) -> Result<BuyerId, MailError> {
-        let identity = HEXLOWER
-            .encode(digest(&SHA256, format!("{} {issuer} {subject}", issuer.len()).as_bytes()).as_ref());
+        let identity = hash_identity(issuer, subject);
         let mut first = self.draw_buyer();
         if !email.is_empty() {
             // A buyer who consents to the address later keeps the account, unless the address has one.
