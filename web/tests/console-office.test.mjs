@@ -233,7 +233,7 @@ test("a wrong key or code is refused at its field, and all tabs share the sign-i
   await close(page);
 });
 
-test("an invited person signs in, and a removal cannot be confirmed until the account's keys are read", async () => {
+test("an invited person signs in, and a removal needs a choice about the access that they created", async () => {
   await goTo(page, "#/staff");
   await press(page, "Invite a person");
   await fill(page.getByRole("form", { name: "Invite a person" }), { Name: "Kim", "E-mail address": "kim@example.com" });
@@ -256,19 +256,23 @@ test("an invited person signs in, and a removal cannot be confirmed until the ac
   await follow(kim, "API keys");
   await kim.getByText("created by Kim").waitFor();
   assert.equal(await kim.getByLabel("Copy this key now").count(), 0);
+  const asKim = connectAs(await kim.evaluate(() => sessionStorage.getItem("earlybird-token")));
+  await press(kim, "Sign out");
+  await eventually("end of the token", () => asKim.staff.getCaller({}).then(() => false, () => true));
   await close(kim);
 
-  const reads = [];
   await page.getByText("kim@example.com can now sign in.").waitFor();
-  await page.route("**/ListStaff", route => reads.push(route), { times: 1 });
   await press(page, "Remove: Kim");
-  await eventually("read of the accounts", () => reads.length);
-  assert.equal(await page.getByRole("button", { name: "Remove account" }).count(), 0);
-  await reads[0].fallback();
-  await page.getByText(/revoked too.*kiosk/).waitFor();
+  await press(page, "Remove account");
+  await page.getByRole("alert").getByText("Nothing has changed.").waitFor();
+  await press(page, "Remove: Kim");
+  await page.getByRole("radiogroup").getByText("The key kiosk").waitFor();
+  await page.getByLabel("End this access too").check();
   await review(page, "staff");
   await press(page, "Remove account");
-  await page.getByRole("alert").getByRole("link", { name: "Lee" }).waitFor();
+  await page.getByRole("button", { name: "Remove: Kim" }).waitFor({ state: "detached" });
+  const { accounts } = await api.staff.listStaff({});
+  assert.ok(accounts.find(({ displayName }) => displayName === "Lee").removeTime);
 });
 
 test("a key whose reply was lost is listed, and can be revoked", async () => {

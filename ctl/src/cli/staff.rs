@@ -2,6 +2,7 @@
 
 use clap::Subcommand;
 
+use super::keys::CreatedChoice;
 use crate::names;
 
 #[derive(Debug, Subcommand)]
@@ -25,10 +26,12 @@ pub(crate) enum StaffCommand {
     },
     /// Lists all accounts, also removed ones
     List,
-    /// Removes an account and revokes the keys that it created; all nodes refuse both within five seconds
+    /// Removes an account; all nodes refuse it within five seconds
     Remove {
         /// Name of the account, as list prints it
         #[arg(value_parser = names::staff)]
         account: String,
+        #[command(flatten)]
+        created: CreatedChoice,
     },
 }

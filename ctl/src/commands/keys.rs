@@ -2,10 +2,12 @@
 
 use std::time::SystemTime;
 
-use earlybird_proto::v1::{CreateApiKeyRequest, ListApiKeysRequest, RemainingAccess, RevokeApiKeyRequest};
+use earlybird_proto::v1::{
+    CreateApiKeyRequest, CreatedAccessChoice, ListApiKeysRequest, RemainingAccess, RevokeApiKeyRequest,
+};
 
 use crate::cli::{KeysCommand, Manner};
-use crate::confirm::confirm;
+use crate::confirm::{ask, can_ask, confirm};
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names::id_of;
@@ -28,29 +30,73 @@ pub(super) async fn keys(on: &Node, manner: Manner, command: KeysCommand) -> Res
                 expire_time,
             };
             let key = on.call(request).await?;
+            if let Some(end) = key.expire_time.filter(|_| expires.is_none()) {
+                eprintln!("It ends with your own key or account, at {end}.");
+            }
             eprintln!("Created the key {}. Its secret is shown only now:", id_of(&key.name));
             return manner.output.print(&KeyRow::from(key));
         }
         KeysCommand::List => on.call(ListApiKeysRequest {}).await?.api_keys,
-        KeysCommand::Revoke { name } => {
-            confirm(manner, &format!("Revoke the key {} for good?", id_of(&name)))?;
-            let mut key = on.call_patiently(RevokeApiKeyRequest { name }).await?;
-            warn_of_remaining(key.remaining_access.take());
+        KeysCommand::Revoke { name, created } => {
+            can_ask(manner)?;
+            let question = format!("Revoke the key {} for good?", id_of(&name));
+            let mut request = RevokeApiKeyRequest { name, validate_only: true, ..Default::default() };
+            let access = on.call(request.clone()).await?.remaining_access;
+            request.set_created_access(choose_about(
+                access,
+                manner,
+                (created.end_created, created.keep_created),
+            )?);
+            confirm(manner, &question)?;
+            let mut key = on.call_patiently(RevokeApiKeyRequest { validate_only: false, ..request }).await?;
+            print_outcome(key.ended_access.take(), key.remaining_access.take());
             vec![key]
         }
     };
     manner.output.print(&Listing::<KeyRow>::of(keys, "no keys"))
 }
 
-pub(super) fn warn_of_remaining(access: Option<RemainingAccess>) {
-    let RemainingAccess { api_keys, staff, scanner_performances } = access.unwrap_or_default();
-    for (names, text) in [
-        (api_keys, "Keys that it created still work"),
-        (staff, "Staff accounts that it invited still work"),
-        (scanner_performances, "Scanners that it paired may still work in these performances"),
-    ] {
-        if !names.is_empty() {
-            eprintln!("{text}: {}", names.iter().map(|name| id_of(name)).collect::<Vec<_>>().join(", "));
+/// Takes the choice about created access from the flags, or else asks for it. `--yes` is no answer.
+pub(super) fn choose_about(
+    access: Option<RemainingAccess>,
+    manner: Manner,
+    (ends, keeps): (bool, bool),
+) -> Result<CreatedAccessChoice, Failure> {
+    let listed = describe_access(access);
+    if let Some(listed) = listed.as_ref().filter(|_| !manner.yes) {
+        eprintln!("It has created access that still works: {listed}.");
+    }
+    match listed {
+        _ if ends => Ok(CreatedAccessChoice::EndCreatedAccess),
+        _ if keeps => Ok(CreatedAccessChoice::KeepCreatedAccess),
+        None => Ok(CreatedAccessChoice::Unspecified),
+        Some(listed) if manner.yes => Err(Failure::usage(format!(
+            "it has created access that still works: {listed}. Pass --end-created or --keep-created"
+        ))),
+        Some(_) if ask("End that access too?")? => Ok(CreatedAccessChoice::EndCreatedAccess),
+        Some(_) => confirm(manner, "Leave it working?").map(|()| CreatedAccessChoice::KeepCreatedAccess),
+    }
+}
+
+pub(super) fn print_outcome(ended: Option<RemainingAccess>, remaining: Option<RemainingAccess>) {
+    for (text, access) in [("Ended with it", ended), ("Still working", remaining)] {
+        if let Some(listed) = describe_access(access) {
+            eprintln!("{text}: {listed}.");
         }
     }
+}
+
+fn describe_access(access: Option<RemainingAccess>) -> Option<String> {
+    let RemainingAccess { api_keys, staff, scanner_performances, receivers } = access?;
+    let kinds = [
+        ("the key", api_keys),
+        ("the account", staff),
+        ("scanners of", scanner_performances),
+        ("the webhook receiver", receivers),
+    ];
+    let listed: Vec<String> = kinds
+        .iter()
+        .flat_map(|(kind, names)| names.iter().map(move |name| format!("{kind} {}", id_of(name))))
+        .collect();
+    (!listed.is_empty()).then(|| listed.join(", "))
 }

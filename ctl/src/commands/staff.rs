@@ -1,10 +1,10 @@
 //! `staff`: invites, lists and removes staff accounts.
 
-use earlybird_proto::v1::{InviteStaffRequest, ListStaffRequest, RemoveStaffRequest, StaffAccount};
+use earlybird_proto::v1::{InviteStaffRequest, ListStaffRequest, RemoveStaffRequest};
 
-use super::keys::warn_of_remaining;
+use super::keys::{choose_about, print_outcome};
 use crate::cli::{Manner, StaffCommand};
-use crate::confirm::confirm;
+use crate::confirm::{can_ask, confirm};
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names::id_of;
@@ -23,28 +23,29 @@ pub(super) async fn staff(on: &Node, manner: Manner, command: StaffCommand) -> R
                 console_url,
                 language: String::new(),
             };
-            vec![on.call(request).await?]
+            let account = on.call(request).await?;
+            if let Some(end) = account.expire_time {
+                eprintln!("It ends with the key or account that has created it, at {end}.");
+            }
+            vec![account]
         }
-        StaffCommand::List => list_accounts(on).await?,
-        StaffCommand::Remove { account: name } => {
-            let accounts = list_accounts(on).await?;
-            let keys =
-                accounts.iter().filter(|account| account.name == name).flat_map(|account| &account.api_keys);
-            let keys: Vec<String> = keys.map(|key| id_of(key)).collect();
-            let loss = if keys.is_empty() {
-                String::new()
-            } else {
-                format!(", and revoke its keys {}", keys.join(", "))
-            };
-            confirm(manner, &format!("Remove {}{loss}?", id_of(&name)))?;
-            let mut account = on.call_patiently(RemoveStaffRequest { name }).await?;
-            warn_of_remaining(account.remaining_access.take());
+        StaffCommand::List => on.call(ListStaffRequest {}).await?.accounts,
+        StaffCommand::Remove { account: name, created } => {
+            can_ask(manner)?;
+            let question = format!("Remove {}?", id_of(&name));
+            let mut request = RemoveStaffRequest { name, validate_only: true, ..Default::default() };
+            let access = on.call(request.clone()).await?.remaining_access;
+            request.set_created_access(choose_about(
+                access,
+                manner,
+                (created.end_created, created.keep_created),
+            )?);
+            confirm(manner, &question)?;
+            let mut account =
+                on.call_patiently(RemoveStaffRequest { validate_only: false, ..request }).await?;
+            print_outcome(account.ended_access.take(), account.remaining_access.take());
             vec![account]
         }
     };
     manner.output.print(&Listing::<StaffRow>::of(accounts, "no staff accounts"))
-}
-
-async fn list_accounts(on: &Node) -> Result<Vec<StaffAccount>, Failure> {
-    Ok(on.call(ListStaffRequest {}).await?.accounts)
 }

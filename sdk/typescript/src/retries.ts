@@ -83,6 +83,7 @@ const REPEATABLE: readonly DescMethod[] = [
   Catalog.method.uploadPicture,
   Staff.method.inviteStaff,
   Staff.method.removeStaff,
+  Staff.method.endStaffSession,
   WaitingRooms.method.createWaitingRoom,
   WaitingRooms.method.enterWaitingRoom,
   WaitingRooms.method.takeTurn,

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use earlybird_proto::methods::METHODS;
 
 /// Each with the reason why no client calls it.
-const UNCALLED_METHODS: [(&str, &str); 8] = [
+const UNCALLED_METHODS: [(&str, &str); 9] = [
     (
         "Browsers/CreateBrowserSession",
         "it stores nothing, and its token is for the port for browsers, which is not simulated",
@@ -17,6 +17,7 @@ const UNCALLED_METHODS: [(&str, &str); 8] = [
     ("Staff/RemoveStaff", OUTSIDE_THE_SALE),
     ("Staff/BeginStaffSignIn", NEEDS_TOKENS),
     ("Staff/CompleteStaffSignIn", NEEDS_TOKENS),
+    ("Staff/EndStaffSession", OUTSIDE_THE_SALE),
 ];
 const OUTSIDE_THE_SALE: &str = "it writes one row that no decision about seats or money reads";
 const NEEDS_TOKENS: &str = "it only leads to a token for staff, and the simulated callers have none";

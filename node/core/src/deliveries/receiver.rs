@@ -33,6 +33,9 @@ pub struct Receiver {
     pub created_at_ms: u64,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub previous_secret: Option<PreviousSecret>,
+    /// The subject of the caller who has set it last; empty without authentication.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub put_by: String,
 }
 
 /// A replaced secret. It signs requests beside the new one until the receiver has switched.

@@ -18,6 +18,8 @@ use super::key_refresh::KeyRefresh;
 use super::{Caller, Role, TokenLife};
 use crate::api::errors::Problem;
 
+/// The start of the subject of a key.
+pub(crate) const KEY_PREFIX: &str = "key/";
 /// The start of every secret, which secret scanners can match.
 pub(super) const SECRET_PREFIX: &str = "ebk_";
 const READ_EVERY: Duration = Duration::from_secs(1);
@@ -73,11 +75,12 @@ impl ApiKeyCache {
 }
 
 fn caller_of(row: &ApiKeyRow) -> Caller {
-    let streams_until = row.expires_at.map_or(Timestamp(u64::MAX), from_store);
+    let (expires_at, organiser) = (row.expires_at.map(from_store), organiser_of(&row.id).map(String::from));
+    let streams_until = expires_at.unwrap_or(Timestamp(u64::MAX));
     let roles: Vec<Role> = row.roles.split(' ').filter_map(parse_key_role).collect();
     Caller {
         token: Some(Arc::new(TokenLife { streams_until, key_removed: CancellationToken::new() })),
-        ..Caller::with_organiser(format!("key/{}", row.id), roles, organiser_of(&row.id).map(String::from))
+        ..Caller::of_token(format!("{KEY_PREFIX}{}", row.id), roles, organiser, Vec::new(), expires_at)
     }
 }
 

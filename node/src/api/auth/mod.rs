@@ -34,7 +34,7 @@ use earlybird_engine::{Timestamp, caller_name};
 use tokio_util::sync::CancellationToken;
 use tonic::{Request, Status};
 
-pub(crate) use api_keys::{draw_secret, hash_token, parse_key_role};
+pub(crate) use api_keys::{KEY_PREFIX, draw_secret, hash_token, parse_key_role};
 pub use earlybird_proto::methods::{Access, Role};
 pub use failed_checks::FailedChecks;
 pub(crate) use issuer_client::IssuerClient;
@@ -67,6 +67,8 @@ struct Identity {
     /// The ids of the allotments that the token opens.
     allotments: Vec<String>,
     scanner: Option<ScannerClaims>,
+    /// The end of an API key or a staff account. A token that can be renewed, such as a JWT, has none.
+    expires_at: Option<Timestamp>,
 }
 
 /// For how long a token lets streams go on.
@@ -90,7 +92,7 @@ impl Caller {
         roles: impl Into<Vec<Role>>,
         organiser: Option<String>,
     ) -> Self {
-        Self::of_token(subject.into(), roles.into(), organiser, Vec::new())
+        Self::of_token(subject.into(), roles.into(), organiser, Vec::new(), None)
     }
 
     fn of_token(
@@ -98,6 +100,7 @@ impl Caller {
         roles: Vec<Role>,
         organiser: Option<String>,
         allotments: Vec<String>,
+        expires_at: Option<Timestamp>,
     ) -> Self {
         let name_in_journal = match &roles {
             roles if roles.contains(&Role::Admin) => caller_name("admin", &subject),
@@ -113,6 +116,7 @@ impl Caller {
             organiser,
             allotments,
             scanner: None,
+            expires_at,
         };
         Self { identity: Some(Arc::new(identity)), token: None }
     }
@@ -127,6 +131,11 @@ impl Caller {
     #[must_use]
     pub fn subject(&self) -> Option<&str> {
         self.identity.as_ref().map(|identity| identity.subject.as_str())
+    }
+
+    /// When the caller's key or account ends. Nothing that it creates lasts longer.
+    pub(crate) fn expires_at(&self) -> Option<Timestamp> {
+        self.identity.as_ref()?.expires_at
     }
 
     /// The `{performance}` that a browser session or a scanner is limited to.

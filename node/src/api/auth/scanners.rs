@@ -55,6 +55,7 @@ impl Caller {
             organiser: None,
             allotments: Vec::new(),
             scanner: Some(scanner),
+            expires_at: None,
         };
         Ok(Some(Self { identity: Some(Arc::new(identity)), token: None }))
     }

@@ -104,6 +104,7 @@ fn caller_of(claims: SessionClaims) -> Caller {
         organiser: None,
         allotments: Vec::new(),
         scanner: None,
+        expires_at: None,
     };
     Caller { identity: Some(Arc::new(identity)), token: None }
 }

@@ -97,7 +97,7 @@ impl Verifier {
     /// Follows the staff accounts in the store until the process ends.
     pub(crate) async fn watch_staff(self: Arc<Self>, store: Arc<dyn StaffStore>) {
         if let Some(staff) = &self.staff {
-            staff.follow_store(&*store).await;
+            staff.follow_store(&*store, &self.clock).await;
         }
     }
 
@@ -289,7 +289,7 @@ impl Verifier {
         Ok(VerifiedToken {
             caller: Caller {
                 token: Some(Arc::new(life)),
-                ..Caller::of_token(subject, roles, organiser, allotments)
+                ..Caller::of_token(subject, roles, organiser, allotments, None)
             },
             not_before,
             expires_at,

@@ -5,10 +5,13 @@ use earlybird_engine::Timestamp;
 use earlybird_persistence::{ApiKeyRow, ApiKeyStore, PAGE_ROWS_MAX, UnixMillis};
 use earlybird_proto::names::{is_organiser, organiser_of, organiser_prefix};
 use earlybird_proto::v1;
+use tonic::Request;
 
+use super::revocation::Revocation;
 use crate::api::Api;
-use crate::api::auth::{Caller, draw_secret, hash_token, parse_key_role};
+use crate::api::auth::{Caller, KEY_PREFIX, draw_secret, hash_token, parse_key_role};
 use crate::api::errors::{Problem, Reason};
+use crate::api::forwarding::Origin;
 use crate::api::wire::names;
 use crate::api::wire::time::{parse_time, wire_time};
 
@@ -21,6 +24,7 @@ impl Api {
         caller: &Caller,
         request: v1::CreateApiKeyRequest,
     ) -> Result<v1::ApiKey, Problem> {
+        self.require_unrevoked(caller).await?;
         create_key(&*self.node.store, caller, request, self.node.clock.now()).await
     }
 
@@ -38,20 +42,29 @@ impl Api {
     pub(super) async fn revoke_api_key(
         &self,
         caller: &Caller,
-        request: v1::RevokeApiKeyRequest,
+        request: Request<v1::RevokeApiKeyRequest>,
     ) -> Result<v1::ApiKey, Problem> {
-        let name = &request.name;
-        let id = name.strip_prefix("apiKeys/").filter(|id| names::is_id(id));
+        let (origin, request) = (Origin::of_request(&request, &self.node.cluster), request.into_inner());
+        let id = request.name.strip_prefix("apiKeys/").filter(|id| names::is_id(id));
         let id = id.ok_or_else(|| Problem::invalid_field("name", "must have the form apiKeys/{key}"))?;
         caller.may_see(id)?;
-        self.node.store.revoke_api_key(id, to_store(self.node.clock.now())).await?;
-        let key = self.node.store.api_keys(true).await?.iter().find(|row| row.id == id).map(wire_key);
-        let key = key
-            .ok_or_else(|| Problem::new(Reason::ApiKeyNotFound, format!("there is no API key named {id}")))?;
+        self.find_key(id).await?;
+        let revocation = Revocation {
+            subject: format!("{KEY_PREFIX}{id}"),
+            choice: request.created_access(),
+            validate_only: request.validate_only,
+        };
+        let outcome = self.revoke_access(&origin, revocation).await?;
         Ok(v1::ApiKey {
-            remaining_access: Some(self.find_remaining_access(format!("key/{id}")).await?),
-            ..key
+            remaining_access: Some(outcome.remaining),
+            ended_access: Some(outcome.ended),
+            ..self.find_key(id).await?
         })
+    }
+
+    async fn find_key(&self, id: &str) -> Result<v1::ApiKey, Problem> {
+        let key = self.node.store.api_keys(true).await?.iter().find(|row| row.id == id).map(wire_key);
+        key.ok_or_else(|| Problem::new(Reason::ApiKeyNotFound, format!("there is no API key named {id}")))
     }
 }
 
@@ -77,6 +90,10 @@ pub(crate) async fn create_key(
     if expires_at.is_some_and(|at| at <= now) {
         return Err(Problem::invalid_field("expire_time", "must be in the future"));
     }
+    if let Some(end) = caller.expires_at().filter(|end| expires_at > Some(*end)) {
+        let what = format!("must not be after {}, when the caller's key or account ends", wire_time(end));
+        return Err(Problem::invalid_field("expire_time", what));
+    }
     let keys = store.api_keys(true).await?;
     if keys.len() >= PAGE_ROWS_MAX
         || keys.iter().filter(|key| key.revoked_at.is_none()).count() >= LIVE_KEYS_MAX
@@ -92,7 +109,7 @@ pub(crate) async fn create_key(
         roles: roles.join(" "),
         created_by: caller.subject().unwrap_or_default().to_owned(),
         created_at: to_store(now),
-        expires_at: expires_at.map(to_store),
+        expires_at: expires_at.or(caller.expires_at()).map(to_store),
         revoked_at: None,
     };
     if !store.add_api_key(&row).await? {
@@ -132,5 +149,6 @@ fn wire_key(row: &ApiKeyRow) -> v1::ApiKey {
         revoke_time: row.revoked_at.map(wire),
         secret: String::new(),
         remaining_access: None,
+        ended_access: None,
     }
 }

@@ -128,6 +128,10 @@ impl Api {
         let number = request.get_ref().scanner;
         let shard = self
             .count_door_call(&call, self.decide_door_call(&call, Action::RevokeScanner { number }).await)?;
+        if call.caller.subject().is_some() {
+            let deleted = self.node.store.delete_pairing(&shard.performance().id, number).await;
+            deleted.map_err(|error| Problem::from(error).after_execution())?;
+        }
         let contact = shard.scanner_contacts().get(&number).copied();
         let scanner =
             shard.read_state(|state| Some(wire_scanner(state.layout(), state.scanner(number)?, contact)));

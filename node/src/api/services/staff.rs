@@ -9,11 +9,13 @@ use earlybird_text::contacts::{email_key, parse_name};
 use tonic::Request;
 
 use super::contact_fields::{check_language, require_email};
+use super::revocation::Revocation;
 use super::sign_in::{check_proofs, require_code};
 use crate::api::Api;
 use crate::api::admin_log::note::LogNote;
-use crate::api::auth::{Caller, Role, STAFF_PREFIX, StaffTokens};
+use crate::api::auth::{Caller, KEY_PREFIX, Role, STAFF_PREFIX, StaffTokens};
 use crate::api::errors::{Problem, Reason};
+use crate::api::forwarding::Origin;
 use crate::api::wire::names;
 use crate::api::wire::time::wire_time;
 
@@ -39,26 +41,44 @@ impl Api {
     pub(super) async fn remove_staff(
         &self,
         caller: &Caller,
-        request: v1::RemoveStaffRequest,
+        request: Request<v1::RemoveStaffRequest>,
     ) -> Result<v1::StaffAccount, Problem> {
-        let name = &request.name;
-        let id = name.strip_prefix(STAFF_PREFIX).filter(|id| names::is_id(id));
+        let (origin, request) = (Origin::of_request(&request, &self.node.cluster), request.into_inner());
+        let id = request.name.strip_prefix(STAFF_PREFIX).filter(|id| names::is_id(id));
         let id = id.ok_or_else(|| Problem::invalid_field("name", "must have the form staff/{staff}"))?;
         caller.may_see(id)?;
-        let (store, now) = (&self.node.store, to_store(self.node.clock.now()));
-        store.remove_staff(id, now).await?;
-        let account = store.staff(true).await?.into_iter().find(|account| account.id == id);
-        let account = account.ok_or_else(|| {
-            Problem::new(Reason::StaffNotFound, format!("there is no staff account named {id}"))
-        })?;
-        let keys = store.api_keys(true).await?;
-        for key in find_keys(id, &keys) {
-            store.revoke_api_key(key, now).await?;
-        }
+        self.find_account(id).await?;
+        let revocation = Revocation {
+            subject: request.name.clone(),
+            choice: request.created_access(),
+            validate_only: request.validate_only,
+        };
+        let outcome = self.revoke_access(&origin, revocation).await?;
         Ok(v1::StaffAccount {
-            remaining_access: Some(self.find_remaining_access(name.to_owned()).await?),
-            ..wire_account(account, &keys)
+            api_keys: outcome.ended.api_keys.clone(),
+            remaining_access: Some(outcome.remaining),
+            ended_access: Some(outcome.ended),
+            ..wire_account(self.find_account(id).await?, &[])
         })
+    }
+
+    async fn find_account(&self, id: &str) -> Result<StaffRow, Problem> {
+        let account = self.node.store.staff(true).await?.into_iter().find(|account| account.id == id);
+        account.ok_or_else(|| {
+            Problem::new(Reason::StaffNotFound, format!("there is no staff account named {id}"))
+        })
+    }
+
+    pub(super) async fn end_staff_session(
+        &self,
+        caller: &Caller,
+        _: v1::EndStaffSessionRequest,
+    ) -> Result<v1::EndStaffSessionResponse, Problem> {
+        if let Some((id, expires_at)) = caller.staff_token() {
+            let now = to_store(self.node.clock.store_time());
+            self.node.store.end_staff_token(id, to_store(expires_at), now).await?;
+        }
+        Ok(v1::EndStaffSessionResponse {})
     }
 
     pub(super) async fn begin_staff_sign_in(
@@ -127,7 +147,8 @@ impl Api {
     /// The accounts of an address, the oldest first.
     async fn find_staff(&self, email: &str) -> Result<Vec<StaffRow>, Problem> {
         let (email, mut accounts) = (email_key(email), self.node.store.staff(false).await?);
-        accounts.retain(|account| account.email == email);
+        let now = to_store(self.node.clock.now());
+        accounts.retain(|account| account.email == email && account.is_live(now));
         accounts.sort_by_key(|account| account.created_at);
         Ok(accounts)
     }
@@ -153,10 +174,12 @@ impl Api {
             role,
             created_by: caller.subject().unwrap_or_default().to_owned(),
             created_at: to_store(self.node.clock.now()),
+            expires_at: caller.expires_at().map(to_store),
             removed_at: None,
         };
         let console_url = check_console_url(&console_url)?;
         self.node.mail.require_on()?;
+        self.require_unrevoked(caller).await?;
         let account = self.add_staff(wanted, &organiser).await?;
         self.node.mail.invite(&account.id, console_url, language).await?;
         let account = wire_account(account, &self.node.store.api_keys(true).await?);
@@ -164,13 +187,18 @@ impl Api {
         Ok(account)
     }
 
-    /// Returns the address's account, which may have existed. Each further round follows an account that another call has added.
+    /// Returns the address's account, which may have existed. Each further round follows an account that has expired,
+    /// or that another call has added.
     async fn add_staff(&self, wanted: StaffRow, organiser: &str) -> Result<StaffRow, Problem> {
         loop {
             let accounts = self.node.store.staff(true).await?;
             let is_rival =
                 |account: &&StaffRow| account.email == wanted.email && account.organiser() == organiser;
             if let Some(known) = accounts.iter().find(is_rival) {
+                if !known.is_live(wanted.created_at) {
+                    self.node.store.remove_staff(&known.id, wanted.created_at).await?;
+                    continue;
+                }
                 let taken = || {
                     Problem::new(
                         Reason::StaffExists,
@@ -240,7 +268,7 @@ fn find_keys<'k>(account: &str, keys: &'k [ApiKeyRow]) -> Vec<&'k str> {
     // A key is younger than its creator, so the search ends.
     while let Some(creator) = creators.pop() {
         for key in keys.iter().filter(|key| key.created_by == creator) {
-            creators.push(format!("key/{}", key.id));
+            creators.push(format!("{KEY_PREFIX}{}", key.id));
             found.extend(key.revoked_at.is_none().then_some(key.id.as_str()));
         }
     }
@@ -258,6 +286,8 @@ fn wire_account(row: StaffRow, keys: &[ApiKeyRow]) -> v1::StaffAccount {
         created_by: row.created_by,
         create_time: Some(wire_time(from_store(row.created_at))),
         remove_time: row.removed_at.map(|at| wire_time(from_store(at))),
+        expire_time: row.expires_at.map(|at| wire_time(from_store(at))),
         remaining_access: None,
+        ended_access: None,
     }
 }

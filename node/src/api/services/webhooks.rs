@@ -89,9 +89,10 @@ fn read_last(text: &str) -> Option<DeliveryRow> {
 impl Api {
     pub(super) async fn put_receiver(
         &self,
-        _: &Caller,
+        caller: &Caller,
         request: v1::PutReceiverRequest,
     ) -> Result<v1::Receiver, Problem> {
+        self.require_unrevoked(caller).await?;
         let wanted = request.receiver.unwrap_or_default();
         let id = read_id("receiver.name", &wanted.name)?;
         let is_type = |kind: &i32| Type::try_from(*kind).is_ok_and(|kind| kind != Type::Unspecified);
@@ -111,6 +112,7 @@ impl Api {
             disabled_reason: None,
             created_at_ms: 0,
             previous_secret: None,
+            put_by: caller.subject().unwrap_or_default().to_owned(),
         };
         let parse_ttl =
             |ttl| parse_span(&ttl, Millis(0), PREVIOUS_SECRET_TTL_MAX, "from 0 seconds to 30 days");

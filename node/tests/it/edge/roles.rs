@@ -149,6 +149,7 @@ const METHODS: [(&str, &[(&str, For)]); 28] = [
             ("InviteStaff", Administrators),
             ("ListStaff", Administrators),
             ("RemoveStaff", Administrators),
+            ("EndStaffSession", Buyers),
             ("GetCaller", Buyers),
             ("BeginStaffSignIn", Buyers),
             ("CompleteStaffSignIn", Buyers),
@@ -506,13 +507,14 @@ fn body(method: &str) -> Vec<u8> {
 }
 
 /// Methods that a token for one organiser opens whatever it asks for: lists have what is its own, and a member belongs to all.
-const OPEN_TO_ORGANISERS: [&str; 40] = [
+const OPEN_TO_ORGANISERS: [&str; 41] = [
     "ListVisitorOrders",
     "CheckSession",
     "EndSessions",
     "ListBallots",
     "InviteStaff",
     "ListStaff",
+    "EndStaffSession",
     "GetCaller",
     "BeginStaffSignIn",
     "CompleteStaffSignIn",

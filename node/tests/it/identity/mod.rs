@@ -8,6 +8,7 @@ mod keys;
 mod long_subjects;
 mod office;
 mod providers;
+mod revocation;
 mod signing;
 mod staff;
 
@@ -35,9 +36,14 @@ async fn start_node(config: &str, options: Options) -> Server {
     Server::start_with(options.with("EARLYBIRD_CONFIG", file.path().to_str().expect("a path"))).await
 }
 
+/// Each role is granted by its own name, for all organisers.
+const OWN_ROLE_NAMES: &str =
+    r#"role_names = { buyer = "buyer", bff = "bff", admin = "admin", house = ["bff", "admin"] }"#;
+
 /// An `[auth]` section for the audience of [`buyer_claims`].
 fn auth_section(issuer: &str, more: &str) -> String {
-    format!("[auth]\nenabled = true\nissuer = {issuer:?}\naudience = \"seats\"\n{more}\n")
+    let role_names = if more.contains("role_names") { "" } else { OWN_ROLE_NAMES };
+    format!("[auth]\nenabled = true\nissuer = {issuer:?}\naudience = \"seats\"\n{role_names}\n{more}\n")
 }
 
 fn buyer_claims(issuer: &str) -> Value {

@@ -36,6 +36,11 @@ impl Office {
         call_with(&self.server, token, method, body).await.expect_err(method)
     }
 
+    pub(super) async fn wait_for_refusal(&self, token: &str) {
+        let call = async || call_with(&self.server, token, "Staff/GetCaller", json!({})).await.err();
+        assert_eq!(eventually("the token is refused", call).await, "UNAUTHENTICATED");
+    }
+
     pub(super) async fn call_without_token(&self, method: &str, body: Value) -> Value {
         let response = self.server.post_json(method, body.to_string()).send().await.expect("an answer");
         serde_json::from_slice(&response.bytes().await.expect("a body")).expect("JSON")

@@ -3,9 +3,8 @@
 use serde_json::json;
 use uuid::Uuid;
 
-use super::api_keys::{call_with, create_key};
+use super::api_keys::create_key;
 use super::office::Office;
-use crate::chaos::eventually;
 use crate::support::{Options, provider};
 
 #[tokio::test]
@@ -20,11 +19,11 @@ async fn removal_ends_the_tokens_codes_and_keys_of_an_account() {
     assert_eq!(office.call(&ann, "Staff/GetCaller", json!({})).await["subject"], "staff/ann-lee");
 
     let unused_code = office.read_code("ann.lee@example.com").await;
-    let removed = office.call(&first, "Staff/RemoveStaff", json!({"name": "staff/ann-lee"})).await;
+    let removal = json!({"name": "staff/ann-lee", "createdAccess": "END_CREATED_ACCESS"});
+    let removed = office.call(&first, "Staff/RemoveStaff", removal).await;
     assert_eq!(removed["apiKeys"], json!(["apiKeys/own", "apiKeys/shop"]));
     for token in [&ann, &key, &grandchild] {
-        let call = async || call_with(&office.server, token, "Staff/GetCaller", json!({})).await.err();
-        assert_eq!(eventually("the token is refused", call).await, "UNAUTHENTICATED");
+        office.wait_for_refusal(token).await;
     }
     let late = office.call_without_token("Staff/CompleteStaffSignIn", unused_code).await;
     assert_eq!(late["reason"], "SIGN_IN_CODE_INVALID");
@@ -116,27 +115,14 @@ async fn organisers_and_cashiers_see_only_their_own_staff_and_money() {
 }
 
 #[tokio::test]
-async fn revocation_and_removal_list_the_access_that_remains() {
+async fn sign_out_ends_one_token_of_an_account() {
     let Some(office) = Office::open(Options::default()).await else { return };
-    let (first, performance) = (&office.first_key, office.create_performance("").await);
-    let key = create_key(&office.server, first, json!({"apiKeyId": "hour", "roles": ["admin"]})).await;
-    create_key(&office.server, &key, json!({"apiKeyId": "forever", "roles": ["admin"]})).await;
-    let revoked = office.call(first, "ApiKeys/RevokeApiKey", json!({"name": "apiKeys/hour"})).await;
-    assert_eq!(revoked["remainingAccess"]["apiKeys"], json!(["apiKeys/forever"]));
-
-    let ann = office.hire(first, json!({"email": "ann@example.com", "role": "admin"})).await;
-    office.hire(&ann, json!({"email": "bob@example.com", "role": "admin"})).await;
-    office
-        .change(
-            &ann,
-            "CheckIns/CreateScanner",
-            json!({"performance": performance, "scanner": {"displayName": "Door"}}),
-        )
-        .await;
-    office.wait_for_record(&["CreateScanner"]).await;
-    let removed = office.call(first, "Staff/RemoveStaff", json!({"name": "staff/ann"})).await;
-    assert_eq!(removed["remainingAccess"]["staff"], json!(["staff/bob"]));
-    assert_eq!(removed["remainingAccess"]["scannerPerformances"], json!([performance]));
+    let email = "ann@example.com";
+    let at_till = office.hire(&office.first_key, json!({"email": email, "role": "cashier"})).await;
+    let session = office.call_without_token("Staff/CompleteStaffSignIn", office.read_code(email).await).await;
+    office.call(&at_till, "Staff/EndStaffSession", json!({})).await;
+    office.wait_for_refusal(&at_till).await;
+    office.call(session["token"].as_str().expect("a token"), "Staff/GetCaller", json!({})).await;
 }
 
 #[tokio::test]

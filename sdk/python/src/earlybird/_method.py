@@ -33,6 +33,7 @@ REPEATABLE = {
     "earlybird.v1.Catalog.UploadPicture",
     "earlybird.v1.Staff.InviteStaff",
     "earlybird.v1.Staff.RemoveStaff",
+    "earlybird.v1.Staff.EndStaffSession",
     "earlybird.v1.WaitingRooms.CreateWaitingRoom",
     "earlybird.v1.WaitingRooms.EnterWaitingRoom",
     "earlybird.v1.WaitingRooms.TakeTurn",

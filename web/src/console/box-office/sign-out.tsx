@@ -34,6 +34,8 @@ async function leave(): Promise<void> {
     .filter(step => !step.isReservation)
     .map(({ hold, buyerId }) => api.seating.releaseHold({ name: hold, buyerId, requestId: createUuid() }));
   await Promise.race([Promise.allSettled(releases), sleep(RELEASE_MS_MAX)]);
+  // The releases need the token, so it ends after them.
+  await Promise.race([Promise.allSettled([api.staff.endStaffSession({})]), sleep(RELEASE_MS_MAX)]);
   signOut();
 }
 

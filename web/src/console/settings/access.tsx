@@ -1,14 +1,12 @@
-// What staff accounts and API keys share: their lists, their role, and the access that outlasts them.
+// What staff accounts and API keys share: their lists and their role.
 
 import { type UseQueryResult, useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
-import type { ApiKey, RemainingAccess } from "../../../api/earlybird/v1/api_keys_pb.js";
+import type { ApiKey } from "../../../api/earlybird/v1/api_keys_pb.js";
 import type { StaffAccount } from "../../../api/earlybird/v1/staff_pb.js";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
-import { useDate } from "../api/queries";
 import { shorten } from "../text/format";
-import { nameShowing } from "../ui/date-page";
 import { Choice, Field } from "../ui/fields";
 import type { Form } from "../ui/form";
 import { words } from "./words";
@@ -48,31 +46,3 @@ export const AccessFields = ({
     )}
   </>
 );
-
-function ScannersLink({ name }: { name: string }): JSX.Element {
-  const { data: date } = useDate(name);
-  return <a href={`#/${name}/door`}>{words.scannersOf(date ? nameShowing(date) : "…")}</a>;
-}
-
-export function Remaining({ access }: { access: RemainingAccess | undefined }): JSX.Element | null {
-  const { data: accounts } = useStaff();
-  const links = [
-    ...(access?.staff ?? []).map(name => (
-      <a key={name} href="#/staff">
-        {nameSubject(name, accounts)}
-      </a>
-    )),
-    ...(access?.apiKeys ?? []).map(name => (
-      <a key={name} href="#/keys">
-        {words.keyNamed(shorten(name))}
-      </a>
-    )),
-    ...(access?.scannerPerformances ?? []).map(name => <ScannersLink key={name} name={name} />),
-  ];
-  return links.length ? (
-    <div class="stack danger" role="alert">
-      <p>{words.remainingAccess}</p>
-      {links}
-    </div>
-  ) : null;
-}

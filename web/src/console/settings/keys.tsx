@@ -1,8 +1,7 @@
 // Creates and revokes API keys. A new key's secret is only in the result of its `Action`, so it ends with the page.
 
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
-import type { ApiKey, RemainingAccess } from "../../../api/earlybird/v1/api_keys_pb.js";
+import type { ApiKey } from "../../../api/earlybird/v1/api_keys_pb.js";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { unless } from "../api/problem";
@@ -14,7 +13,8 @@ import { useForm } from "../ui/form";
 import { Item } from "../ui/list";
 import { Loaded } from "../ui/loaded";
 import { Badge, Page } from "../ui/page";
-import { AccessFields, describeAccess, nameSubject, Remaining, useKeys, useStaff } from "./access";
+import { AccessFields, describeAccess, nameSubject, useKeys, useStaff } from "./access";
+import { Revocation } from "./revocation";
 import { words } from "./words";
 
 function NewKey(): JSX.Element {
@@ -53,7 +53,6 @@ function NewKey(): JSX.Element {
 
 export function Keys(): JSX.Element {
   const [query, { data: accounts }, [timeZone = ""]] = [useKeys(), useStaff(), useTimeZones()];
-  const [remaining, setRemaining] = useState<RemainingAccess>();
   const describe = ({ roles, organiser, createdBy, expireTime }: ApiKey): Fact[] => [
     describeAccess(roles, organiser),
     createdBy && words.createdBy(nameSubject(createdBy, accounts)),
@@ -66,14 +65,12 @@ export function Keys(): JSX.Element {
         {`key/${id}` === caller.subject ? (
           <Badge>{words.signedIn}</Badge>
         ) : (
-          <Action
+          <Revocation
             label={words.revoke}
             ariaLabel={`${words.revoke}: ${id}`}
-            kind="danger"
-            confirm={words.askRevoke(id)}
+            question={words.askRevoke(id)}
             confirmLabel={words.revokeNow}
-            run={() => api.apiKeys.revokeApiKey({ name: key.name })}
-            onDone={revoked => setRemaining(revoked.remainingAccess)}
+            revoke={fields => api.apiKeys.revokeApiKey({ name: key.name, ...fields })}
           />
         )}
       </Item>
@@ -82,7 +79,6 @@ export function Keys(): JSX.Element {
   return (
     <Page title={words.keys} subtitle={words.keysHint}>
       <NewKey />
-      <Remaining access={remaining} />
       <Loaded query={query}>{keys => <ul class="rows">{keys.map(showKey)}</ul>}</Loaded>
     </Page>
   );

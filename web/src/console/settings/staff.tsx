@@ -1,19 +1,19 @@
 // Invites and removes the people who use the console.
 
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
-import type { RemainingAccess } from "../../../api/earlybird/v1/api_keys_pb.js";
 import type { StaffAccount } from "../../../api/earlybird/v1/staff_pb.js";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
-import { shorten } from "../text/format";
+import { useTimeZones } from "../api/queries";
+import { day } from "../text/format";
 import { language } from "../text/language";
 import { Action } from "../ui/action";
 import { EmailField, LineField } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { Item, LoadedList } from "../ui/list";
 import { Badge, Page } from "../ui/page";
-import { AccessFields, describeAccess, Remaining, useStaff } from "./access";
+import { AccessFields, describeAccess, useStaff } from "./access";
+import { Revocation } from "./revocation";
 import { words } from "./words";
 
 function Invitation(): JSX.Element {
@@ -45,36 +45,25 @@ function Invitation(): JSX.Element {
   );
 }
 
-function AccountRow({
-  account,
-  onRemoved,
-}: {
-  account: StaffAccount;
-  onRemoved: (left?: RemainingAccess) => void;
-}): JSX.Element {
-  const { name, displayName, email, role, organiser } = account;
-  const person = displayName || email;
-  // The question names the account's keys as they are now.
-  const readKeys = async (): Promise<string[]> =>
-    (await api.staff.listStaff({})).accounts.find(each => each.name === name)?.apiKeys ?? [];
+function AccountRow({ account }: { account: StaffAccount }): JSX.Element {
+  const { name, displayName, email, role, organiser, expireTime } = account;
+  const [person, [timeZone = ""]] = [displayName || email, useTimeZones()];
+  const facts = [
+    displayName && email,
+    describeAccess([role], organiser),
+    expireTime && words.validUntil(day(expireTime, timeZone)),
+  ];
   return (
-    <Item title={person} facts={[displayName && email, describeAccess([role], organiser)]}>
+    <Item title={person} facts={facts}>
       {name === caller.subject ? (
         <Badge>{words.signedIn}</Badge>
       ) : (
-        <Action
+        <Revocation
           label={words.remove}
           ariaLabel={`${words.remove}: ${person}`}
-          kind="danger"
-          review={readKeys}
-          confirm={keys => (
-            <p>
-              {words.askRemove(person)} {keys.length > 0 && words.revokesKeys(keys.map(shorten).join(", "))}
-            </p>
-          )}
+          question={words.askRemove(person)}
           confirmLabel={words.removeNow}
-          run={() => api.staff.removeStaff({ name })}
-          onDone={removed => onRemoved(removed.remainingAccess)}
+          revoke={fields => api.staff.removeStaff({ name, ...fields })}
         />
       )}
     </Item>
@@ -83,13 +72,11 @@ function AccountRow({
 
 export function Staff(): JSX.Element {
   const { data, error } = useStaff();
-  const [remaining, setRemaining] = useState<RemainingAccess>();
   return (
     <Page title={words.staff}>
       <Invitation />
-      <Remaining access={remaining} />
       <LoadedList query={{ data: data?.filter(account => !account.removeTime), error }} empty={words.noStaff}>
-        {account => <AccountRow key={account.name} account={account} onRemoved={setRemaining} />}
+        {account => <AccountRow key={account.name} account={account} />}
       </LoadedList>
     </Page>
   );

@@ -68,16 +68,15 @@ export const words = {
       `Remove ${name}? The account stops working within five seconds.`,
       `${name} 계정을 삭제하시겠습니까? 5초 안에 사용이 중지됩니다.`,
     ),
-  revokesKeys: (keys: string): string =>
-    t(
-      `Its API keys are revoked too, which stops the programs that use them: ${keys}.`,
-      `이 계정이 만든 API 키도 폐기되어, 이를 쓰는 프로그램이 멈춥니다: ${keys}.`,
-    ),
-  remainingAccess: t(
-    "It granted access that has not ended with it. Check:",
-    "함께 종료되지 않은 접근 권한이 있습니다. 확인하세요:",
+  createdAccess: t("It has created access that still works:", "이 계정 또는 키가 만든 접근 권한이 아직 유효합니다:"),
+  endCreated: t("End this access too, as after a theft", "이 권한도 함께 종료(도용된 경우 등)"),
+  keepCreated: t("Keep this access working", "이 권한은 유지"),
+  chooseAboutCreated: t(
+    "Nothing has changed. Choose whether to end or to keep the access that it has created.",
+    "변경된 내용이 없습니다. 함께 만들어진 접근 권한을 종료할지 유지할지 선택하세요.",
   ),
   keyNamed: (name: string): string => t(`The key ${name}`, `${name} 키`),
+  receiverNamed: (name: string): string => t(`The webhook receiver ${name}`, `${name} 웹훅 수신처`),
   scannersOf: (date: string): string => t(`The scanners of ${date}`, `${date}의 스캐너`),
 
   keys: t("API keys", "API 키"),

@@ -9,6 +9,7 @@ use earlybird_proto::cluster::peer_client::PeerClient;
 use earlybird_proto::v1::admin_client::AdminClient;
 use earlybird_proto::v1::{GetSaleFiguresRequest, HoldSeatsRequest};
 
+use super::scanners::assert_scanners_end_with_their_key;
 use super::{Cluster, PERFORMANCES, RECOVERY_BOUND, disperse, until_acknowledged};
 use crate::chaos::house::{self, request_id};
 use crate::chaos::time_limit;
@@ -133,6 +134,7 @@ async fn nodes_that_check_their_callers_know_each_other() {
             assert_grade_is_not_taken_from_buyers(house::connect(&site.endpoint()), id, seat).await;
         }
     }
+    assert_scanners_end_with_their_key(&cluster).await;
     let mut forwarded = 0.0;
     for server in &servers {
         forwarded += server.metric("earlybird_calls_forwarded_total").await;

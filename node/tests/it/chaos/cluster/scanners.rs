@@ -2,6 +2,7 @@
 
 use earlybird_persistence::testing::skips_postgres;
 use earlybird_proto::v1;
+use earlybird_proto::v1::api_keys_client::ApiKeysClient;
 use earlybird_proto::v1::check_ins_client::CheckInsClient;
 use earlybird_proto::v1::tickets_client::TicketsClient;
 use tonic::Request;
@@ -9,6 +10,7 @@ use tonic::Request;
 use super::{Cluster, PERFORMANCES};
 use crate::chaos::eventually;
 use crate::chaos::house::{self, request_id};
+use crate::edge::tokens::token;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_node_knows_the_scanner_and_the_keys() {
@@ -28,8 +30,8 @@ async fn every_node_knows_the_scanner_and_the_keys() {
     let scanner = CheckInsClient::new(channel(0)).create_scanner(request).await.unwrap().into_inner();
     let poll = async |node, version: &str| {
         let (performance, version) = (performance.clone(), version.to_owned());
-        let mut request = Request::new(v1::GetScannerTableRequest { performance, version, with_rows: false });
-        request.metadata_mut().insert("authorization", format!("Bearer {}", scanner.token).parse().unwrap());
+        let request =
+            with_token(&scanner.token, v1::GetScannerTableRequest { performance, version, with_rows: false });
         let table = CheckInsClient::new(channel(node)).get_scanner_table(request).await.unwrap().into_inner();
         assert_eq!(table.scanner.as_ref().map(|own| own.number), Some(scanner.number), "node {node}");
         table
@@ -47,4 +49,35 @@ async fn every_node_knows_the_scanner_and_the_keys() {
     let has_key = async || poll(other, "").await.keys.contains(&added).then_some(());
     eventually("the other node has the new key", has_key).await;
     cluster.judge(servers, Vec::new()).await;
+}
+
+fn with_token<T>(token: &str, message: T) -> Request<T> {
+    let mut request = Request::new(message);
+    request.metadata_mut().insert("authorization", format!("Bearer {token}").parse().unwrap());
+    request
+}
+
+/// For nodes that check tokens, and share the performances out.
+pub(super) async fn assert_scanners_end_with_their_key(cluster: &Cluster) {
+    let (channel, admin) = (house::connect(&cluster.sites[0].endpoint()), token("ops", "admin"));
+    let (mut keys, mut door) = (ApiKeysClient::new(channel.clone()), CheckInsClient::new(channel));
+    let request = v1::CreateApiKeyRequest {
+        api_key_id: "lost".into(),
+        roles: vec!["admin".into()],
+        ..Default::default()
+    };
+    let key = keys.create_api_key(with_token(&admin, request)).await.unwrap().into_inner();
+    let performances = PERFORMANCES.map(|id| format!("performances/{id}"));
+    for performance in performances.clone() {
+        let scanner = Some(v1::Scanner { display_name: "North".into(), ..Default::default() });
+        let request = v1::CreateScannerRequest { performance, scanner, ttl: None, request_id: request_id() };
+        door.create_scanner(with_token(&key.secret, request)).await.unwrap();
+    }
+    let created_access = v1::CreatedAccessChoice::EndCreatedAccess.into();
+    let request = v1::RevokeApiKeyRequest { name: key.name, created_access, validate_only: false };
+    keys.revoke_api_key(with_token(&admin, request)).await.unwrap();
+    for performance in performances {
+        let status = door.get_door_status(with_token(&admin, v1::GetDoorStatusRequest { performance })).await;
+        assert!(status.unwrap().into_inner().scanners[0].revoked);
+    }
 }
