@@ -83,6 +83,7 @@ pub use base::ids::{
     WaitingRoomId,
 };
 pub use base::options::StoreOptions;
+pub use base::report::StoreReport;
 pub use base::requests::{CreateOutcome, Fingerprint, RequestId};
 pub use base::written;
 pub use booking_prefixes::BookingPrefixStore;

@@ -321,7 +321,8 @@ fn serving_others_unchecked_has_to_be_wanted() {
         &[console],
     );
     load(&sources(&self::file("[console]\nlisten = \"127.0.0.1:8081\"\n"), &[])).unwrap();
-    load(&sources(&self::file("[auth]\nenabled = true\n"), &[public])).unwrap();
+    load(&sources(&self::file("[auth]\nenabled = true\n[tls]\nallow_plaintext = true\n"), &[public]))
+        .unwrap();
     check(
         "[auth]\nenabled = true\nissuer = \"login\"\n",
         &[],

@@ -67,7 +67,8 @@ async fn configuration_and_key_set_may_be_saved_on_windows() {
 #[tokio::test]
 async fn shared_port_and_unused_mail_language_are_named() {
     let folder = tempfile::tempdir().expect("a folder");
-    let config = "grpc.listen = '127.0.0.1:7001'\nbrowsers.listen = '0.0.0.0:7001'\nmail.language = 'fr'\n";
+    let config = "grpc.listen = '127.0.0.1:7001'\nbrowsers.listen = '0.0.0.0:7001'\nmail.language = 'fr'\n\
+                  auth.allow_insecure = true\n";
     let (code, said) = check(folder.path(), config).await;
     assert!(code == Some(2) && said.contains("browsers.listen: grpc.listen has the same port"), "{said}");
     let (code, said) = check(folder.path(), config.replace("0.0.0.0", "127.0.0.2")).await;
