@@ -82,7 +82,7 @@ fn return_to_account(failure: &str) -> Answer {
 pub(crate) async fn send_export(visit: &Visit) -> Outcome<Answer> {
     let mut buyers = Vec::new();
     for buyer_id in list_orders(visit).await?.own_buyer_ids {
-        let export = visit.shop.node.call(v1::ExportBuyerRequest { buyer_id }).await?;
+        let export = visit.shop.node.call(v1::ExportBuyerRequest { buyer_id, email: String::new() }).await?;
         buyers.push(write_export_json(&export).map_err(ShopError::internal)?);
     }
     Ok(Answer::new("application/json", format!("{:#}\n", serde_json::json!({"buyers": buyers})))
