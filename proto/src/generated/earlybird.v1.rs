@@ -3778,7 +3778,8 @@ pub struct StartJobRequest {
     /// `performance-cancellation` with the argument `performance`, such as `carmen`, cancels it and refunds its orders;
     /// `buyer-erasure` with the argument `buyer`, such as `ann`, takes this name out of everything that is stored, but for free text such
     /// as the note of a refund. It fails where the buyer still has a ticket, a hold, an admission by a waiting room, a refund or
-    /// money to get back, and names the performances.
+    /// money to get back, and names the performances. For a guest who has used several addresses, it also needs `email`,
+    /// and erases only that person.
     #[prost(string, tag = "1")]
     pub kind: ::prost::alloc::string::String,
     /// What it is about, in the words of its kind.
@@ -11249,7 +11250,8 @@ pub struct CreateScannerRequest {
     /// The scanner; fields that the server sets are ignored.
     #[prost(message, optional, tag = "2")]
     pub scanner: ::core::option::Option<Scanner>,
-    /// The life of its token: 1 second to 31 days; 24 hours when not set.
+    /// The life of its token: 1 second to 31 days. By default it lasts until 24 hours after the performance's start, and
+    /// at least 24 hours. It ends no later than the caller's key or account.
     #[prost(message, optional, tag = "3")]
     pub ttl: ::core::option::Option<::prost_types::Duration>,
     /// Makes a retry harmless; a UUID.
@@ -13054,9 +13056,12 @@ pub struct ApiKey {
     /// The bearer token: `ebk_` and 52 lower-case letters and digits. Only `CreateApiKey` returns it.
     #[prost(string, tag = "8")]
     pub secret: ::prost::alloc::string::String,
-    /// Only `RevokeApiKey` sets it.
+    /// The access that it has created and that still works. Only `RevokeApiKey` sets it.
     #[prost(message, optional, tag = "9")]
     pub remaining_access: ::core::option::Option<RemainingAccess>,
+    /// The access that `END_CREATED_ACCESS` has ended with it. Only `RevokeApiKey` sets it.
+    #[prost(message, optional, tag = "10")]
+    pub ended_access: ::core::option::Option<RemainingAccess>,
 }
 /// Request of `CreateApiKey`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -13071,7 +13076,7 @@ pub struct CreateApiKeyRequest {
     /// The one organiser that the key is for. The default is that of the caller's token.
     #[prost(string, tag = "3")]
     pub organiser: ::prost::alloc::string::String,
-    /// When it stops working; never if not set.
+    /// When it stops working. If the caller's key or account expires, that is the default and the latest value.
     #[prost(message, optional, tag = "4")]
     pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
 }
@@ -13091,19 +13096,63 @@ pub struct RevokeApiKeyRequest {
     /// `apiKeys/{key}`.
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
+    /// Required if the key has created access that still works.
+    #[prost(enumeration = "CreatedAccessChoice", tag = "2")]
+    pub created_access: i32,
+    /// Changes nothing, and returns the access to choose about as `remaining_access`.
+    #[prost(bool, tag = "3")]
+    pub validate_only: bool,
 }
-/// Access that a revoked key or a removed account has granted, directly or through others, and that has not ended with it.
+/// Access that a key or an account has created, directly or through others. It never has the caller's own key or
+/// account, or what that has created.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RemainingAccess {
     /// `apiKeys/{key}` that are neither revoked nor expired.
     #[prost(string, repeated, tag = "1")]
     pub api_keys: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// `staff/{staff}` that are not removed.
+    /// `staff/{staff}` that are neither removed nor expired.
     #[prost(string, repeated, tag = "2")]
     pub staff: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// `performances/{performance}` in which a scanner was paired within the last 31 days.
+    /// `performances/{performance}` with such a scanner that is neither revoked nor expired.
     #[prost(string, repeated, tag = "3")]
     pub scanner_performances: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// `receivers/{receiver}` of webhooks that it has set up or changed last, and that are not disabled.
+    #[prost(string, repeated, tag = "4")]
+    pub receivers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// What becomes of the keys, staff accounts, scanners and webhook receivers that a revoked key or a removed account has
+/// created.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum CreatedAccessChoice {
+    /// No choice. It is accepted only if there is no such access.
+    Unspecified = 0,
+    /// They end too, as after a theft.
+    EndCreatedAccess = 1,
+    /// They go on working, as after a rotation.
+    KeepCreatedAccess = 2,
+}
+impl CreatedAccessChoice {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "CREATED_ACCESS_CHOICE_UNSPECIFIED",
+            Self::EndCreatedAccess => "END_CREATED_ACCESS",
+            Self::KeepCreatedAccess => "KEEP_CREATED_ACCESS",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "CREATED_ACCESS_CHOICE_UNSPECIFIED" => Some(Self::Unspecified),
+            "END_CREATED_ACCESS" => Some(Self::EndCreatedAccess),
+            "KEEP_CREATED_ACCESS" => Some(Self::KeepCreatedAccess),
+            _ => None,
+        }
+    }
 }
 /// Generated client implementations.
 pub mod api_keys_client {
@@ -13202,6 +13251,7 @@ pub mod api_keys_client {
             self
         }
         /// Creates a key. Only this response has its `secret`. If the response is lost, revoke the key and create one with another id.
+        /// A key ends no later than the key or the account that creates it.
         ///
         /// Errors: `ALREADY_EXISTS` (`API_KEY_EXISTS`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `api_keys`).
         pub async fn create_api_key(
@@ -13226,7 +13276,8 @@ pub mod api_keys_client {
         }
         /// Revokes a key for good. Within five seconds all nodes refuse it and end its streams. A repetition changes nothing.
         ///
-        /// Errors: `NOT_FOUND` (`API_KEY_NOT_FOUND`).
+        /// Errors: `NOT_FOUND` (`API_KEY_NOT_FOUND`); `INVALID_ARGUMENT` (`INVALID_FIELD`: `created_access` is missing, or
+        /// `name` if no administrator of the house would be left).
         pub async fn revoke_api_key(
             &mut self,
             request: impl tonic::IntoRequest<super::RevokeApiKeyRequest>,
@@ -13607,13 +13658,19 @@ pub struct StaffAccount {
     /// When it was removed; not set before.
     #[prost(message, optional, tag = "8")]
     pub remove_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// `apiKeys/{key}` that it has created, directly or through other keys, and that are not revoked. In the response of `RemoveStaff`, those
-    /// that the call has revoked.
+    /// `apiKeys/{key}` that it has created, directly or through other keys, and that are not revoked.
+    /// In the response of `RemoveStaff`, those that the call has revoked.
     #[prost(string, repeated, tag = "9")]
     pub api_keys: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Only `RemoveStaff` sets it.
+    /// The access that it has created and that still works. Only `RemoveStaff` sets it.
     #[prost(message, optional, tag = "10")]
     pub remaining_access: ::core::option::Option<RemainingAccess>,
+    /// The access that `END_CREATED_ACCESS` has ended with it. Only `RemoveStaff` sets it.
+    #[prost(message, optional, tag = "11")]
+    pub ended_access: ::core::option::Option<RemainingAccess>,
+    /// When it stops working; set only if the key or the account that created it expires.
+    #[prost(message, optional, tag = "12")]
+    pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
 }
 /// Request of `InviteStaff`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -13653,6 +13710,12 @@ pub struct RemoveStaffRequest {
     /// `staff/{staff}`.
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
+    /// Required if the account has created access that still works.
+    #[prost(enumeration = "CreatedAccessChoice", tag = "2")]
+    pub created_access: i32,
+    /// Changes nothing, and returns the access to choose about as `remaining_access`.
+    #[prost(bool, tag = "3")]
+    pub validate_only: bool,
 }
 /// Request of `BeginStaffSignIn`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -13699,6 +13762,12 @@ pub struct StaffSession {
     #[prost(string, tag = "4")]
     pub browser_proof: ::prost::alloc::string::String,
 }
+/// Request of `EndStaffSession`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EndStaffSessionRequest {}
+/// Response of `EndStaffSession`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EndStaffSessionResponse {}
 /// Request of `GetCaller`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetCallerRequest {}
@@ -13812,7 +13881,7 @@ pub mod staff_client {
             self
         }
         /// Creates an account, and mails an invitation. An address has one account for each organiser. A repetition returns it, and mails
-        /// nothing.
+        /// nothing. An account ends no later than the key or the account that creates it.
         ///
         /// Errors: `ALREADY_EXISTS` (`STAFF_EXISTS`); `FAILED_PRECONDITION` (`MAIL_OFF`); `RESOURCE_EXHAUSTED`
         /// (`LIMIT_REACHED`: `staff`).
@@ -13836,10 +13905,10 @@ pub mod staff_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Staff/ListStaff", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Removes an account, forgets its address, and revokes its `api_keys`. Within five seconds all nodes refuse its tokens and end their
-        /// streams. A repetition changes nothing.
+        /// Removes an account, and forgets its address. Within five seconds all nodes refuse its tokens and end their streams.
+        /// A repetition changes nothing.
         ///
-        /// Errors: `NOT_FOUND` (`STAFF_NOT_FOUND`).
+        /// Errors: `NOT_FOUND` (`STAFF_NOT_FOUND`); `INVALID_ARGUMENT` as for `ApiKeys.RevokeApiKey`.
         pub async fn remove_staff(
             &mut self,
             request: impl tonic::IntoRequest<super::RemoveStaffRequest>,
@@ -13871,6 +13940,19 @@ pub mod staff_client {
         ) -> std::result::Result<tonic::Response<super::StaffSession>, tonic::Status> {
             let request = crate::unary_client::encode_request(request.into_request());
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Staff/CompleteStaffSignIn", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Signs out. Within five seconds all nodes refuse the caller's staff token and end its streams. The account's other
+        /// tokens go on working. For a caller without a staff token, it changes nothing.
+        pub async fn end_staff_session(
+            &mut self,
+            request: impl tonic::IntoRequest<super::EndStaffSessionRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::EndStaffSessionResponse>,
+            tonic::Status,
+        > {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Staff/EndStaffSession", request);
             crate::unary_client::decode_reply(reply.await)
         }
         /// Returns the subject, the roles and the organiser of the caller's token.
@@ -14552,6 +14634,10 @@ pub struct ExportBuyerRequest {
     /// The buyer.
     #[prost(string, tag = "1")]
     pub buyer_id: ::prost::alloc::string::String,
+    /// Limits the export of a guest of the shop to the person with this address. A guest's id is a browser, so the field
+    /// is required if the guest has used several addresses.
+    #[prost(string, tag = "2")]
+    pub email: ::prost::alloc::string::String,
 }
 /// The data of one buyer.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -14794,6 +14880,8 @@ pub mod contacts_client {
             crate::unary_client::decode_reply(reply.await)
         }
         /// Returns the data that is stored about a buyer. A token that names an organiser gets only that organiser's part.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`: `email` is missing, or is none of the guest's addresses).
         pub async fn export_buyer(
             &mut self,
             request: impl tonic::IntoRequest<super::ExportBuyerRequest>,
@@ -14892,10 +14980,10 @@ pub struct CorrectOrderContactRequest {
     /// A recipient of the order's tickets; empty for the order's buyer.
     #[prost(string, tag = "2")]
     pub recipient_id: ::prost::alloc::string::String,
-    /// The new details. An empty field keeps its value.
+    /// The new details. Without `update_mask`, an empty field keeps its value.
     #[prost(message, optional, tag = "3")]
     pub contact: ::core::option::Option<ContactDetails>,
-    /// Whether to void the codes of this holder's tickets, and to issue new ones. This, or a new address, also cancels open transfers.
+    /// Issues new codes even if the address stays. This, or a replaced or removed address, also cancels open transfers.
     #[prost(bool, tag = "4")]
     pub reissue_tickets: bool,
     /// Set for a correction by the buyer, which needs `OrderAccess.may_correct`.
@@ -14904,6 +14992,12 @@ pub struct CorrectOrderContactRequest {
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "6")]
     pub request_id: ::prost::alloc::string::String,
+    /// The fields of `contact` to set: some of `name`, `email`, `phone` and `language`. An empty one removes its value.
+    #[prost(message, optional, tag = "7")]
+    pub update_mask: ::core::option::Option<::prost_types::FieldMask>,
+    /// Leaves the codes valid after a replaced or removed address, as for a buyer who has the printed tickets.
+    #[prost(bool, tag = "8")]
+    pub keep_codes: bool,
 }
 /// Response of `CorrectOrderContact`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -14960,7 +15054,8 @@ pub struct ListVisitorOrdersResponse {
     /// The orders, the newest first.
     #[prost(message, repeated, tag = "1")]
     pub orders: ::prost::alloc::vec::Vec<OrderAccess>,
-    /// Holds, offers, waitlist entries and received tickets. They are left out while a node does not answer.
+    /// Holds, offers, waitlist entries and received tickets. While a node does not answer, the call fails with
+    /// `UNAVAILABLE`.
     #[prost(message, optional, tag = "2")]
     pub claims: ::core::option::Option<BuyerClaims>,
     /// The ids that the account's export and erasure cover: its own, and those of guests who have bought for nobody else.
@@ -15170,6 +15265,9 @@ pub mod order_contacts_client {
         }
         /// Changes the contact of an order, ends its links, tells the former address, and mails the tickets again. Needs the role `cashier` or
         /// `admin`, or the role `bff` with a `visitor`. An order remembers the request ids of its last 20 corrections.
+        ///
+        /// Replacing or removing an address also voids the codes of this holder's tickets, and issues new ones. A removed
+        /// address gets no further mail, not even about its removal.
         ///
         /// Errors: those of `GetOrderContact`; `FAILED_PRECONDITION` (`CORRECTION_NOT_ALLOWED`).
         pub async fn correct_order_contact(

@@ -5761,6 +5761,7 @@ pub mod api_keys_server {
     /// Generated trait containing gRPC methods that should be implemented for use with ApiKeysServer.
     pub trait ApiKeys: std::marker::Send + std::marker::Sync + 'static {
         /// Creates a key. Only this response has its `secret`. If the response is lost, revoke the key and create one with another id.
+        /// A key ends no later than the key or the account that creates it.
         ///
         /// Errors: `ALREADY_EXISTS` (`API_KEY_EXISTS`); `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `api_keys`).
         fn create_api_key(
@@ -5777,7 +5778,8 @@ pub mod api_keys_server {
         >> + Send;
         /// Revokes a key for good. Within five seconds all nodes refuse it and end its streams. A repetition changes nothing.
         ///
-        /// Errors: `NOT_FOUND` (`API_KEY_NOT_FOUND`).
+        /// Errors: `NOT_FOUND` (`API_KEY_NOT_FOUND`); `INVALID_ARGUMENT` (`INVALID_FIELD`: `created_access` is missing, or
+        /// `name` if no administrator of the house would be left).
         fn revoke_api_key(
             &self,
             request: tonic::Request<crate::v1::RevokeApiKeyRequest>,
@@ -6163,7 +6165,7 @@ pub mod staff_server {
     /// Generated trait containing gRPC methods that should be implemented for use with StaffServer.
     pub trait Staff: std::marker::Send + std::marker::Sync + 'static {
         /// Creates an account, and mails an invitation. An address has one account for each organiser. A repetition returns it, and mails
-        /// nothing.
+        /// nothing. An account ends no later than the key or the account that creates it.
         ///
         /// Errors: `ALREADY_EXISTS` (`STAFF_EXISTS`); `FAILED_PRECONDITION` (`MAIL_OFF`); `RESOURCE_EXHAUSTED`
         /// (`LIMIT_REACHED`: `staff`).
@@ -6182,10 +6184,10 @@ pub mod staff_server {
             tonic::Response<crate::v1::ListStaffResponse>,
             tonic::Status,
         >> + Send;
-        /// Removes an account, forgets its address, and revokes its `api_keys`. Within five seconds all nodes refuse its tokens and end their
-        /// streams. A repetition changes nothing.
+        /// Removes an account, and forgets its address. Within five seconds all nodes refuse its tokens and end their streams.
+        /// A repetition changes nothing.
         ///
-        /// Errors: `NOT_FOUND` (`STAFF_NOT_FOUND`).
+        /// Errors: `NOT_FOUND` (`STAFF_NOT_FOUND`); `INVALID_ARGUMENT` as for `ApiKeys.RevokeApiKey`.
         fn remove_staff(
             &self,
             request: tonic::Request<crate::v1::RemoveStaffRequest>,
@@ -6211,6 +6213,15 @@ pub mod staff_server {
             request: tonic::Request<crate::v1::CompleteStaffSignInRequest>,
         ) -> impl Future<Output = std::result::Result<
             tonic::Response<crate::v1::StaffSession>,
+            tonic::Status,
+        >> + Send;
+        /// Signs out. Within five seconds all nodes refuse the caller's staff token and end its streams. The account's other
+        /// tokens go on working. For a caller without a staff token, it changes nothing.
+        fn end_staff_session(
+            &self,
+            request: tonic::Request<crate::v1::EndStaffSessionRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::EndStaffSessionResponse>,
             tonic::Status,
         >> + Send;
         /// Returns the subject, the roles and the organiser of the caller's token.
@@ -6328,6 +6339,12 @@ pub mod staff_server {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
                         crate::unary::encode_reply(<T as Staff>::complete_staff_sign_in(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Staff/EndStaffSession" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Staff>::end_staff_session(inner, request).await)
                     }))
                 }
                 "/earlybird.v1.Staff/GetCaller" => {
@@ -6629,6 +6646,8 @@ pub mod contacts_server {
             request: tonic::Request<crate::v1::ListBuyerClaimsRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::BuyerClaims>, tonic::Status>> + Send;
         /// Returns the data that is stored about a buyer. A token that names an organiser gets only that organiser's part.
+        ///
+        /// Errors: `INVALID_ARGUMENT` (`INVALID_FIELD`: `email` is missing, or is none of the guest's addresses).
         fn export_buyer(
             &self,
             request: tonic::Request<crate::v1::ExportBuyerRequest>,
@@ -6862,6 +6881,9 @@ pub mod order_contacts_server {
         >> + Send;
         /// Changes the contact of an order, ends its links, tells the former address, and mails the tickets again. Needs the role `cashier` or
         /// `admin`, or the role `bff` with a `visitor`. An order remembers the request ids of its last 20 corrections.
+        ///
+        /// Replacing or removing an address also voids the codes of this holder's tickets, and issues new ones. A removed
+        /// address gets no further mail, not even about its removal.
         ///
         /// Errors: those of `GetOrderContact`; `FAILED_PRECONDITION` (`CORRECTION_NOT_ALLOWED`).
         fn correct_order_contact(
