@@ -1,6 +1,7 @@
 //! Changes of what administrators have created: venues, campaigns and coupons. Each is made once for its request (I8), and only while
 //! everything stands as the caller has read it.
 
+pub(crate) mod creations;
 pub(crate) mod queries;
 
 use std::fmt::Debug;

@@ -1,6 +1,5 @@
 //! Venues and performances: what an operator creates, once per `request_id`.
 
-pub(crate) mod queries;
 pub(crate) mod rows;
 
 use std::fmt::Debug;

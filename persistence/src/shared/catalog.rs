@@ -3,6 +3,7 @@
 use async_trait::async_trait;
 use sqlx::{AssertSqlSafe, Connection as _, Row as _};
 
+use crate::admin_changes::creations as queries;
 use crate::base::columns::{PAGE_ROWS_MAX, page_limit, saturating};
 use crate::base::error::StoreError;
 use crate::base::ids::{PerformanceId, UnixMillis, VenueId};
@@ -10,7 +11,7 @@ use crate::base::json_rows::encode_rows;
 use crate::base::requests::{CreateOutcome, RequestId};
 use crate::catalog::{
     CancellationRow, CatalogStore, CurrentPerformance, NewPerformance, NewVenue, PerformanceChangesRow,
-    PerformanceEnd, PerformanceFacts, PerformanceRow, VenueRow, check_batch_size, queries, rows,
+    PerformanceEnd, PerformanceFacts, PerformanceRow, VenueRow, check_batch_size, rows,
 };
 use crate::journal::JournalStore as _;
 use crate::shared::replays::confirm_earlier;

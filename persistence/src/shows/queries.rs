@@ -6,8 +6,8 @@ use crate::shows::ListedSaleRow;
 
 pub(crate) mod postgres {
     use super::*;
+    pub(crate) use crate::admin_changes::creations::postgres::create_performances;
     pub(crate) use crate::admin_changes::queries::postgres::earlier_change;
-    pub(crate) use crate::catalog::queries::postgres::create_performances;
 
     /// In one go: other nodes wait for the end of the transaction, and so do all who follow the journals.
     pub(crate) async fn write_sales(
@@ -24,8 +24,8 @@ pub(crate) mod postgres {
 
 pub(crate) mod sqlite {
     use super::*;
+    pub(crate) use crate::admin_changes::creations::sqlite::create_performances;
     pub(crate) use crate::admin_changes::queries::sqlite::earlier_change;
-    pub(crate) use crate::catalog::queries::sqlite::create_performances;
 
     pub(crate) async fn write_sales(
         connection: &mut sqlx::SqliteConnection,

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use super::{NewPerformance, PerformanceRow, rows};
 use crate::base::columns::saturating;
 use crate::base::error::StoreError;
 use crate::base::requests::{CreateOutcome, RequestId};
+use crate::catalog::{NewPerformance, PerformanceRow, rows};
 
-macro_rules! catalog_queries {
+macro_rules! creation_queries {
     ($connection:ty) => {
         /// Creates performances, unless the venue of a new one was deleted.
         pub(crate) async fn create_performances(
@@ -64,12 +64,12 @@ pub(crate) mod postgres {
     use super::*;
     use crate::admin_changes::queries::postgres::venue_changes;
 
-    catalog_queries!(sqlx::PgConnection);
+    creation_queries!(sqlx::PgConnection);
 }
 
 pub(crate) mod sqlite {
     use super::*;
     use crate::admin_changes::queries::sqlite::venue_changes;
 
-    catalog_queries!(sqlx::SqliteConnection);
+    creation_queries!(sqlx::SqliteConnection);
 }
