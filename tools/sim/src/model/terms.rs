@@ -28,7 +28,7 @@ pub(crate) struct SaleTerms {
 
 impl SaleTerms {
     pub(super) fn new(mut wire: v1::Performance, revision: u64) -> Self {
-        wire.refund_policy.get_or_insert_default().remaining_seats_must_qualify.get_or_insert(revision == 0);
+        wire.refund_policy.get_or_insert_default().remaining_seats_must_qualify.get_or_insert(true);
         let sent = wire.limits.unwrap_or_default();
         let hold_total_max = sent.hold_total_max.or(wire_span(2 * to_ms(sent.hold_ttl)));
         let seats = sent.seats_per_buyer_max().max(8);
@@ -78,6 +78,9 @@ impl SaleTerms {
             reveal_before_start
         );
         replace!(transfer_policy, resale_policy, tax_rates, default_tax_rate, fee_tax_rate);
+        let before = self.wire.refund_policy.as_ref().and_then(|policy| policy.remaining_seats_must_qualify);
+        let policy = wire.refund_policy.get_or_insert_default();
+        policy.remaining_seats_must_qualify = policy.remaining_seats_must_qualify.or(before);
         // Only the last phase of a run can close at the start.
         if wire.phases == self.wire.phases
             && let Some(last) = wire.phases.last_mut().filter(|last| last.close_time == self.wire.start_time)
