@@ -47,6 +47,8 @@ before(async () => {
   opened.push(() => rm(folder, { recursive: true }));
   statusAddress = `127.0.0.1:${await findFreePort()}`;
   const config = `sign_in = "optional"\nsecret_file = "shop.secret"\nfiles_dir = "shop"\nstatus_listen = "${statusAddress}"
+    # All guests of these tests are one client.
+    guests_per_client_max = 1000
     [openid]\nname = "Town ID"\nissuer = "${await openIssuer()}"\nclient_id = "shop"`;
   await mkdir(join(folder, "shop/public"), { recursive: true });
   await writeFile(join(folder, "shop.toml"), config);
