@@ -10,9 +10,10 @@ import type { ShowingDate } from "../api/queries";
 import { money } from "../text/format";
 import { describeResaleDelay } from "../text/resale-delay";
 import { Action } from "../ui/action";
-import { Field } from "../ui/fields";
+import { Choice, Field } from "../ui/fields";
 import { bindFields, type Form, useForm } from "../ui/form";
 import { Alert } from "../ui/notices";
+import { BANK_OPTIONS } from "./banks";
 import { words } from "./words";
 
 /** The note of each change, which the order's history shows. */
@@ -30,7 +31,7 @@ function AccountFields({ form }: { form: Form<Account> }): JSX.Element {
   const bind = bindFields(form, "refund_account");
   return (
     <div class="fields">
-      <Field {...bind("bankCode")} label={words.bankCode} required />
+      <Choice {...bind("bankCode")} label={words.bankCode} options={BANK_OPTIONS} required />
       <Field {...bind("accountNumber")} label={words.accountNumber} required />
       <Field {...bind("holderName")} label={words.accountHolder} required />
     </div>
