@@ -27,7 +27,7 @@ use serde_json::Value;
 use crate::cache::Cache;
 use crate::cookies::draw_secret;
 use crate::node::{Outcome, ShopError};
-use crate::settings::{OpenIdSettings, parse_address, read_secret};
+use crate::settings::{OpenIdSettings, is_loopback, parse_address, read_secret};
 use crate::values::now_ms;
 
 const CALL_TIME_MAX: Duration = Duration::from_secs(10);
@@ -91,13 +91,27 @@ pub(crate) struct SignInAttempt {
     verifier: String,
     pub(crate) next: String,
     pub(crate) provider: String,
+    /// Set once the provider has answered. Its code works only once, and the sign-in may need further requests.
+    #[serde(default)]
+    pub(crate) identity: Option<Identity>,
 }
 
+#[derive(Clone, Deserialize, Serialize)]
 pub(crate) struct Identity {
     pub(crate) issuer: String,
     pub(crate) subject: String,
     /// Empty unless the provider has verified it.
     pub(crate) email: String,
+    /// Whether the address is this user's now. If not, it needs a mailed code before the first sign-in.
+    pub(crate) is_vouched: bool,
+}
+
+/// Google verifies an outside address only when an account is created, and the mailbox may have changed hands since.
+/// It vouches for its own mailboxes: those of Gmail, and those of a Workspace domain, which have the claim `hd`.
+fn vouches_for(issuer: &str, email: &str, claims: &Value) -> bool {
+    !issuer.trim_end_matches('/').ends_with("/accounts.google.com")
+        || claims["hd"].is_string()
+        || ["@gmail.com", "@googlemail.com"].iter().any(|domain| email.to_lowercase().ends_with(domain))
 }
 
 pub(crate) struct IdentityProvider {
@@ -114,7 +128,7 @@ pub(crate) struct IdentityProvider {
 impl IdentityProvider {
     pub(crate) fn new(settings: &OpenIdSettings, shop_url: &str) -> anyhow::Result<Self> {
         let issuer = parse_address("openid.issuer", &settings.issuer)?;
-        let is_local = matches!(issuer.host_str(), Some("127.0.0.1" | "localhost" | "[::1]"));
+        let is_local = issuer.host_str().is_some_and(is_loopback);
         ensure!(issuer.scheme() == "https" || is_local, "openid.issuer: must begin with https://");
         #[expect(deprecated, reason = "ring is the one library of cryptography that the programs link")]
         let tls = HttpsConnectorBuilder::new()
@@ -163,6 +177,7 @@ impl IdentityProvider {
                 verifier: verifier.into_secret(),
                 next: next.to_owned(),
                 provider: self.name.clone(),
+                identity: None,
             },
         ))
     }
@@ -188,6 +203,7 @@ impl IdentityProvider {
             read_claims(&tokens.extra_fields().id_token, &metadata.issuer, &self.client_id, &nonces)?;
         let subject = claims["sub"].as_str().context("the ID token has no subject")?.to_owned();
         if (claims["email"].is_null() || claims["email_verified"].is_null())
+            && self.may_name_address(&metadata)
             && let Some(address) = &metadata.userinfo_endpoint
             && let Some(info) = self.read_user_info(address, tokens.access_token().secret()).await?
         {
@@ -197,7 +213,15 @@ impl IdentityProvider {
         let email = claims["email"]
             .as_str()
             .filter(|_| claims["email_verified"] == true || claims["email_verified"] == "true");
-        Ok(Identity { issuer: metadata.issuer.clone(), subject, email: email.unwrap_or_default().to_owned() })
+        let email = email.unwrap_or_default().to_owned();
+        let is_vouched = email.is_empty() || vouches_for(&metadata.issuer, &email, &claims);
+        Ok(Identity { issuer: metadata.issuer.clone(), subject, email, is_vouched })
+    }
+
+    /// False for a provider without a scope for addresses, such as Naver. A sign-in needs nothing of its user info.
+    fn may_name_address(&self, metadata: &ProviderMetadata) -> bool {
+        let Some(known) = &metadata.scopes_supported else { return true };
+        known.iter().chain(self.scopes.iter().flatten()).any(|scope| scope.contains("email"))
     }
 
     /// None if the user info is withheld, or has no standard format. An outage fails the sign-in, because an identity that first signs in

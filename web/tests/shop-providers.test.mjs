@@ -1,4 +1,4 @@
-// Sign-in at stand-ins for Kakao and Naver, which follow those providers' discovery documents and guides.
+// Sign-in at stand-ins for Google, Kakao and Naver, which follow those providers' discovery documents and guides.
 
 import assert from "node:assert/strict";
 import { createHash, randomUUID } from "node:crypto";
@@ -21,6 +21,8 @@ const PROVIDERS = {
     discovery: { scopes_supported: ["openid", "profile"] }, scope: "openid profile", expiresIn: "3600", wantsState: true,
     claims: () => ({}), userInfo: id => ({ resultcode: "00", response: { id, email: EMAIL } }),
   },
+  // The shop knows Google by the end of its issuer.
+  "accounts.google.com": { scope: "openid email" },
   Lax: { discovery: { code_challenge_methods_supported: [] }, scope: "openid email", claims: () => ({}), userInfo: sub => ({ sub }) },
 };
 let [house, server, folder, performance, changes, asked] = [];
@@ -63,13 +65,51 @@ after(async () => {
   await rm(folder, { recursive: true });
 });
 
-/** Returns the browser, or null if it does not reach the seat map. */
-async function signInAt(name, behaviour = {}) {
+/** Returns a new browser, and the page to which the provider sends it back. */
+async function visitProvider(name, behaviour = {}) {
   changes = { sub: randomUUID(), ...behaviour };
   const browser = new HttpBrowser(house);
   const [, link] = new RegExp(`href="([^"]*)">Sign in with ${name}`).exec((await browser.open(performance)).text);
-  return (await browser.open(link.replaceAll("&#x2f;", "/").replaceAll("&amp;", "&"))).path === performance ? browser : null;
+  return [browser, await browser.open(link.replaceAll("&#x2f;", "/").replaceAll("&amp;", "&"))];
 }
+
+/** Returns the browser, or null if it does not reach the seat map. */
+async function signInAt(name, behaviour) {
+  const [browser, page] = await visitProvider(name, behaviour);
+  return page.path === performance ? browser : null;
+}
+
+const GOOGLE = "accounts.google.com";
+const asGoogleUser = (sub, email, hd) => ({ sub, claims: nonce => ({ nonce, email, email_verified: true, hd }) });
+
+test("an address that Google does not vouch for needs a mailed code, once for each Google account", async () => {
+  const [browser, asked] = await visitProvider(GOOGLE, asGoogleUser("owner", EMAIL));
+  assert.match(asked.words, /confirm once that this address is yours/);
+  await browser.press(asked, "Sign in", { code: await browser.takeCode(EMAIL) });
+  assert.equal(await browser.readBuyer(performance), "1001");
+  assert.equal(await (await signInAt(GOOGLE, asGoogleUser("owner", EMAIL))).readBuyer(performance), "1001");
+
+  const [shared] = await visitProvider(GOOGLE, asGoogleUser("former owner", EMAIL));
+  assert.equal(shared.cookies.has("session"), false);
+  await shared.signIn(EMAIL);
+  assert.equal(await signInAt(GOOGLE, asGoogleUser("former owner", EMAIL)), null);
+});
+
+test("a known Google account gains nothing by naming another outside address", async () => {
+  const browser = await signInAt(GOOGLE, asGoogleUser("mover", "mover@gmail.com"));
+  const moved = await signInAt(GOOGLE, asGoogleUser("mover", EMAIL));
+  assert.equal(await moved.readBuyer(performance), await browser.readBuyer(performance));
+  assert.doesNotMatch((await moved.open("account")).words, new RegExp(EMAIL));
+});
+
+test("an address of Google Workspace needs no code", async () => {
+  const browser = await signInAt(GOOGLE, asGoogleUser("employee", EMAIL, "example.com"));
+  assert.equal(await browser.readBuyer(performance), "1001");
+});
+
+test("a sign-in at Naver does not need its profile API", async () => {
+  assert.ok(await signInAt("Naver", { userInfo: () => null }));
+});
 
 test("Kakao's user info links a verified address to its member, and no other", async () => {
   assert.equal(await (await signInAt("Kakao")).readBuyer(performance), "1001");

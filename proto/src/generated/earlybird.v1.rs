@@ -13346,6 +13346,11 @@ pub struct SignInWithIdentityRequest {
     /// Empty unless the provider has verified the address.
     #[prost(string, tag = "3")]
     pub verified_email: ::prost::alloc::string::String,
+    /// In place of `verified_email`: an address that the provider names, but does not vouch for. It counts only if the
+    /// identity's account signs in with it already. For a new identity, the call stores nothing and the response is empty:
+    /// prove the address by `CompleteSignIn`, and then call again with `verified_email`.
+    #[prost(string, tag = "4")]
+    pub unverified_email: ::prost::alloc::string::String,
 }
 /// Response of `CompleteSignIn` and `SignInWithIdentity`. A shop keeps it as the session.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use earlybird_proto::v1;
+use earlybird_text::contacts::email_key;
 use http::StatusCode;
 use http::header::RETRY_AFTER;
 use minijinja::{Value, context};
@@ -14,15 +15,18 @@ use crate::budgets::record_refusal;
 use crate::cookies::{Signer, derive_uuid};
 use crate::form::add_query;
 use crate::node::{Outcome, ShopError};
-use crate::openid::{IdentityProvider, SignInAttempt};
+use crate::openid::{Identity, IdentityProvider, SignInAttempt};
 use crate::visit::Visit;
 
 /// The cookies of a sign-in that is under way outlast its code, so that the page can say why the code fails.
 const ATTEMPT_LASTS_S: u64 = 3_600;
 const EVENTS_TIME_MAX: Duration = Duration::from_secs(2);
+/// The log gets this much of the provider's error code, which comes through the browser.
+const ERROR_CHARS_MAX: usize = 100;
 
 pub(crate) async fn show_form(visit: &Visit) -> Outcome<Answer> {
-    if visit.account.is_some() {
+    if let Some(account) = &visit.account {
+        give_address_to_orders(visit, &account.email).await?;
         return Ok(Answer::go_to(visit.form.next_page()));
     }
     render_form(visit, "", visit.form.text("failure"), false)
@@ -33,17 +37,21 @@ pub(crate) async fn send_code(visit: &Visit) -> Outcome<Answer> {
     let Some(email) = read_email(visit) else {
         return render_form(visit, typed, "EMAIL_INVALID", false);
     };
-    match request_code(visit, signer, &email, v1::SignInPurpose::SignInBuyer).await {
+    // This code must not prove the address for an identity that the browser's last user has left.
+    visit.cookies.remove("openid");
+    lead_to_code(visit, signer, &email, visit.form.next_page()).await
+}
+
+async fn lead_to_code(visit: &Visit, signer: &Signer, email: &str, next: &str) -> Outcome<Answer> {
+    match request_code(visit, signer, email, v1::SignInPurpose::SignInBuyer).await {
         Ok(wait_minutes) => {
             let wait = wait_minutes.map(|minutes| minutes.to_string()).unwrap_or_default();
-            Ok(Answer::go_to(&add_query(
-                "/sign-in/code",
-                &[("next", visit.form.next_page()), ("wait", &wait)],
-            )))
+            Ok(Answer::go_to(&add_query("/sign-in/code", &[("next", next), ("wait", &wait)])))
         }
         Err(error) if error.reason == "LIMIT_REACHED" => {
             let wait_s = error.retry_after.unwrap_or_default().as_millis().div_ceil(1_000).max(1) as u64;
-            let values = context! { retry_minutes => wait_s.div_ceil(60), ..describe_form(visit, typed, "TOO_MANY_SIGN_INS", false) };
+            let form = describe_form(visit, email, "TOO_MANY_SIGN_INS", false);
+            let values = context! { retry_minutes => wait_s.div_ceil(60), next, ..form };
             Ok(visit
                 .render("sign-in.html", values)?
                 .with_status(StatusCode::TOO_MANY_REQUESTS)
@@ -105,7 +113,15 @@ pub(crate) async fn check_code(visit: &Visit) -> Outcome<Answer> {
         ..Default::default()
     };
     match visit.shop.node.call_once(request).await {
-        Ok(signed_in) => finish(visit, signed_in, visit.form.next_page()).await,
+        Ok(mut signed_in) => {
+            if let Some(identity) = find_waiting_identity(visit, &email) {
+                let proven = describe_identity(Identity { is_vouched: true, ..identity });
+                let browser_proof = signed_in.browser_proof;
+                signed_in =
+                    v1::CompleteSignInResponse { browser_proof, ..visit.shop.node.call(proven).await? };
+            }
+            Ok(finish(visit, signed_in, visit.form.next_page()).await)
+        }
         Err(error) if error.reason == "SIGN_IN_CODE_INVALID" || error.reason == "INVALID_FIELD" => {
             render_form(visit, &email, "SIGN_IN_CODE_INVALID", true)
         }
@@ -117,7 +133,7 @@ pub(crate) async fn go_to_provider(visit: &Visit) -> Outcome<Answer> {
     let (provider, signer) = require_provider(visit, visit.form.text("provider"))?;
     match provider.begin(visit.form.next_page()).await {
         Ok((url, attempt)) => {
-            visit.cookies.set("openid", &signer.sign("openid", &attempt, ATTEMPT_LASTS_S), ATTEMPT_LASTS_S);
+            keep_attempt(visit, signer, &attempt);
             Ok(Answer::go_to(&url))
         }
         Err(error) => Ok(fail_at_provider(visit.form.next_page(), &error)),
@@ -127,24 +143,56 @@ pub(crate) async fn go_to_provider(visit: &Visit) -> Outcome<Answer> {
 pub(crate) async fn return_from_provider(visit: &Visit) -> Outcome<Answer> {
     let has_providers = !visit.shop.identity_providers.is_empty();
     let signer = visit.shop.signer.as_ref().filter(|_| has_providers).ok_or_else(ShopError::not_found)?;
-    let attempt: Option<SignInAttempt> =
-        visit.cookies.get("openid").and_then(|cookie| signer.verify("openid", cookie));
-    let Some(attempt) = attempt.filter(|attempt| attempt.state == visit.form.text("state")) else {
+    let Some(mut attempt) = read_attempt(visit).filter(|attempt| attempt.state == visit.form.text("state"))
+    else {
         return Ok(fail_at_provider("", &"this browser has not begun the sign-in"));
     };
-    let identity = match visit.form.find("code") {
-        Some(code) => require_provider(visit, &attempt.provider)?.0.complete(&attempt, code).await,
-        None => Err(anyhow::anyhow!("the provider says {:?}", visit.form.text("error"))),
+    let identity = match (&attempt.identity, visit.form.find("code")) {
+        (Some(identity), _) => Ok(identity.clone()),
+        (None, Some(code)) => require_provider(visit, &attempt.provider)?.0.complete(&attempt, code).await,
+        (None, None) => {
+            let error: String = visit.form.text("error").chars().take(ERROR_CHARS_MAX).collect();
+            Err(anyhow::anyhow!("the provider says {error:?}"))
+        }
     };
-    let request = match identity {
-        Ok(identity) => v1::SignInWithIdentityRequest {
-            issuer: identity.issuer,
-            subject: identity.subject,
-            verified_email: identity.email,
-        },
+    let identity = match identity {
+        Ok(identity) => identity,
         Err(error) => return Ok(fail_at_provider(&attempt.next, &error)),
     };
-    finish(visit, visit.shop.node.call(request).await?, &attempt.next).await
+    attempt.identity = Some(identity.clone());
+    keep_attempt(visit, signer, &attempt);
+    let mut signed_in = visit.shop.node.call(describe_identity(identity.clone())).await?;
+    // The identity is new, and its provider does not vouch for its address.
+    if signed_in.buyer_id.is_empty() {
+        if visit.shop.settings.mailed_codes {
+            return lead_to_code(visit, signer, &identity.email, &attempt.next).await;
+        }
+        signed_in =
+            visit.shop.node.call(describe_identity(Identity { email: String::new(), ..identity })).await?;
+    }
+    Ok(finish(visit, signed_in, &attempt.next).await)
+}
+
+fn describe_identity(
+    Identity { issuer, subject, email, is_vouched }: Identity,
+) -> v1::SignInWithIdentityRequest {
+    let (verified_email, unverified_email) =
+        if is_vouched { (email, String::new()) } else { (String::new(), email) };
+    v1::SignInWithIdentityRequest { issuer, subject, verified_email, unverified_email }
+}
+
+fn keep_attempt(visit: &Visit, signer: &Signer, attempt: &SignInAttempt) {
+    visit.cookies.set("openid", &signer.sign("openid", attempt, ATTEMPT_LASTS_S), ATTEMPT_LASTS_S);
+}
+
+fn read_attempt(visit: &Visit) -> Option<SignInAttempt> {
+    visit.shop.signer.as_ref()?.verify("openid", visit.cookies.get("openid")?)
+}
+
+/// The identity for which this browser has to prove the address.
+fn find_waiting_identity(visit: &Visit, email: &str) -> Option<Identity> {
+    let identity = read_attempt(visit)?.identity?;
+    (!identity.is_vouched && email_key(&identity.email) == email_key(email)).then_some(identity)
 }
 
 pub(crate) async fn ask_to_forget(visit: &Visit) -> Outcome<Answer> {
@@ -171,10 +219,18 @@ pub(crate) async fn sign_out(visit: &Visit) -> Outcome<Answer> {
     Ok(Answer::go_to("/"))
 }
 
-/// Opens the session. Earlier orders of this browser that have no address get the verified one, or a sign-out would lose them.
-async fn finish(visit: &Visit, signed_in: v1::CompleteSignInResponse, next: &str) -> Outcome<Answer> {
+/// Opens the session. If the rest fails, the sign-in page retries it, because the code is spent.
+async fn finish(visit: &Visit, signed_in: v1::CompleteSignInResponse, next: &str) -> Answer {
     let email = signed_in.email.clone();
     visit.open_session(signed_in);
+    match give_address_to_orders(visit, &email).await {
+        Ok(()) => Answer::go_to(next),
+        Err(_) => Answer::go_to(&add_query("/sign-in", &[("next", next)])),
+    }
+}
+
+/// Earlier orders of this browser that have no address get the verified one, or a sign-out would lose them.
+async fn give_address_to_orders(visit: &Visit, email: &str) -> Outcome<()> {
     let of_guest = v1::ListOrdersRequest {
         parent: "performances/-".into(),
         buyer_id: visit.guest.clone(),
@@ -183,7 +239,7 @@ async fn finish(visit: &Visit, signed_in: v1::CompleteSignInResponse, next: &str
     };
     // Most browsers have no order, and this call asks only one node.
     if email.is_empty() || visit.shop.node.call(of_guest).await?.orders.is_empty() {
-        return Ok(Answer::go_to(next));
+        return Ok(());
     }
     let has_tickets =
         |access: &v1::OrderAccess| access.order.as_ref().is_some_and(|order| !order.seats_left.is_empty());
@@ -194,12 +250,12 @@ async fn finish(visit: &Visit, signed_in: v1::CompleteSignInResponse, next: &str
     }) {
         update_contact(
             visit,
-            v1::Contact { buyer_id: visit.guest.clone(), email, ..Default::default() },
+            v1::Contact { buyer_id: visit.guest.clone(), email: email.into(), ..Default::default() },
             vec!["email"],
         )
         .await?;
     }
-    Ok(Answer::go_to(next))
+    Ok(())
 }
 
 fn render_form(visit: &Visit, email: &str, failure: &str, has_code: bool) -> Outcome<Answer> {
@@ -212,6 +268,7 @@ fn describe_form(visit: &Visit, email: &str, failure: &str, has_code: bool) -> V
     let providers: Vec<Value> =
         settings.openid.iter().map(|openid| describe_provider(&openid.name)).collect();
     context! {
+        is_for_identity => has_code && find_waiting_identity(visit, email).is_some(),
         mails_codes => settings.mailed_codes,
         providers,
         reason => visit.form.text("reason"),

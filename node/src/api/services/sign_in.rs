@@ -48,13 +48,23 @@ impl Api {
         _: &Caller,
         request: v1::SignInWithIdentityRequest,
     ) -> Result<v1::CompleteSignInResponse, Problem> {
-        let v1::SignInWithIdentityRequest { issuer, subject, verified_email } = &request;
+        let v1::SignInWithIdentityRequest { issuer, subject, verified_email, unverified_email } = &request;
         for (field, text) in [("issuer", issuer), ("subject", subject)] {
             if !(1..=IDENTITY_BYTES_MAX).contains(&text.len()) {
                 return Err(Problem::invalid_field(field, "must have 1 to 1,000 bytes"));
             }
         }
-        let email = if verified_email.is_empty() { String::new() } else { require_email(verified_email)? };
+        let mut email =
+            if verified_email.is_empty() { String::new() } else { require_email(verified_email)? };
+        if email.is_empty() && !unverified_email.is_empty() {
+            let named = require_email(unverified_email)?;
+            let Some(known) = self.node.mail.find_identity(issuer, subject).await? else {
+                return Ok(v1::CompleteSignInResponse::default());
+            };
+            if self.node.contacts.find_account(&known).await?.email_key() == Some(&email_key(&named)) {
+                email = named;
+            }
+        }
         let buyer = self.node.mail.sign_in_with_identity(issuer, subject, &email).await?;
         self.open_account_session(Some(&buyer), &scope_of_buyer(email)).await
     }

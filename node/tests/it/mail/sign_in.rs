@@ -146,6 +146,21 @@ async fn identity_joins_the_buyer_of_a_verified_address_and_keeps_that_buyer() {
     );
 }
 
+#[tokio::test]
+async fn unverified_address_joins_no_buyer_and_stores_no_identity() {
+    let Some(theatre) = Theatre::open().await else { return };
+    let identify = async |field: &str, email: &str| {
+        theatre.call("SignIn/SignInWithIdentity", json!({"issuer": "a", "subject": "1", field: email})).await
+    };
+    let ann = theatre.sign_in(ANN).await;
+    assert_ne!(identify("unverified_email", ANN).await["buyer_id"], ann);
+    assert_eq!(identify("verified_email", ANN).await["buyer_id"], ann);
+    assert_eq!(identify("unverified_email", ANN).await["email"], ANN);
+    let renamed = identify("unverified_email", "bo@example.com").await;
+    assert_eq!(renamed["buyer_id"], ann);
+    assert_ne!(renamed["email"], "bo@example.com");
+}
+
 /// Before format 11, a sign-in stored only the address, and not the first account of its mailbox.
 #[tokio::test]
 async fn accounts_of_format_10_keep_their_mailbox_against_a_new_spelling() {

@@ -37,7 +37,7 @@ impl Client {
     /// `email` may be empty.
     pub(super) async fn sign_in_as(&self, subject: &str, email: &str) -> Result<Session> {
         let (issuer, subject, verified_email) = ("https://id.invalid".into(), subject.into(), email.into());
-        let sign_in = v1::SignInWithIdentityRequest { issuer, subject, verified_email };
+        let sign_in = v1::SignInWithIdentityRequest { issuer, subject, verified_email, ..Default::default() };
         self.demand_such(sign_in, |session| session.email == email && !session.buyer_id.is_empty()).await
     }
 
