@@ -502,7 +502,8 @@ async function buyByDeposit(id, buyerId) {
 test("whoever gives a deposit back says to which account", async () => {
   const page = await openToss((await buyByDeposit("deposit", "emil")).name);
   await press(page, "Refund order");
-  await fill(page, { "Bank code": "20", "Account number": "123-4567-8901", "Account holder": "Emil" });
+  await page.getByRole("combobox", { name: "Bank" }).selectOption({ label: "Woori Bank" });
+  await fill(page, { "Account number": "123-4567-8901", "Account holder": "Emil" });
   await press(page, /^Refund ₩/);
   await showsState(page, "Refunded");
   assert.deepEqual(page.faults, []);
@@ -514,7 +515,8 @@ test("the deposit of a cancelled date goes back once an account is entered", asy
   const page = await openToss(order.name);
   await showsState(page, "Refund account required");
   await press(page, "Enter refund account");
-  await fill(page, { "Bank code": "20", "Account number": "123-4567-8901", "Account holder": "Hana" });
+  await page.getByRole("combobox", { name: "Bank" }).selectOption({ label: "Woori Bank" });
+  await fill(page, { "Account number": "123-4567-8901", "Account holder": "Hana" });
   await press(page, "Refund to this account");
   await showsState(page, "Refunded");
   assert.deepEqual(page.faults, []);
