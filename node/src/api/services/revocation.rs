@@ -167,8 +167,8 @@ impl Api {
     }
 }
 
-/// The house can give an organiser a new administrator, so only its own last one is protected. A caller without a stored
-/// grant, such as one from an identity provider, is itself an administrator who remains.
+/// The house can give an organiser a new administrator, so only its own last one is protected. A caller without a
+/// stored grant, such as one from an identity provider, is itself an administrator who remains.
 fn require_other_administrator(
     grants: &[Grant],
     caller: &Caller,
