@@ -36,7 +36,7 @@ pub(crate) use self::codes::{CodeTerms, CodesCommand};
 pub(crate) use self::contacts::{ContactFields, ContactsCommand, OrderHolder};
 pub(crate) use self::copy::CopyTerms;
 pub(crate) use self::counter::{
-    AllotmentsCommand, CounterCommand, CounterSeats, ExchangeTerms, GiftTerms, SaleTerms,
+    AllotmentsCommand, ChannelTerms, CounterCommand, CounterSeats, ExchangeTerms, GiftTerms, SaleTerms,
 };
 pub(crate) use self::door::{AtDoor, DoorCommand, PairingTerms, ScanChoice, ScanFilter, TicketChoice};
 pub(crate) use self::keys::KeysCommand;

@@ -7,6 +7,14 @@ use async_trait::async_trait;
 use crate::base::error::StoreError;
 use crate::base::ids::PerformanceId;
 
+/// The part of booking references that the orders of a performance share.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct BookingPrefix {
+    pub prefix: String,
+    /// Orders up to this one got their references before format 12, without a suffix.
+    pub last_plain_order: u64,
+}
+
 /// Every method may fail with [`StoreError::Unavailable`], and may then be repeated.
 #[async_trait]
 pub trait BookingPrefixStore: Debug + Send + Sync {
@@ -15,7 +23,7 @@ pub trait BookingPrefixStore: Debug + Send + Sync {
         &self,
         performance: &PerformanceId,
         wanted: &str,
-    ) -> Result<Option<String>, StoreError>;
+    ) -> Result<Option<BookingPrefix>, StoreError>;
 
     async fn performance_of_booking_prefix(&self, prefix: &str) -> Result<Option<PerformanceId>, StoreError>;
 }

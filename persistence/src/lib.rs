@@ -86,7 +86,7 @@ pub use base::options::StoreOptions;
 pub use base::report::StoreReport;
 pub use base::requests::{CreateOutcome, Fingerprint, RequestId};
 pub use base::written;
-pub use booking_prefixes::BookingPrefixStore;
+pub use booking_prefixes::{BookingPrefix, BookingPrefixStore};
 pub use catalog::{
     AwakePerformances, CancellationRow, CatalogStore, CurrentPerformance, NewPerformance, NewVenue,
     PerformanceChangesRow, PerformanceEnd, PerformanceFacts, PerformanceRow, VenueRow,

@@ -337,6 +337,53 @@ test("seats from the hall are sold for cash with a ticket type, once despite dou
   assert.deepEqual(page.faults, []);
 });
 
+test("a sale for a past date is asked about, corrected to card, and owed after the refund of a used ticket", async () => {
+  await open({ terms: { startTime: fromNow(-16 * 86_400) } });
+  await clickPlan(0, 220);
+  await clickPlan(30, 220);
+  await press(page, "Hold 2 seats");
+  await shows(/This date began on .+, and may be over/);
+  await press(page, "Hold 2 seats");
+  await press(page, "Paid in cash");
+  await shows("Order 1 is complete");
+  const scans = [{ id: crypto.randomUUID(), ticket: { case: "seat", value: 0 } }];
+  await house.api.checkIns.checkIn({ performance, scans });
+
+  await page.goto(`${house.url}/#/${performance}/box-office?order=1`);
+  await row("Stalls A 1 Checked in");
+  await press(page, "Paid by card instead");
+  await press(page, "Correct the payment");
+  await button("Paid in cash instead").waitFor();
+  assert.equal((await listOrders())[0].channel, CARD);
+
+  await press(page, "Refund order");
+  await shows("Already checked in: Stalls A 1.");
+  await press(page, "Refund ₩102,000");
+  await shows("Refund ₩102,000 on the card terminal.");
+  await skipToNextPoll();
+  await skipToNextPoll();
+  await shows("Owed to buyers: Card terminal ₩102,000");
+  assert.deepEqual(page.faults, []);
+});
+
+test("a refund whose fee has changed since its question is not made", async () => {
+  const refundPolicy = fee => ({ fee: { case: "feePerSeatMinor", value: fee } });
+  await open({ terms: { startTime: fromNow(86_400), refundPolicy: refundPolicy(5_000n) } });
+  const { name: hold, amountMinor } = await holdOnline([0]);
+  await house.api.boxOffice.sellHold({ hold, buyerId: "ann", amountMinor, channel: CASH });
+  await page.goto(`${house.url}/#/${performance}/box-office?order=1`);
+  await press(page, "Refund less the fee");
+  await button("Refund ₩46,000").waitFor();
+  const terms = { name: performance, refundPolicy: refundPolicy(2_000n) };
+  await house.api.admin.updatePerformance({ performance: terms, updateMask: { paths: ["refund_policy"] } });
+  await press(page, "Refund ₩46,000");
+  await shows("its amount has changed");
+  assert.deepEqual((await listOrders())[0].refunds, []);
+  await press(page, "Refund less the fee");
+  await press(page, "Refund ₩49,000");
+  await shows("Hand back ₩49,000 in cash.");
+});
+
 test("house seats and complimentary tickets have their own takings, and an allotment is released after a confirmation", async () => {
   await open();
   await sellElsewhere([0]);

@@ -17,6 +17,8 @@ pub(crate) enum CounterCommand {
     Comp(GiftTerms),
     /// Replaces seats of an order with free seats; no money moves
     Exchange(ExchangeTerms),
+    /// Corrects whether a sale at the counter was paid in cash or by card; no money moves
+    CorrectChannel(ChannelTerms),
 }
 
 impl CounterCommand {
@@ -24,7 +26,8 @@ impl CounterCommand {
     pub(crate) fn subject(&self) -> &str {
         match self {
             Self::Sell(SaleTerms { seats, .. }) | Self::Comp(GiftTerms { seats, .. }) => &seats.performance,
-            Self::Exchange(terms) => &terms.order,
+            Self::Exchange(ExchangeTerms { order, .. })
+            | Self::CorrectChannel(ChannelTerms { order, .. }) => order,
         }
     }
 }
@@ -100,6 +103,23 @@ pub(crate) struct ExchangeTerms {
     /// New seat or range, such as Stalls/C/5-6, in the order of the old seats; may be repeated
     #[arg(long = "to", value_name = "LABEL", required = true)]
     pub(crate) new_labels: Vec<String>,
+}
+
+#[derive(Debug, Args)]
+#[command(group = ArgGroup::new("payment").required(true))]
+pub(crate) struct ChannelTerms {
+    /// Order, such as swan-lake/7
+    #[arg(value_parser = names::required_order)]
+    pub(crate) order: String,
+    /// The customer has paid in cash
+    #[arg(long, group = "payment")]
+    pub(crate) cash: bool,
+    /// The customer has paid at your card terminal
+    #[arg(long, group = "payment")]
+    pub(crate) card: bool,
+    /// Reason that is stored in the order's history; no personal data
+    #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
+    pub(crate) reason: String,
 }
 
 #[derive(Debug, Subcommand)]

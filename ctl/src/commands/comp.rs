@@ -32,7 +32,8 @@ pub(super) async fn comp(on: &Node, manner: Manner, terms: GiftTerms) -> Result<
         Some(count) => format!("the best {count} available"),
         None => label_ranges(&pick_seats(counter.seats.all(), &request.seats)).join("; "),
     };
-    confirm(manner, &format!("Give away seats of {} ({seats})?", short(&choice.performance)))?;
+    let past = counter.describe_past_start();
+    confirm(manner, &format!("{past}Give away seats of {} ({seats})?", short(&choice.performance)))?;
     request.contact = prepare_counter_contact(on, &request.buyer_id, &choice.contact).await?;
     let issued = call_until_known(on, &request).await;
     let order = issued.map_err(|status| {

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use earlybird_proto::Reason;
-use earlybird_proto::v1::Performance;
+use earlybird_proto::v1::{Performance, SalesChannel};
 use tonic::Status;
 use tonic_types::StatusExt as _;
 use uuid::Uuid;
@@ -15,6 +15,7 @@ use crate::cli::CounterSeats;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names::short;
+use crate::rows::write_utc;
 use crate::seat_names::{SeatGroup, SeatNames, SeatSelection, write_label};
 
 /// A performance with the seats of its venue.
@@ -28,6 +29,16 @@ impl Counter {
         let performance = read_performance(on, performance).await?;
         let seats = SeatNames::new(read_seats(on, performance.venue.clone()).await?);
         Ok(Self { performance, seats })
+    }
+
+    /// A line that warns of a date which has begun; empty for any other.
+    pub(super) fn describe_past_start(&self) -> String {
+        match self.performance.start_time {
+            Some(start) if start.seconds < jiff::Timestamp::now().as_second() => {
+                format!("This date has begun or is over: its start was {}.\n", write_utc(Some(start)))
+            }
+            _ => String::new(),
+        }
     }
 
     /// The seats in the order of their labels.
@@ -96,4 +107,9 @@ impl Counter {
 /// Each customer without an id gets a new one, so that orders of strangers are not mixed.
 pub(super) fn choose_buyer(choice: &CounterSeats) -> String {
     choice.buyer.clone().unwrap_or_else(|| format!("counter-{}", &Uuid::new_v4().simple().to_string()[..12]))
+}
+
+/// The channel, and the words for it after "paid".
+pub(super) fn choose_channel(is_cash: bool) -> (SalesChannel, &'static str) {
+    if is_cash { (SalesChannel::BoxOfficeCash, "in cash") } else { (SalesChannel::BoxOfficeCard, "by card") }
 }

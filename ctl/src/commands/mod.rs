@@ -10,6 +10,7 @@ mod check_plan;
 mod codes;
 mod comp;
 mod contacts;
+mod correct_channel;
 mod counter;
 mod coupons;
 mod dates;
@@ -120,6 +121,9 @@ async fn run_on_node(on: &Node, manner: Manner, command: Command) -> Result<(), 
         Command::Counter(CounterCommand::Sell(terms)) => sell::sell(on, manner, terms).await,
         Command::Counter(CounterCommand::Comp(terms)) => comp::comp(on, manner, terms).await,
         Command::Counter(CounterCommand::Exchange(terms)) => exchange::exchange(on, manner, terms).await,
+        Command::Counter(CounterCommand::CorrectChannel(terms)) => {
+            correct_channel::correct_channel(on, manner, terms).await
+        }
         Command::Allotments(command) => allotments::allotments(on, manner, command).await,
         Command::WaitingRooms(command) => waiting_rooms::waiting_rooms(on, manner, command).await,
         Command::Codes(command) => codes::codes(on, manner, command).await,

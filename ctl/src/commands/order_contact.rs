@@ -7,7 +7,7 @@ use earlybird_proto::v1::{
     ListTicketsRequest, OrderContact, ReturnTicketRequest,
 };
 use earlybird_text::contacts::email_key;
-use earlybird_text::search::parse_booking_reference;
+use earlybird_text::search::BookingReference;
 use prost_types::FieldMask;
 use uuid::Uuid;
 
@@ -114,7 +114,7 @@ async fn find_order(on: &Node, typed: &str) -> Result<String, Failure> {
     if let Some(name) = names::order(typed) {
         return Ok(name);
     }
-    let wanted = parse_booking_reference(typed)
+    let wanted = BookingReference::parse(typed)
         .ok_or_else(|| Failure::usage("name an order, such as swan-lake/7, or a booking reference"))?;
     let request = ListOrdersRequest {
         parent: "performances/-".to_owned(),
@@ -122,9 +122,9 @@ async fn find_order(on: &Node, typed: &str) -> Result<String, Failure> {
         ..Default::default()
     };
     let orders = on.call(request).await?.orders;
-    let order = orders
-        .into_iter()
-        .find(|order| parse_booking_reference(&order.booking_reference).as_ref() == Some(&wanted));
+    let order = orders.into_iter().find(|order| {
+        BookingReference::parse(&order.booking_reference).is_some_and(|issued| wanted.names(&issued))
+    });
     order
         .map(|order| order.name)
         .ok_or_else(|| Failure::failed(format!("no order has the booking reference {typed}")))

@@ -1,5 +1,6 @@
 //! `refund`: quotes a refund, asks for confirmation and makes it.
 
+use earlybird_proto::Reason;
 use earlybird_proto::v1::refund::State;
 use earlybird_proto::v1::{
     GetOrderRequest, MoneyOutcome, Order, QuoteRefundRequest, QuoteRefundResponse, Refund, RefundAccount,
@@ -7,6 +8,8 @@ use earlybird_proto::v1::{
 };
 use earlybird_text::money::parse_amount;
 use earlybird_text::names::{Matching, comparison_key};
+use tonic::Status;
+use tonic_types::StatusExt as _;
 use uuid::Uuid;
 
 use super::catalog::read_performance;
@@ -25,8 +28,9 @@ pub(super) async fn refund(on: &Node, manner: Manner, terms: RefundTerms) -> Res
     let venue = read_performance(on, performance_of_order(&terms.order)).await?.venue;
     let order = on.call(GetOrderRequest { name: terms.order.clone(), with_actions: false }).await?;
     let seats = read_seats(on, venue).await?;
-    let request = write_request(&terms, &order, &seats)?;
+    let mut request = write_request(&terms, &order, &seats)?;
     let quote = read_quote(on, &order, &request).await?;
+    request.amount_minor = Some(quote.amount_minor);
     let summary = RefundSummary::quoted(&order, &quote, &seats);
     let moves_money = !terms.paid_outside && !terms.paid_by_provider;
     if terms.dry_run {
@@ -47,7 +51,7 @@ pub(super) async fn refund(on: &Node, manner: Manner, terms: RefundTerms) -> Res
     let (number, order) = match find_owed(&order, &request) {
         Some(owed) => (owed.number, order),
         None => {
-            let order = on.call_patiently(request).await?;
+            let order = on.call_patiently(request).await.map_err(explain_refusal)?;
             (
                 order
                     .refunds
@@ -61,6 +65,15 @@ pub(super) async fn refund(on: &Node, manner: Manner, terms: RefundTerms) -> Res
         }
     };
     manner.output.print(&RefundSummary::made(&settle_at_counter(on, order, number).await?, number, &seats))
+}
+
+fn explain_refusal(status: Status) -> Failure {
+    match status.get_details_error_info() {
+        Some(info) if info.reason == Reason::AmountMismatch.as_str_name() => Failure::failed(
+            "nothing was refunded, because the sum has changed since it was shown; repeat the command to see the new sum",
+        ),
+        _ => status.into(),
+    }
 }
 
 /// The refunds that wait for the counter to hand the money back. A resale, a cancellation or an interrupted command leaves one.
@@ -119,6 +132,7 @@ fn write_request(terms: &RefundTerms, order: &Order, seats: &[Seat]) -> Result<R
         refund_account,
         paid_outside: terms.paid_outside,
         paid_by_provider: terms.paid_by_provider,
+        amount_minor: None,
     })
 }
 
@@ -139,6 +153,7 @@ async fn read_quote(
             currency_code: order.currency_code.clone(),
             refund_account_required: waiting.is_some(),
             taxes: refund.taxes.clone(),
+            entered_seats: Vec::new(),
         });
     }
     let RefundOrderRequest { name, buyer_id, seats, fee_minor, .. } = request.clone();

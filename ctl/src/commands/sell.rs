@@ -2,14 +2,14 @@
 
 use earlybird_proto::v1::{
     ClaimCouponRequest, Hold, HoldBestAvailableRequest, HoldSeatsRequest, Order, QuotePriceRequest,
-    ReleaseHoldRequest, SalesChannel, SellHoldRequest, Ticket,
+    ReleaseHoldRequest, SellHoldRequest, Ticket,
 };
 use earlybird_text::money::format_amount;
 use earlybird_text::names::find_name;
 use uuid::Uuid;
 
 use super::contacts::prepare_counter_contact;
-use super::counter::{Counter, choose_buyer};
+use super::counter::{Counter, choose_buyer, choose_channel};
 use super::retry::call_until_known;
 use super::seats::name_seats;
 use crate::cli::{CounterSeats, Manner, SaleTerms};
@@ -122,11 +122,7 @@ async fn sell_hold(
     };
     let quote = on.call(request.clone()).await;
     let quote = quote.map_err(|status| name_seats(status, counter.seats.all()))?;
-    let (channel, way) = if terms.cash {
-        (SalesChannel::BoxOfficeCash, "in cash")
-    } else {
-        (SalesChannel::BoxOfficeCard, "by card")
-    };
+    let (channel, way) = choose_channel(terms.cash);
     let charges = list_charges(&quote.charges, &quote.currency_code, counter.seats.all());
     let apart = if hold.together == Some(false) && hold.entry_numbers.is_empty() {
         "The seats are not side by side.\n"
@@ -135,8 +131,12 @@ async fn sell_hold(
     };
     let amount =
         format!("{} {}", format_amount(quote.payable_minor, &quote.currency_code), quote.currency_code);
-    confirm_unless_interrupted(manner, format!("{charges}\n{apart}Has the customer paid {amount} {way}?"))
-        .await?;
+    let past = counter.describe_past_start();
+    confirm_unless_interrupted(
+        manner,
+        format!("{charges}\n{apart}{past}Has the customer paid {amount} {way}?"),
+    )
+    .await?;
     let request = SellHoldRequest {
         contact: prepare_counter_contact(on, &hold.buyer_id, &terms.seats.contact).await?,
         hold: request.hold,

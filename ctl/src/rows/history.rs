@@ -3,14 +3,14 @@
 use std::collections::HashMap;
 
 use earlybird_proto::v1::change::Type;
-use earlybird_proto::v1::{Change, PerformanceCancellation, Seat};
+use earlybird_proto::v1::{Change, PerformanceCancellation, SalesChannel, Seat};
 use jiff::tz::TimeZone;
 use serde::Serialize;
 
 use super::label_seats;
 use super::scans::ScanRow;
 use super::times::write_utc;
-use crate::names::{in_words, short};
+use crate::names::{in_words, short, short_channel};
 use crate::output::{Listing, Row};
 
 #[derive(Debug, Serialize)]
@@ -34,6 +34,9 @@ pub(crate) struct HistoryRow {
     old_seats: Vec<u32>,
     old_labels: Vec<String>,
     allotment: String,
+    /// Of a correction: the right channel, in the API's words.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    channel: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     scan: Option<ScanRow>,
 }
@@ -55,6 +58,7 @@ impl HistoryRow {
             let mut row = Self {
                 r#type: kind.as_str_name(),
                 change_time: write_utc(change.change_time),
+                channel: (kind == Type::ChannelCorrected).then(|| change.channel().as_str_name()),
                 id: change.id,
                 caused_by: change.caused_by,
                 buyer_id: change.buyer_id,
@@ -92,7 +96,10 @@ impl Row for HistoryRow {
             if self.old_labels.is_empty() { String::new() } else { self.old_labels.join("; ") + " → " };
         vec![
             self.change_time.clone(),
-            in_words(self.r#type),
+            match self.channel.and_then(SalesChannel::from_str_name) {
+                Some(channel) => format!("{} to {}", in_words(self.r#type), short_channel(channel)),
+                None => in_words(self.r#type),
+            },
             self.buyer_id.clone(),
             short(about),
             old + &self.labels.join("; "),

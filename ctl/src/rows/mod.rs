@@ -78,7 +78,7 @@ pub(crate) use seller::SellerProfile;
 pub(crate) use sheets::{CashUpSheet, SettlementSheet};
 pub(crate) use staff::StaffRow;
 pub(crate) use tickets::{SavedTickets, TicketKeyRow, TicketRow, TicketTable};
-pub(crate) use times::write_local;
+pub(crate) use times::{write_local, write_utc};
 pub(crate) use transfers::{MoveRow, Plan, Transfer};
 pub(crate) use units::Units;
 pub(crate) use waiting_room_status::{CompletedDraw, RoomReport};

@@ -18,6 +18,9 @@ pub(crate) struct RefundSummary {
     state: &'static str,
     seats: Vec<u32>,
     labels: Vec<String>,
+    /// The labels of the seats whose tickets have entered.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    entered: Vec<String>,
     paid_minor: i64,
     fee_minor: i64,
     amount_minor: i64,
@@ -35,6 +38,7 @@ impl RefundSummary {
             state: "QUOTED",
             seats: quote.seats.clone(),
             labels: label_seats(&pick_seats(seats, &quote.seats)),
+            entered: label_seats(&pick_seats(seats, &quote.entered_seats)),
             paid_minor: quote.paid_minor,
             fee_minor: quote.fee_minor,
             amount_minor: quote.amount_minor,
@@ -96,8 +100,10 @@ impl Shown for RefundSummary {
             format!("paid    {}", money(self.paid_minor)),
             format!("fee     {}", money(self.fee_minor)),
             format!("refund  {}", money(self.amount_minor)),
-            self.outcome.clone(),
         ];
-        lines.map(|line| escape_controls(&line)).join("\n").trim_end().to_owned()
+        let entered = (!self.entered.is_empty())
+            .then(|| format!("These tickets have entered already: {}", self.entered.join("; ")));
+        let lines = lines.into_iter().chain(entered).chain([self.outcome.clone()]);
+        lines.map(|line| escape_controls(&line)).collect::<Vec<_>>().join("\n").trim_end().to_owned()
     }
 }

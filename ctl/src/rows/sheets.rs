@@ -5,6 +5,7 @@ use earlybird_text::money::format_amount;
 use jiff::tz::TimeZone;
 use serde::Serialize;
 
+use super::report_owed::{ALL, OwedLine};
 use super::report_taxes::{TaxLine, has_no_recorded_tax};
 use super::times::{write_local, write_utc};
 use crate::names::{short, short_channel};
@@ -59,6 +60,8 @@ pub(crate) struct CashUpSheet {
     /// For each currency: one for each channel, and one for all, whose `channel` is empty.
     totals: Vec<CashUpRow>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    owed: Vec<OwedLine>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     taxes: Vec<TaxLine>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     tax_totals: Vec<TaxLine>,
@@ -91,6 +94,11 @@ impl CashUpSheet {
         Self {
             lines: answer.lines.iter().map(read).collect(),
             totals,
+            owed: answer
+                .owed
+                .iter()
+                .map(|sum| v1::OwedSum { performance: ALL.into(), ..sum.clone() }.into())
+                .collect(),
             taxes: if has_no_recorded_tax(&taxes) { Vec::new() } else { taxes },
             tax_totals: TaxLine::list_totals(answer.tax_totals.clone()),
         }
@@ -127,7 +135,8 @@ impl Shown for CashUpSheet {
     fn text(&self) -> String {
         let takings = table(&[&self.lines[..], &self.totals].concat(), "nothing was sold or given back");
         let taxes = [&self.taxes[..], &self.tax_totals].concat();
-        if taxes.is_empty() { takings } else { format!("{takings}\n\n{}", table(&taxes, "")) }
+        let tables = [takings, table(&self.owed, ""), table(&taxes, "")];
+        tables.into_iter().filter(|table| !table.is_empty()).collect::<Vec<_>>().join("\n\n")
     }
 }
 
@@ -166,6 +175,8 @@ pub(crate) struct SettlementRow {
     unit_price_minor: Option<i64>,
     #[serde(flatten)]
     sums: SheetSums,
+    /// The part of the kept money that buyers are owed.
+    owed_minor: i64,
 }
 
 impl SettlementSheet {
@@ -174,7 +185,15 @@ impl SettlementSheet {
         for date in dates {
             sheet.performances.push(HouseRow::new(&date));
             let v1::Settlement { performance, currency_code, lines, taxes, .. } = date;
-            for v1::SettlementLine { category, ticket_type, unit_price_minor, complimentary, sums } in lines {
+            for v1::SettlementLine {
+                category,
+                ticket_type,
+                unit_price_minor,
+                complimentary,
+                sums,
+                owed_minor,
+            } in lines
+            {
                 let (unit_price_minor, sums) = (Some(unit_price_minor), SheetSums::new(&currency_code, sums));
                 let performance = performance.clone();
                 sheet.lines.push(SettlementRow {
@@ -184,19 +203,18 @@ impl SettlementSheet {
                     complimentary,
                     unit_price_minor,
                     sums,
+                    owed_minor,
                 });
             }
             sheet.taxes.extend(taxes.into_iter().map(TaxLine::from));
         }
         sheet.tax_totals = TaxLine::list_totals(totals.iter().filter_map(|all| all.tax_total.clone()));
-        let totals = totals
-            .iter()
-            .filter(|all| all.total.is_some())
-            .map(|all| SheetSums::new(&all.currency_code, all.total));
-        Self {
-            totals: totals.map(|sums| SettlementRow { sums, ..SettlementRow::default() }).collect(),
-            ..sheet
-        }
+        let totals = totals.iter().filter(|all| all.total.is_some()).map(|all| SettlementRow {
+            sums: SheetSums::new(&all.currency_code, all.total),
+            owed_minor: all.owed_minor,
+            ..SettlementRow::default()
+        });
+        Self { totals: totals.collect(), ..sheet }
     }
 }
 
@@ -255,6 +273,7 @@ impl Row for SettlementRow {
         " refunds",
         " refund fees",
         " kept",
+        " of that owed",
     ];
 
     fn cells(&self) -> Vec<String> {
@@ -274,7 +293,15 @@ impl Row for SettlementRow {
             .unit_price_minor
             .map(|price| format_amount(price, &self.sums.currency_code))
             .unwrap_or_default();
-        let amounts = [price_minor, fee_minor, discount_minor, refunded_minor, refund_fee_minor, kept_minor];
+        let amounts = [
+            price_minor,
+            fee_minor,
+            discount_minor,
+            refunded_minor,
+            refund_fee_minor,
+            kept_minor,
+            self.owed_minor,
+        ];
         self.sums.write_cells(&[&performance, &self.category, ticket_type, &each], &amounts)
     }
 }

@@ -4,7 +4,7 @@ use jiff::tz::TimeZone;
 use prost_types::Timestamp;
 
 /// RFC 3339, in UTC. Empty if the time is not set.
-pub(super) fn write_utc(time: Option<Timestamp>) -> String {
+pub(crate) fn write_utc(time: Option<Timestamp>) -> String {
     time.map(|time| time.to_string()).unwrap_or_default()
 }
 

@@ -10,6 +10,8 @@ const INNER_LETTERS_MIN: usize = 3;
 const REFERENCE_PART_MIN: usize = 4;
 /// The letters of booking references. Without vowels, so that no prefix is a word.
 pub const REFERENCE_LETTERS: &[u8; 16] = b"BCDGHJLMPQRTVWXZ";
+/// The letters behind the number of a booking reference.
+pub const SUFFIX_LETTERS: usize = 4;
 
 /// A typed text in the forms that are compared.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -164,18 +166,45 @@ pub fn contact_search_text(name: &str, email: &str, phone: &str) -> String {
     )
 }
 
-#[must_use]
-pub fn write_booking_reference(letters: &str, order: u64) -> String {
-    format!("{letters}-{order}")
+/// The short name of an order, such as `CMRT-17-QBXZ`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct BookingReference {
+    /// The letters of the performance.
+    pub prefix: String,
+    pub order: u64,
+    /// [`SUFFIX_LETTERS`] letters that tell orders of one number apart. Empty for an order without them, and where a
+    /// person has left them out.
+    pub suffix: String,
 }
 
-/// The letters and the order number of a booking reference, typed in any case and with or without its hyphen.
-#[must_use]
-pub fn parse_booking_reference(typed: &str) -> Option<(String, u64)> {
-    let key = search_key(typed).trim_matches(['#', '.', ',', '(', ')', '"']).replace([' ', '-'], "");
-    let (letters, number) = key.split_at(key.find(|sign: char| !sign.is_ascii_alphabetic())?);
-    let is_formed = letters.len() >= REFERENCE_PART_MIN && number.bytes().all(|byte| byte.is_ascii_digit());
-    Some((letters.to_ascii_uppercase(), number.parse().ok().filter(|_| is_formed)?))
+impl BookingReference {
+    /// Reads a reference that is typed in any case, and with or without its hyphens.
+    #[must_use]
+    pub fn parse(typed: &str) -> Option<Self> {
+        let key = search_key(typed).trim_matches(['#', '.', ',', '(', ')', '"']).replace([' ', '-'], "");
+        let is_letter = |sign: char| sign.is_ascii_alphabetic();
+        let (prefix, rest) = key.split_at(key.find(|sign| !is_letter(sign))?);
+        let (number, suffix) = rest.split_at(rest.trim_end_matches(is_letter).len());
+        let is_formed = prefix.len() >= REFERENCE_PART_MIN
+            && number.bytes().all(|byte| byte.is_ascii_digit())
+            && [0, SUFFIX_LETTERS].contains(&suffix.len());
+        let order = number.parse().ok().filter(|_| is_formed)?;
+        Some(Self { prefix: prefix.to_ascii_uppercase(), order, suffix: suffix.to_ascii_uppercase() })
+    }
+
+    /// Whether this typed reference means the order that has the reference `issued`.
+    #[must_use]
+    pub fn names(&self, issued: &Self) -> bool {
+        (&self.prefix, self.order) == (&issued.prefix, issued.order)
+            && (self.suffix.is_empty() || self.suffix == issued.suffix)
+    }
+}
+
+impl std::fmt::Display for BookingReference {
+    fn fmt(&self, to: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let Self { prefix, order, suffix } = self;
+        write!(to, "{prefix}-{order}{}{suffix}", if suffix.is_empty() { "" } else { "-" })
+    }
 }
 
 #[cfg(test)]
@@ -250,11 +279,18 @@ mod tests {
     #[test]
     fn booking_reference_is_read_as_it_is_said() {
         for typed in ["CMRT-17", "cmrt 17", "C M R T 1 7", "ｃｍｒｔ17", "#CMRT–17."] {
-            assert_eq!(parse_booking_reference(typed), Some(("CMRT".to_owned(), 17)), "{typed}");
+            assert_eq!(BookingReference::parse(typed).unwrap().to_string(), "CMRT-17", "{typed}");
+        }
+        let issued = BookingReference::parse("cmrt 17 qbxz").unwrap();
+        assert_eq!(issued.to_string(), "CMRT-17-QBXZ");
+        for (typed, is_same) in
+            [("CMRT17QBXZ", true), ("CMRT-17", true), ("CMRT-17-QBXW", false), ("CMRT-1", false)]
+        {
+            assert_eq!(BookingReference::parse(typed).unwrap().names(&issued), is_same, "{typed}");
         }
         for typed in ["", "CMRT", "17", "A-17", "CMRT+17", "CMRT-17b", "CMRT-99999999999999999999", "cmrt김"]
         {
-            assert_eq!(parse_booking_reference(typed), None, "{typed}");
+            assert_eq!(BookingReference::parse(typed), None, "{typed}");
         }
     }
 }

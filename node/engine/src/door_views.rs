@@ -13,6 +13,7 @@ use crate::{
 pub struct TicketView<'s> {
     pub seat: SeatIndex,
     pub order: OrderId,
+    pub order_began_at: Timestamp,
     /// Its holder: the payer of the order, or the recipient of a transfer.
     pub buyer: &'s BuyerId,
     pub is_transferred: bool,
@@ -53,6 +54,7 @@ impl State {
         Some(TicketView {
             seat,
             order: id,
+            order_began_at: order.began_at,
             buyer: recipient.unwrap_or(&self.buyers.get(order.buyer).name),
             is_transferred: recipient.is_some(),
             issued_at: self.issue_time_in(order, seat),
@@ -97,14 +99,21 @@ impl State {
             && self.door.lines.has_entered(TicketId { seat, issued_at: self.issue_time_in(order, seat) })
     }
 
+    /// The seats of an order whose valid tickets have entered, also if they have left again.
+    #[must_use]
+    pub fn list_entered_seats(&self, id: OrderId) -> Vec<SeatIndex> {
+        let Some(order) = self.orders.find(id) else { return Vec::new() };
+        order.seats_left.iter().copied().filter(|&seat| self.is_ticket_used(order, seat)).collect()
+    }
+
+    fn is_ticket_used(&self, order: &Order, seat: SeatIndex) -> bool {
+        self.ticket(seat)
+            .is_some_and(|ticket| ticket.presence != Presence::NotEntered || self.has_entered(order, seat))
+    }
+
     /// Rejects a buyer's refund or exchange of valid tickets whose lines have entered.
     pub(crate) fn require_unused_tickets(&self, order: &Order, seats: &[SeatIndex]) -> Result<(), Rejection> {
-        let is_used = |&seat: &SeatIndex| {
-            self.ticket(seat).is_some_and(|ticket| {
-                ticket.presence != Presence::NotEntered || self.has_entered(order, seat)
-            })
-        };
-        let used: SeatList = seats.iter().copied().filter(is_used).collect();
+        let used: SeatList = seats.iter().copied().filter(|&seat| self.is_ticket_used(order, seat)).collect();
         if used.is_empty() { Ok(()) } else { Err(Rejection::TicketUsed(used)) }
     }
 

@@ -4,9 +4,9 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use crate::{
-    BallotLock, BuyerId, EntryExtension, Form, FormerStart, GroupOffer, GroupWish, HoldId, Listing, OrderId,
-    PaymentIntent, RefundId, RequestStamp, Scan, Scanner, SeatIndex, Seats, Sequence, Settings, Terms,
-    Timestamp, Transfer,
+    BallotLock, BuyerId, ChannelCorrection, EntryExtension, Form, FormerStart, GroupOffer, GroupWish, HoldId,
+    Listing, OrderId, PaymentIntent, RefundId, RequestStamp, Scan, Scanner, SeatIndex, Seats, Sequence,
+    Settings, Terms, Timestamp, Transfer,
 };
 
 pub(crate) mod tagged;
@@ -321,6 +321,8 @@ pub enum Event {
     BallotLocked(#[serde(with = "tagged")] Box<BallotLock>),
     /// That lock ends. Unless the performance is cancelled, the same entry releases the allotment.
     BallotEnded(#[serde(with = "tagged")] Box<BallotLock>),
+    /// A sale at the counter was paid by card and not in cash, or the other way round. From format 12 on.
+    ChannelCorrected(#[serde(with = "tagged")] Box<ChannelCorrection>),
 }
 
 /// How it came that a waiter was drawn.
@@ -456,7 +458,7 @@ mod tests {
             ticket_reissued scanned scan_amended scan_undone scanner_created scanner_revoked admitted \
             request_recorded intent_created postponed group_joined group_left group_offered \
             transfer_offered transfer_cancelled transfer_accepted transfer_returned listed listing_ended \
-            listing_recalled resold ballot_locked ballot_ended";
+            listing_recalled resold ballot_locked ballot_ended channel_corrected";
         assert!(super::Event::VARIANTS.starts_with(&stored.split(' ').collect::<Vec<_>>()));
     }
 }

@@ -162,6 +162,7 @@ impl Application<'_> {
             Event::SeatsExchanged { order, old_seats, new_seats, is_box_office } => {
                 self.exchange_seats(*order, old_seats, new_seats, *is_box_office)
             }
+            Event::ChannelCorrected(correction) => self.correct_channel(correction),
             Event::WaitlistJoined { seat, buyer } => {
                 Answer::WaitlistJoined { seat: *seat, position: self.state.join_waitlist(*seat, buyer) }
             }

@@ -221,6 +221,10 @@ pub struct TermsExtension {
     #[prost(message, repeated, tag = "50")]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub seat_notes: Vec<SeatNote>,
+    /// The random part of the performance's order ids at the payment provider. It never changes. From format 12 on.
+    #[prost(fixed32, optional, tag = "51")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub order_id_salt: Option<u32>,
 }
 
 /// A remark for the buyers of some seats, such as "Restricted view".

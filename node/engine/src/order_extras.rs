@@ -6,7 +6,7 @@ use prost::{Enumeration, Message};
 use serde::Serialize;
 use smallvec::SmallVec;
 
-use crate::{LineTax, ProviderRoute, RequestStamp, ResaleLine, SeatIndex, Timestamp, Transfer};
+use crate::{LineTax, OrderId, ProviderRoute, RequestStamp, ResaleLine, SeatIndex, Timestamp, Transfer};
 
 /// The most transfers and listings of one order together. Without it, a buyer could fill the journal by beginning and withdrawing them.
 pub const HANDOVERS_PER_ORDER_MAX: u32 = 100;
@@ -19,6 +19,33 @@ pub enum SalesChannel {
     BoxOfficeCash = 1,
     BoxOfficeCard = 2,
     Complimentary = 3,
+}
+
+impl SalesChannel {
+    /// Whether staff have taken money for the order, in cash or at a card terminal.
+    #[must_use]
+    pub fn is_paid_at_counter(self) -> bool {
+        matches!(self, Self::BoxOfficeCash | Self::BoxOfficeCard)
+    }
+}
+
+/// The right channel of a sale at the counter. From format 12 on.
+#[derive(Clone, PartialEq, Eq, Message, Serialize)]
+pub struct ChannelCorrection {
+    #[prost(uint64, tag = "1")]
+    pub order: u64,
+    #[prost(enumeration = "SalesChannel", tag = "2")]
+    pub channel: i32,
+    /// The reason, in the caller's words.
+    #[prost(string, tag = "3")]
+    pub note: String,
+}
+
+impl ChannelCorrection {
+    #[must_use]
+    pub fn order_id(&self) -> OrderId {
+        OrderId(self.order)
+    }
 }
 
 /// How an order was sold, and from which seats.

@@ -71,6 +71,19 @@ impl State {
         Ok(RefundQuote { seats, paid_minor, fee_minor, amount_minor: paid_minor - fee_minor, reason })
     }
 
+    /// Refuses to move another sum than a person has confirmed. A deadline or new terms can outdate any quote.
+    pub(crate) fn require_confirmed_sum(
+        &self,
+        confirmed_minor: Option<i64>,
+        expected_minor: i64,
+    ) -> Result<(), Rejection> {
+        if confirmed_minor.is_none_or(|confirmed| confirmed == expected_minor) {
+            return Ok(());
+        }
+        let currency = self.settings().currency.clone();
+        Err(Rejection::AmountMismatch { expected_minor, discount_minor: 0, currency })
+    }
+
     /// The named seats, or all that are left. A listed line can be refunded only after a cancellation, and a resold one also by an
     /// administrator, who thereby pays its debt.
     fn choose_refunded_lines(

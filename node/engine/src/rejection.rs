@@ -120,16 +120,21 @@ pub enum Rejection {
     /// The hold's payment has begun and its outcome is awaited.
     #[error("a payment of the hold is in progress")]
     PaymentInProgress(OrderId),
-    /// The amount is not what the seats cost after the discount.
+    /// The confirmed amount is not the price after the discount, the refund or the payout.
     #[error("expected {expected_minor} {currency}")]
     AmountMismatch {
-        /// What is to be paid, in minor units.
+        /// The amount that would move, in minor units.
         expected_minor: i64,
         /// What the coupon takes off the price, in minor units; 0 without one.
         discount_minor: i64,
         /// ISO 4217 code.
         currency: Box<str>,
     },
+    /// The order's channel cannot be corrected.
+    #[error(
+        "only a sale for cash or by card terminal can change its channel, and only before money is handed back"
+    )]
+    ChannelFixed,
     /// The performance has no such ticket type, or not for seats of this category.
     #[error("seat {seat} is not sold as {ticket_type:?}")]
     TicketTypeUnknown {
@@ -289,6 +294,7 @@ impl Rejection {
             | Self::PerformanceInUse
             | Self::OrderState(_)
             | Self::SeatNotInOrder(_)
+            | Self::ChannelFixed
             | Self::ExchangeNotAllowed(_)
             | Self::TransferNotAllowed(_)
             | Self::TransferNotFound

@@ -76,7 +76,14 @@ fn free_seat_of_a_coupon_needs_the_minimum_spend() {
     check(&stage, &[], &[]);
 
     let (by, note) = (RefundBy::Buyer("ann".into()), "".into());
-    stage.must(Action::BeginRefund { by, order: ORDER, seats: seats(&[2]), note, to_account: false });
+    stage.must(Action::BeginRefund {
+        by,
+        order: ORDER,
+        seats: seats(&[2]),
+        note,
+        to_account: false,
+        confirmed_minor: None,
+    });
     stage.must(Action::CompleteRefund { refund: RefundId(1) });
     stage.must(exchange(&[(1, 5)]));
     let (layout, settings) = (stage.state.layout.clone(), stage.state.terms_in_force.settings.clone());

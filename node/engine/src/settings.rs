@@ -186,6 +186,16 @@ impl Settings {
         self.extension.as_ref().is_some_and(|extension| extension.is_draft)
     }
 
+    /// The random part of the order ids at the payment provider. None for a performance from before format 12.
+    #[must_use]
+    pub fn order_id_salt(&self) -> Option<u32> {
+        self.extension.as_ref()?.order_id_salt
+    }
+
+    pub fn set_order_id_salt(&mut self, salt: u32) {
+        self.extension.get_or_insert_default().order_id_salt = Some(salt);
+    }
+
     /// The life of an offer that is made at `now`.
     pub(crate) fn offer_life(&self, now: Timestamp) -> Millis {
         let long = self

@@ -135,7 +135,14 @@ fn tax_of_lines_refunds_and_kept_fees_adds_up_in_every_currency() {
                 .unwrap()
                 .paid_minor;
             let by = RefundBy::Admin { fee_minor: random.random_range(0..=paid_minor) };
-            stage.must(Action::BeginRefund { by, order, seats, note: "".into(), to_account: false });
+            stage.must(Action::BeginRefund {
+                by,
+                order,
+                seats,
+                note: "".into(),
+                to_account: false,
+                confirmed_minor: None,
+            });
             if let Some(refund) = stage.state.pending_refund_of(order) {
                 stage.must(Action::CompleteRefund { refund });
             }

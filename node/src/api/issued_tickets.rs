@@ -7,7 +7,6 @@ use earlybird_core::sale::shard::Shard;
 use earlybird_core::tickets::{PerformanceHash, PublicTicketKey, TicketClaims};
 use earlybird_engine::{OrderId, Presence, SeatIndex, TicketView, Timestamp};
 use earlybird_proto::v1;
-use earlybird_text::search::write_booking_reference;
 
 use super::Api;
 use super::errors::{Problem, Reason};
@@ -21,6 +20,7 @@ const SIGNED_HERE_MAX: usize = 16;
 pub(super) struct UnsignedTicket {
     pub(super) seat: SeatIndex,
     order: OrderId,
+    order_began_at: Timestamp,
     issued_at: Timestamp,
     message: v1::IssuedTicket,
 }
@@ -52,7 +52,13 @@ impl UnsignedTicket {
             reference: ticket.reference.unwrap_or_default().to_owned(),
             ..Default::default()
         };
-        Self { seat: ticket.seat, order: ticket.order, issued_at: ticket.issued_at, message }
+        Self {
+            seat: ticket.seat,
+            order: ticket.order,
+            order_began_at: ticket.order_began_at,
+            issued_at: ticket.issued_at,
+            message,
+        }
     }
 }
 
@@ -67,7 +73,7 @@ impl Api {
         let info = shard.performance();
         let reveal_time = shard.future_reveal_time();
         self.read_durably(shard, |_| ()).await?;
-        let prefix = self.node.contacts.booking_prefix(&info.id).await?;
+        let references = self.node.contacts.booking_references(&info.id).await?;
         let has_codes = release == CodeRelease::AtOnce
             || (release == CodeRelease::AfterRevealTime && reveal_time.is_none());
         let ring = match tickets.iter().map(|ticket| ticket.issued_at).max() {
@@ -76,16 +82,17 @@ impl Api {
         };
         let (venue, performance) = (self.find_venue_of(info).await?, PerformanceHash::of(info.id.as_str()));
         let is_long = tickets.len() > SIGNED_HERE_MAX;
-        let complete = move |UnsignedTicket { seat, order, issued_at, message }| v1::IssuedTicket {
-            booking_reference: write_booking_reference(&prefix, order.0),
-            seat_label: venue.venue.seat(seat).map(|seat| seat.full_label()).unwrap_or_default(),
-            code: ring
-                .as_ref()
-                .map(|ring| ring.sign(TicketClaims { performance, seat, issued_at }))
-                .unwrap_or_default(),
-            reveal_time: reveal_time.map(wire_time),
-            ..message
-        };
+        let complete =
+            move |UnsignedTicket { seat, order, order_began_at, issued_at, message }| v1::IssuedTicket {
+                booking_reference: references.write(order.0, order_began_at).to_string(),
+                seat_label: venue.venue.seat(seat).map(|seat| seat.full_label()).unwrap_or_default(),
+                code: ring
+                    .as_ref()
+                    .map(|ring| ring.sign(TicketClaims { performance, seat, issued_at }))
+                    .unwrap_or_default(),
+                reveal_time: reveal_time.map(wire_time),
+                ..message
+            };
         let sign_all = move || tickets.into_iter().map(complete).collect();
         if !is_long {
             return Ok(sign_all());

@@ -129,8 +129,10 @@ impl CheckedRequest {
             Some(buyer) => caller.may_act_in(self.performance(), &buyer.0)?,
             None => {
                 caller.may_see(self.performance())?;
-                let is_for_cashiers =
-                    matches!(self.action, Action::ExchangeSeats(_) | Action::ReissueTicket { .. });
+                let is_for_cashiers = matches!(
+                    self.action,
+                    Action::ExchangeSeats(_) | Action::CorrectChannel(_) | Action::ReissueTicket { .. }
+                );
                 caller.require_role(if is_for_cashiers { Role::Cashier } else { Role::Admin })?;
             }
         }

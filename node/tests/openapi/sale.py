@@ -217,6 +217,9 @@ class Sale:
                 return {"amountMinor": PRICE}
             case "SellHold":
                 return {"amountMinor": PRICE, "channel": "BOX_OFFICE_CASH"}
+            case "CorrectChannel":
+                sale = {"hold": self.hold, "buyerId": "ann", "amountMinor": PRICE, "channel": "BOX_OFFICE_CASH"}
+                return {"name": self.change("BoxOffice/SellHold", **sale)["name"], "channel": "BOX_OFFICE_CARD"}
             case "IssueComplimentary":
                 return {"seats": [FREE], "note": "press"}
             case "CreateLongHold":

@@ -134,7 +134,8 @@ macro_rules! additions {
             "code_shows",
             "staff_access",
             "cleared_fields",
-            "member_imports"
+            "member_imports",
+            "reference_suffixes"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

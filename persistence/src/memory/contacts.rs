@@ -9,7 +9,7 @@ use earlybird_text::search::BuyerSearch;
 
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, PerformanceId, UnixMillis};
-use crate::booking_prefixes::BookingPrefixStore;
+use crate::booking_prefixes::{BookingPrefix, BookingPrefixStore};
 use crate::contacts::{ContactRow, ContactStore};
 use crate::order_contacts::{OrderContactKey, OrderContactRow};
 use crate::orders::OrderRow;
@@ -358,13 +358,15 @@ impl BookingPrefixStore for MemoryStore {
         &self,
         performance: &PerformanceId,
         wanted: &str,
-    ) -> Result<Option<String>, StoreError> {
+    ) -> Result<Option<BookingPrefix>, StoreError> {
         self.change("claim_booking_prefix", |tables| {
             let prefixes = &mut tables.contacts.prefixes;
             if prefixes.values().all(|prefix| prefix != wanted) {
                 prefixes.entry(performance.clone()).or_insert_with(|| wanted.to_owned());
             }
-            prefixes.get(performance).cloned()
+            prefixes
+                .get(performance)
+                .map(|prefix| BookingPrefix { prefix: prefix.clone(), last_plain_order: 0 })
         })
         .await
     }

@@ -66,6 +66,9 @@ pub struct OrderDetails {
     /// That provider's id of the payment; empty until there is one.
     #[serde(skip_serializing_if = "str::is_empty")]
     pub payment_intent: Box<str>,
+    /// The random part of its id at the provider, which all orders of its performance share.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub order_id_salt: Option<u32>,
     /// The seats whose tickets another buyer holds, ascending.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub transferred_seats: Vec<u32>,

@@ -44,7 +44,8 @@ pub(crate) async fn orders_are_found_by_their_contact_and_booking_reference(fixt
     for (performance, wanted, given) in
         [("a", "CMRT", Some("CMRT")), ("a", "BBBB", Some("CMRT")), ("b", "CMRT", None)]
     {
-        assert_eq!(store.claim_booking_prefix(&performance.into(), wanted).await.unwrap().as_deref(), given);
+        let claimed = store.claim_booking_prefix(&performance.into(), wanted).await.unwrap();
+        assert_eq!(claimed.map(|claimed| claimed.prefix).as_deref(), given);
     }
     assert_eq!(store.performance_of_booking_prefix("CMRT").await.unwrap(), Some("a".into()));
 

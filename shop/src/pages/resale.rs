@@ -39,7 +39,14 @@ pub(crate) async fn list(visit: &Visit) -> Outcome<Answer> {
     match visit
         .shop
         .node
-        .ask(v1::ListForResaleRequest { name, buyer_id, seats, refund_account, request_id })
+        .ask(v1::ListForResaleRequest {
+            name,
+            buyer_id,
+            seats,
+            refund_account,
+            request_id,
+            payout_minor: None,
+        })
         .await?
     {
         Err(error) if is_wrong_account(&error) => show_resale(visit).await,

@@ -10,9 +10,7 @@ use earlybird_core::config::{SmtpServer, parse_mailbox};
 use earlybird_core::mail::SmtpOutcome;
 use earlybird_text::decimals::parse_percent;
 use earlybird_text::money::{format_amount, parse_amount};
-use earlybird_text::search::{
-    BuyerSearch, list_contact_keys, parse_booking_reference, write_booking_reference,
-};
+use earlybird_text::search::{BookingReference, BuyerSearch, list_contact_keys};
 
 use self::refusal::{SmtpStep, classify_refusal};
 
@@ -42,11 +40,8 @@ earlybird_fuzz::target!(SEEDS, |input| {
         earlybird_text::toml_faults::explain_toml_error(&typed, Some(input.len() / 2..0), &typed)
             .starts_with("line ")
     );
-    if let Some((letters, order)) = parse_booking_reference(&typed) {
-        assert_eq!(
-            parse_booking_reference(&write_booking_reference(&letters, order)),
-            Some((letters, order))
-        );
+    if let Some(reference) = BookingReference::parse(&typed) {
+        assert_eq!(BookingReference::parse(&reference.to_string()), Some(reference));
     }
     assert!(
         parse_mailbox(&typed).is_none_or(|(name, address)| !(name + &address).contains(char::is_control))

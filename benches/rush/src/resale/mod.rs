@@ -254,7 +254,7 @@ impl Market {
             buyer_id,
             seats,
             request_id: draw_request_id(),
-            refund_account: None,
+            ..Default::default()
         };
         until_reachable(PATIENCE, || async { orders(&self.wire).list_for_resale(request.clone()).await })
             .await

@@ -112,7 +112,7 @@ pub(super) fn wish(random: &mut StdRng, state: &State) -> Action {
                 None => RefundBy::Admin { fee_minor: 0 },
             };
             let (seats, to_account) = (seats.unwrap_or_default(), random.random_bool(0.5));
-            Action::BeginRefund { by, order, seats, note: "".into(), to_account }
+            Action::BeginRefund { by, order, seats, note: "".into(), to_account, confirmed_minor: None }
         }
         66..71 => Action::CompleteRefund { refund },
         71..72 => Action::FailRefund { refund, reason: "closed account".into() },

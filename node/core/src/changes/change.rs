@@ -261,6 +261,11 @@ fn describe_event(performance: &str, event: &Event, holds_waited: Millis) -> Opt
             old_seats: seat_numbers(old_seats),
             ..of_order(Type::Exchanged, order)
         },
+        Event::ChannelCorrected(correction) => Change {
+            channel: correction.channel,
+            reason: correction.note.clone(),
+            ..of_order(Type::ChannelCorrected, &correction.order_id())
+        },
         Event::WaitlistJoined { seat, buyer } => {
             Change { buyer_id: buyer.0.to_string(), seats: vec![seat.0], ..of_type(Type::Waiting) }
         }

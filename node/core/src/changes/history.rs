@@ -139,6 +139,7 @@ impl HistorySearch {
             | Event::DepositCancelled { order, .. }
             | Event::SettlementAwaited { order, .. }
             | Event::LateSold { order, .. } => Claim::Order(*order),
+            Event::ChannelCorrected(correction) => Claim::Order(correction.order_id()),
             Event::SeatsExchanged { order, old_seats, new_seats, .. } => {
                 if let HistorySubject::Seat(seat) = self.subject {
                     if !old_seats.contains(&seat) && !new_seats.contains(&seat) {

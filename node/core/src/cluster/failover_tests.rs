@@ -244,7 +244,17 @@ async fn lost_refund_does_not_complete_the_next_refund_with_its_number() {
     }
     let refund = |number, order| {
         let (by, seats, note) = (RefundBy::Admin { fee_minor: 0 }, Seats::new(), "".into());
-        command(number, Action::BeginRefund { by, order: OrderId(order), seats, note, to_account: false })
+        command(
+            number,
+            Action::BeginRefund {
+                by,
+                order: OrderId(order),
+                seats,
+                note,
+                to_account: false,
+                confirmed_minor: None,
+            },
+        )
     };
     let copy = database.postgres.copy_database(&database.url).await.expect("a copy");
     until_ok(async || before.submit_and_wait(refund(21, 1), None).await).await;

@@ -33,7 +33,7 @@ const PREFIXES_CACHED_MAX: usize = 10_000;
 
 pub struct Contacts {
     store: Arc<dyn ContactBookStore>,
-    prefixes: Cache<PerformanceId, Arc<str>>,
+    prefixes: Cache<PerformanceId, references::BookingReferences>,
     link_key: hmac::Key,
     changing: Mutex<()>,
     share_claims: share::ShareClaims,

@@ -72,7 +72,7 @@ impl Mail {
                     letter.text = self
                         .parts
                         .contacts
-                        .booking_reference(&row.performance.as_str().into(), row.order)
+                        .read_booking_reference(&row.performance.as_str().into(), row.order)
                         .await?;
                 }
                 return Ok(Letter {

@@ -204,12 +204,12 @@ impl Mail {
         buyer: &str,
         letter: &mut Letter,
     ) -> Result<(OrderStateName, bool), MailError> {
-        let booking_reference =
-            self.parts.contacts.booking_reference(&source.shard.performance().id, id.0).await?;
+        let references = self.parts.contacts.booking_references(&source.shard.performance().id).await?;
         source.shard.read_state(|state| {
             let order = state.order(id).ok_or(MailError::Outdated("the order was declined long ago"))?;
             let name = names::of_order(&names::of_performance(&source.shard.performance().id), id.0);
             let name = if *order.buyer.0 == *buyer { name } else { String::new() };
+            let booking_reference = references.write(id.0, order.began_at).to_string();
             letter.order =
                 Some(LetterOrder { name, booking_reference, ..describe_receipt(source, state, &order) });
             Ok((

@@ -22,6 +22,7 @@ impl Bill {
             amount_minor: None,
             tax_free_minor: 0,
             if_balance_minor: None,
+            unfunded_attempts: 0,
             currency: self.charge.currency.clone(),
             reason: reason.to_owned(),
             idempotency_key,
@@ -39,7 +40,7 @@ pub(super) fn read_bill(
 ) -> Option<Bill> {
     let view = state.order(order).filter(|view| view.state == wanted)?;
     let charge = Charge {
-        payment: payment_name_of(performance, &view),
+        payment: payment_name_of(performance, state, &view),
         route: view.route.provider()?.clone(),
         amount_minor: view.amount_minor,
         currency: state.settings().currency.to_string(),

@@ -5,7 +5,7 @@ use earlybird_persistence::{self as store, OrderRow, PerformanceId, StoreError};
 
 use super::changed_account::CAPTURED_STATES;
 use super::compare::OrderFacts;
-use super::reference::{hold_of, order_reference, payment_name, read_route};
+use super::reference::{order_reference_prefix, payment_name, read_route, split_order_reference};
 use super::{PaymentName, Payments, paid_outside};
 use crate::sale::shard::{read_order_state, refund_reason_name};
 
@@ -32,7 +32,9 @@ impl Payments {
         let mut rows = Vec::new();
         for (performance, order) in orders {
             let row = self.store.order(&performance, order).await?;
-            rows.extend(row.filter(|row| row.details.settle_by_ms.is_none()));
+            rows.extend(
+                row.filter(|row| row.details.settle_by_ms.is_none() && payment_name(row) == *payment),
+            );
         }
         Ok(rows)
     }
@@ -50,10 +52,12 @@ impl Payments {
         payment: &PaymentName,
         limit: usize,
     ) -> Result<Vec<(PerformanceId, store::OrderId)>, StoreError> {
-        let Some(hold) = hold_of(&payment.order_reference) else { return Ok(Vec::new()) };
+        let Some((prefix, hold)) = split_order_reference(&payment.order_reference) else {
+            return Ok(Vec::new());
+        };
         let mut orders =
             self.store.orders_of_payment(&payment.payment_key, store::HoldId(hold.0), limit).await?;
-        orders.retain(|(performance, _)| order_reference(performance, hold) == payment.order_reference);
+        orders.retain(|(performance, _)| order_reference_prefix(performance, None) == prefix);
         Ok(orders)
     }
 }

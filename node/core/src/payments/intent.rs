@@ -242,15 +242,14 @@ impl Payments {
 
     /// The title and the booking reference, for the provider's dashboard and receipt.
     async fn describe_order(&self, performance: &PerformanceId, order: OrderId) -> Option<String> {
-        let read_title = |shard: &Arc<Shard>| {
+        let read = |shard: &Arc<Shard>| {
             let changed = shard.read_state(|state| Some(state.terms()?.display_name.clone()));
-            changed.or_else(|| Some(shard.performance().spec.display_name.clone()))
+            let began_at = shard.read_state(|state| Some(state.order(order)?.began_at))?;
+            Some((changed.unwrap_or_else(|| shard.performance().spec.display_name.clone()), began_at))
         };
-        let title = self.read_shard(performance, read_title).await.ok()??;
-        Some(format!(
-            "{title} ({})",
-            self.retry_store(|| self.contacts.booking_reference(performance, order.0)).await
-        ))
+        let (title, began_at) = self.read_shard(performance, read).await.ok()??;
+        let references = self.retry_store(|| self.contacts.booking_references(performance)).await;
+        Some(format!("{title} ({})", references.write(order.0, began_at)))
     }
 
     async fn has_intent(&self, performance: &PerformanceId, order: OrderId) -> Option<bool> {

@@ -151,7 +151,7 @@ pub(super) fn describe_awaited_refunds(state: &State) -> String {
 fn read_owed(performance: &PerformanceId, state: &State, refund: RefundId) -> Option<Repayment> {
     let mut owed = read_pending_refund(performance, state, refund)?;
     let hold = state.order(owed.order)?.hold;
-    owed.cancellation.payment = name_payment(performance, owed.order, hold);
+    owed.cancellation.payment = name_payment(performance, state, owed.order, hold);
     (!owed.is_asked_for || state.cancelled_at().is_some()).then_some(owed)
 }
 
@@ -159,14 +159,14 @@ fn read_owed(performance: &PerformanceId, state: &State, refund: RefundId) -> Op
 fn read_paid_back(performance: &PerformanceId, state: &State, order: OrderId) -> Option<PaymentName> {
     let order = state.order(order).filter(|order| order.route.provider().is_none())?;
     let is_back = order.state == OrderStateName::Refunded;
-    is_back.then(|| name_payment(performance, order.order, order.hold))
+    is_back.then(|| name_payment(performance, state, order.order, order.hold))
 }
 
 /// What a difference calls the payment of an order. The service's own key may be that of other orders as well, or of a payment at the
 /// provider, and one key has one difference.
-fn name_payment(performance: &PerformanceId, order: OrderId, hold: HoldId) -> PaymentName {
+fn name_payment(performance: &PerformanceId, state: &State, order: OrderId, hold: HoldId) -> PaymentName {
     PaymentName {
-        order_reference: order_reference(performance, hold),
+        order_reference: order_reference(performance, state.settings().order_id_salt(), hold),
         payment_key: format!("performances/{performance}/orders/{order}"),
     }
 }

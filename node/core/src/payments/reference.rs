@@ -1,7 +1,7 @@
 //! The ids that this server gives to payments, refunds and attempts at the provider.
 
 use earlybird_engine::{
-    HoldId, OrderId, OrderView, PaymentIntent, ProviderRoute, RefundId, Sequence, Timestamp,
+    HoldId, OrderId, OrderView, PaymentIntent, ProviderRoute, RefundId, Sequence, State, Timestamp,
 };
 use earlybird_persistence::{OrderRow, PerformanceId};
 
@@ -10,33 +10,41 @@ use super::PaymentName;
 /// Characters of the performance's id in a reference. The name of an organiser and the hyphens behind it fit into them: see
 /// `merchant_accounts.rs`.
 const ID_CHARS: usize = 20;
+const HASH_CHARS: usize = 16;
+const SALT_CHARS: usize = 8;
 
 /// The beginning of all order references of a performance; the number of the hold follows. It has the start of the
-/// performance's id, for people, and a hash of the whole id. With a hold's number it has at most 58 of the 64 characters
-/// that a provider accepts.
+/// performance's id, for people, a hash of the whole id, and the performance's random salt. The salt separates
+/// performances of one id that share a merchant account, such as those of a trial and of the live system. With a hold's
+/// number, which is below 2^53, it has at most 62 of the 64 characters that a provider accepts.
 #[must_use]
-pub fn order_reference_prefix(performance: &PerformanceId) -> String {
+pub fn order_reference_prefix(performance: &PerformanceId, salt: Option<u32>) -> String {
     let name = performance.as_str();
     let hash = xxhash_rust::xxh3::xxh3_64(name.as_bytes());
     let start: String = name.chars().take(ID_CHARS).collect();
-    format!("{start}-{hash:016x}-")
+    let salt = salt.map(|salt| format!("{salt:08x}")).unwrap_or_default();
+    format!("{start}-{hash:016x}{salt}-")
 }
 
 /// The order reference of a hold, which the provider calls `orderId`. A frontend opens the provider's payment window with it,
 /// before there is an order.
 #[must_use]
-pub fn order_reference(performance: &PerformanceId, hold: HoldId) -> String {
-    format!("{}{hold}", order_reference_prefix(performance))
+pub fn order_reference(performance: &PerformanceId, salt: Option<u32>, hold: HoldId) -> String {
+    format!("{}{hold}", order_reference_prefix(performance, salt))
 }
 
 /// The provider's name for the payment of an order in memory.
-pub(super) fn payment_name_of(performance: &PerformanceId, order: &OrderView<'_>) -> PaymentName {
-    name_payment(performance, order.hold, Some(order.payment_key))
+pub(super) fn payment_name_of(
+    performance: &PerformanceId,
+    state: &State,
+    order: &OrderView<'_>,
+) -> PaymentName {
+    name_payment(performance, state.settings().order_id_salt(), order.hold, Some(order.payment_key))
 }
 
 /// The provider's name for the payment of an order's row.
 pub(super) fn payment_name(row: &OrderRow) -> PaymentName {
-    name_payment(&row.performance, HoldId(row.hold.0), row.payment_key.as_deref())
+    name_payment(&row.performance, row.details.order_id_salt, HoldId(row.hold.0), row.payment_key.as_deref())
 }
 
 /// The route in an order's row, as far as reading and refunding its payment need it.
@@ -51,22 +59,32 @@ pub(super) fn read_route(row: &OrderRow) -> ProviderRoute {
     }
 }
 
-pub(super) fn name_payment(performance: &PerformanceId, hold: HoldId, key: Option<&str>) -> PaymentName {
+pub(super) fn name_payment(
+    performance: &PerformanceId,
+    salt: Option<u32>,
+    hold: HoldId,
+    key: Option<&str>,
+) -> PaymentName {
     PaymentName {
-        order_reference: order_reference(performance, hold),
+        order_reference: order_reference(performance, salt, hold),
         payment_key: key.unwrap_or_default().to_owned(),
     }
 }
 
-/// The hold of an order reference; none when this server did not make the reference. Other shops may share the merchant account.
-pub(super) fn hold_of(order_reference: &str) -> Option<HoldId> {
+/// An order reference's prefix without the salt, and its hold. None when no node made the reference: other shops may
+/// share the merchant account.
+pub(super) fn split_order_reference(order_reference: &str) -> Option<(String, HoldId)> {
     let (prefix, hold) = order_reference.rsplit_once('-')?;
-    let (start, hash) = prefix.rsplit_once('-')?;
-    let is_hash = hash.len() == 16 && hash.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
+    let (start, digits) = prefix.rsplit_once('-')?;
+    let is_hex = digits.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
+    let hash = digits
+        .get(..HASH_CHARS)
+        .filter(|_| is_hex && [HASH_CHARS, HASH_CHARS + SALT_CHARS].contains(&digits.len()))?;
+    let unsalted = format!("{start}-{hash}-");
     // A start that is not full is the whole id, so its hash is known.
     let is_whole = start.chars().count() < ID_CHARS;
-    let is_ours = is_hash && (!is_whole || order_reference_prefix(&start.into()) == format!("{prefix}-"));
-    hold.parse().ok().filter(|_| is_ours).map(HoldId)
+    let is_ours = !is_whole || order_reference_prefix(&start.into(), None) == unsalted;
+    Some((unsalted, HoldId(hold.parse().ok().filter(|_| is_ours)?)))
 }
 
 /// Idempotency key of an attempt to charge an order. The provider repeats its answer to a key even if the body is another. So the
@@ -121,33 +139,41 @@ mod tests {
 
     #[test]
     fn references_are_what_the_provider_takes() {
-        for name in ["a", "swan-lake", &"x".repeat(63)] {
-            let reference = order_reference(&PerformanceId::from(name), HoldId(u64::MAX));
+        let last = HoldId((1 << 53) - 1);
+        for (name, salt) in [("a", None), ("swan-lake", Some(0)), (&"x".repeat(63), Some(u32::MAX))] {
+            let reference = order_reference(&name.into(), salt, last);
             let is_fit = |char: char| char.is_ascii_alphanumeric() || char == '-' || char == '_';
             assert!((6..=64).contains(&reference.len()) && reference.chars().all(is_fit), "{reference}");
-            assert_eq!(hold_of(&reference), Some(HoldId(u64::MAX)));
+            assert_eq!(
+                split_order_reference(&reference),
+                Some((order_reference_prefix(&name.into(), None), last))
+            );
         }
     }
 
     #[test]
     fn what_is_no_reference_of_ours_has_no_hold() {
-        let carmen = order_reference_prefix(&"carmen".into());
+        let carmen = order_reference_prefix(&"carmen".into(), Some(7));
         let too_large = format!("{carmen}18446744073709551616");
         let another_hash = format!("carmen-{:016x}-7", 7);
         for text in ["", "-", &carmen, &format!("{carmen}x"), &too_large, &another_hash] {
-            assert_eq!(hold_of(text), None, "{text}");
+            assert_eq!(split_order_reference(text), None, "{text}");
         }
         // What other shops call their orders.
         for text in ["order-7", "2026-12-17-0001", "shop-20261217-7", &format!("carmen-{}-7", "G".repeat(16))]
         {
-            assert_eq!(hold_of(text), None, "{text}");
+            assert_eq!(split_order_reference(text), None, "{text}");
         }
     }
 
     #[test]
     fn performances_that_begin_alike_have_references_of_their_own() {
         let reference = |name: &str| {
-            order_reference(&PerformanceId::from(format!("{}{name}", "x".repeat(20)).as_str()), HoldId(1))
+            order_reference(
+                &PerformanceId::from(format!("{}{name}", "x".repeat(20)).as_str()),
+                None,
+                HoldId(1),
+            )
         };
         assert_ne!(reference("a"), reference("b"));
     }

@@ -25,7 +25,7 @@ impl Payments {
         let read = |state: &State| {
             let view = state.order(order).filter(|view| view.amount_minor > 0)?;
             let (payment, route) =
-                (payment_name_of(&shard.performance().id, &view), view.route.provider()?.clone());
+                (payment_name_of(&shard.performance().id, state, &view), view.route.provider()?.clone());
             Some((payment, route, view.paid_at?, state.settings().resale_closes_at()))
         };
         let Some((payment, route, paid_at, closes_at)) = shard.read_state(read) else { return Ok(None) };

@@ -52,14 +52,15 @@ async fn a_new_buyer_does_not_get_the_answer_of_a_forgotten_order() {
     node.drain().await;
 
     let (node, shard) = backup.start(&config).await;
-    assert_eq!(pay(&node, &shard, "ben", "key").await, (first, PaymentOutcome::Paid));
+    let (second, outcome) = pay(&node, &shard, "ben", "key").await;
+    assert_eq!((second > first, outcome), (true, PaymentOutcome::Paid));
     node.drain().await;
     node.store.close().await;
     drop((node, shard));
 
-    // The numbers can be left out as well.
+    // A setting leaves the numbers of orders out as well.
     let shard = ShardConfig { first_number: 1_000, ..ShardConfig::default() };
     let (node, shard) = backup.start(&Config { shard, ..config }).await;
-    assert_eq!(begin(&shard, "eve", 2, "another").await, (HoldId(1_000), OrderId(1_000)));
+    assert_eq!(begin(&shard, "eve", 2, "another").await.1, OrderId(1_000));
     node.drain().await;
 }

@@ -214,7 +214,7 @@ fn read_order_facts(
     order: OrderId,
 ) -> Option<Vec<(OrderId, OrderFacts)>> {
     let facts = |view: OrderView<'_>| OrderFacts {
-        payment: payment_name_of(performance, &view),
+        payment: payment_name_of(performance, state, &view),
         route: view.route.provider().cloned().unwrap_or_default(),
         state: view.state,
         amount_minor: view.amount_minor,

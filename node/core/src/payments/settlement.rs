@@ -246,12 +246,13 @@ pub(super) fn read_pending_refund(
     let taxes = if view.seats.is_empty() { order.taxes.to_vec() } else { order.taxes_of_refund(&view) };
     let exact_tax_free_minor = (!taxes.is_empty()).then(|| sum_tax_free_minor(&taxes));
     let cancellation = Cancellation {
-        payment: payment_name_of(performance, &order),
+        payment: payment_name_of(performance, state, &order),
         route: order.route.provider().cloned().unwrap_or_default(),
         can_wait: !is_asked_for,
         amount_minor: Some(view.amount_minor),
         tax_free_minor: exact_tax_free_minor.unwrap_or(0),
         if_balance_minor: (balance_after_minor > 0).then_some(balance_before_minor),
+        unfunded_attempts: 0,
         currency: state.settings().currency.to_string(),
         reason: refund_mark(refund, view.began_at),
         idempotency_key: String::new(),

@@ -21,7 +21,7 @@ async fn a_wrong_amount_that_was_refused_for_a_day_goes_back_later() {
     let charge = Charge {
         route: Default::default(),
         payment: PaymentName {
-            order_reference: order_reference(&shard.performance().id, id),
+            order_reference: order_reference(&shard.performance().id, None, id),
             payment_key: key.into(),
         },
         amount_minor: 500,

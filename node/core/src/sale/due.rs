@@ -76,7 +76,14 @@ mod tests {
         let backlog = DueBacklog::new(1);
         let refuses = |performance: &str, by| {
             let (seats, note) = Default::default();
-            let refund = Action::BeginRefund { by, order: OrderId(1), seats, note, to_account: false };
+            let refund = Action::BeginRefund {
+                by,
+                order: OrderId(1),
+                seats,
+                note,
+                to_account: false,
+                confirmed_minor: None,
+            };
             backlog.refuses_action(&performance.into(), &refund)
         };
         let fill = |performance: &str, due| -> Vec<_> {

@@ -18,6 +18,7 @@ pub(super) fn decide(
     }
     let quote = state.quote_refund(now, wish.by, id, wish.seats)?;
     let order = state.orders.find(id).ok_or(Rejection::OrderNotFound)?;
+    state.require_confirmed_sum(wish.confirmed_minor, quote.amount_minor)?;
     refund_account::require_account(order, &quote, wish)?;
     Ok(refund(state, now, chance, id, order, quote, wish.note))
 }
@@ -68,6 +69,7 @@ mod tests {
             seats: seats(named),
             note: "ill".into(),
             to_account: false,
+            confirmed_minor: None,
         }
     }
 
@@ -273,6 +275,29 @@ mod tests {
         }
         stage.must(refund(RefundBy::Admin { fee_minor: 30 }, 1, &[]));
         assert_eq!(stage.state.refund(RefundId(1)).map(|refund| refund.amount_minor), Some(170));
+    }
+
+    #[test]
+    fn refuses_another_sum_than_was_confirmed() {
+        let fee = RefundFee::BasisPoints(1_500);
+        let mut stage = with_policy(RefundPolicy { fee, ..RefundPolicy::default() });
+        let confirm = |amount_minor| Action::BeginRefund {
+            by: ann(),
+            order: OrderId(1),
+            seats: seats(&[2]),
+            note: "".into(),
+            to_account: false,
+            confirmed_minor: Some(amount_minor),
+        };
+        for other_minor in [100, 84, 0] {
+            let refused = stage.act(confirm(other_minor));
+            assert!(
+                matches!(refused, Err(Rejection::AmountMismatch { expected_minor: 85, .. })),
+                "{refused:?}"
+            );
+        }
+        stage.must(confirm(85));
+        assert_eq!(stage.state.refund(RefundId(1)).map(|refund| refund.amount_minor), Some(85));
     }
 
     #[test]

@@ -105,6 +105,7 @@ mod tests {
             seats: seats(&[]),
             note: "".into(),
             to_account: false,
+            confirmed_minor: None,
         };
         assert_eq!(stage.act(again), Err(Rejection::OrderState(OrderStateName::Refunding)));
     }

@@ -23,6 +23,10 @@ pub(super) fn decide(state: &State, now: Timestamp, terms: &Terms) -> Result<Eve
         }
     }
     let mut terms = Box::new(terms.clone());
+    // The provider knows the payments by it.
+    if let Some(salt) = state.settings().order_id_salt() {
+        terms.settings.set_order_id_salt(salt);
+    }
     let postponed = stamp_postponement(state, now, &mut terms);
     // Without buyers, a corrected start is no news.
     if postponed.is_none()

@@ -132,6 +132,7 @@ mod tests {
             seats: seats(&[1]),
             note: "".into(),
             to_account: false,
+            confirmed_minor: None,
         });
         let complete = |refund| Action::CompleteRefund { refund: RefundId(refund) };
         assert_eq!(offers(&stage.must(complete(1))), [("ben", 1)]);

@@ -150,6 +150,7 @@ fn ticket_is_void_during_its_refund_and_after_a_cancellation() {
         seats: seats(&[1]),
         note: "".into(),
         to_account: false,
+        confirmed_minor: None,
     });
     assert_eq!(codes.map(|code| stage.enter(code)), [Void, Valid]);
     assert_eq!(

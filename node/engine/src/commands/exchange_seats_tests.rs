@@ -36,6 +36,7 @@ fn refund_seat(seat: u32) -> Action {
         seats: seats(&[seat]),
         note: "".into(),
         to_account: false,
+        confirmed_minor: None,
     }
 }
 

@@ -15,6 +15,7 @@ mod change_terms;
 mod check_in;
 mod complete_refund;
 mod confirm_payment;
+mod correct_channel;
 mod cutoff;
 mod decline_payment;
 mod delete_performance;
@@ -76,8 +77,8 @@ use crate::best_available::Wish;
 use crate::event::Events;
 use crate::stamp::SentStamp;
 use crate::{
-    Answer, BuyerId, CategoryIndex, Chance, Entry, EntryExtension, Event, Form, Grade, HoldId, Millis,
-    OrderId, PaymentIntent, ProviderRoute, Receipt, RefundId, ReservedCoupon,
+    Answer, BuyerId, CategoryIndex, Chance, ChannelCorrection, Entry, EntryExtension, Event, Form, Grade,
+    HoldId, Millis, OrderId, PaymentIntent, ProviderRoute, Receipt, RefundId, ReservedCoupon,
 };
 use crate::{
     Rejection, RequestId, RequestStamp, ScannerId, SeatIndex, Seats, Sequence, State, Terms, TicketChoice,
@@ -316,6 +317,7 @@ fn decide_events(
         Action::SellHold(sale) => sell_hold::decide(state, now, sale),
         Action::IssueComplimentary(gift) => issue_complimentary::decide(state, now, gift),
         Action::ExchangeSeats(swap) => exchange_seats::decide(state, now, true_time, chance, swap),
+        Action::CorrectChannel(correction) => correct_channel::decide(state, correction),
         Action::RecordIntent(intent) => record_intent::decide(state, intent),
         Action::AwaitDeposit { order, deadline } => await_deposit::decide(state, now, *order, *deadline),
         Action::CancelDeposit { buyer, order, note } => {
@@ -331,8 +333,9 @@ fn decide_events(
             capture_late::decide(state, now, true_time, chance, *order, (*has_coupon, *starts_at), receipt)
         }
         Action::RevertDeposit { order, note } => revert_deposit::decide(state, now, chance, *order, note),
-        Action::BeginRefund { by, order, seats, note, to_account } => {
-            let wish = refund_account::RefundWish { by, seats, note, to_account: *to_account };
+        Action::BeginRefund { by, order, seats, note, to_account, confirmed_minor } => {
+            let (to_account, confirmed_minor) = (*to_account, *confirmed_minor);
+            let wish = refund_account::RefundWish { by, seats, note, to_account, confirmed_minor };
             begin_refund::decide(state, now, chance, *order, &wish)
         }
         Action::CompleteRefund { refund } => complete_refund::decide(state, now, chance, *refund),
@@ -355,8 +358,8 @@ fn decide_events(
         }
         Action::LeaveGroup { buyer, category } => groups::leave(state, buyer, *category),
         Action::Transfer(request) => transfer::decide(state, now, chance, request),
-        Action::ListForResale { buyer, order, seats, to_account } => {
-            resale::list(state, now, chance, buyer, (*order, seats, *to_account))
+        Action::ListForResale { buyer, order, seats, to_account, confirmed_minor } => {
+            resale::list(state, now, chance, buyer, (*order, seats, *to_account), *confirmed_minor)
         }
         Action::WithdrawFromResale { buyer, order, seats } => {
             resale::withdraw(state, buyer.as_ref(), *order, seats)
@@ -495,6 +498,8 @@ pub enum Action {
     IssueComplimentary(Box<Complimentary>),
     /// Replace seats of a paid order with free seats.
     ExchangeSeats(Box<SeatSwap>),
+    /// Correct whether a sale at the counter was paid in cash or by card.
+    CorrectChannel(Box<ChannelCorrection>),
     /// The provider has created its object for a payment.
     RecordIntent(Box<PaymentIntent>),
     /// The provider has opened a virtual account for the order and waits for its deposit.
@@ -545,6 +550,8 @@ pub enum Action {
         note: Box<str>,
         /// Whether an account is kept that the money can go to: a deposit goes back to none by itself.
         to_account: bool,
+        /// The sum that a person was shown and has confirmed. Any other sum is refused.
+        confirmed_minor: Option<i64>,
     },
     /// The provider has paid the refund.
     CompleteRefund { refund: RefundId },
@@ -594,6 +601,8 @@ pub enum Action {
         seats: Seats,
         /// Whether a bank account is stored for the payout.
         to_account: bool,
+        /// The payout that the seller was shown and has confirmed. Any other payout is refused.
+        confirmed_minor: Option<i64>,
     },
     /// Take listed seats back.
     WithdrawFromResale {
@@ -724,6 +733,7 @@ impl Action {
             | Action::ExtendHold { .. }
             | Action::IssueComplimentary(_)
             | Action::ExchangeSeats(_)
+            | Action::CorrectChannel(_)
             | Action::JoinWaitlist { .. }
             // Behind the joins that were sent before it: else who joins and leaves at once stays in line.
             | Action::LeaveWaitlist { .. }

@@ -14,6 +14,7 @@ pub(super) struct RefundWish<'a> {
     pub(super) seats: &'a [SeatIndex],
     pub(super) note: &'a str,
     pub(super) to_account: bool,
+    pub(super) confirmed_minor: Option<i64>,
 }
 
 /// Lets a refund go on that the node itself began, if the wish names an account for it; none if there is no such refund.
@@ -39,6 +40,8 @@ pub(super) fn give_account(
         RefundBy::Admin { .. } => {}
         RefundBy::Outside { .. } | RefundBy::AtProvider { .. } | RefundBy::Cancellation => return Ok(None),
     }
+    let waiting = state.orders.find_refund(refund).ok_or(Rejection::RefundNotFound)?;
+    state.require_confirmed_sum(wish.confirmed_minor, waiting.amount_minor)?;
     Ok(Some([Event::RefundAccountGiven { refund, order: id }].into()))
 }
 
@@ -85,7 +88,14 @@ mod tests {
     const ADMIN: RefundBy = RefundBy::Admin { fee_minor: 0 };
 
     fn refund(by: RefundBy, named: &[u32], to_account: bool) -> Action {
-        Action::BeginRefund { by, order: OrderId(1), seats: seats(named), note: "".into(), to_account }
+        Action::BeginRefund {
+            by,
+            order: OrderId(1),
+            seats: seats(named),
+            note: "".into(),
+            to_account,
+            confirmed_minor: None,
+        }
     }
 
     fn buyer(name: &str) -> RefundBy {

@@ -77,8 +77,10 @@ pub(super) fn list(
     chance: Chance,
     buyer: &BuyerId,
     (id, seats, to_account): (OrderId, &[SeatIndex], bool),
+    confirmed_minor: Option<i64>,
 ) -> Result<Events, Rejection> {
     let listing = state.quote_resale(now, buyer, id, seats)?;
+    state.require_confirmed_sum(confirmed_minor, listing.payouts_minor.iter().sum())?;
     let order = state.orders.find(id).ok_or(Rejection::OrderNotFound)?;
     if order.deposit_deadline.is_some()
         && !to_account

@@ -33,6 +33,7 @@ fn list(buyer: &str, order: u64, named: &[u32]) -> Action {
         order: OrderId(order),
         seats: seats(named),
         to_account: false,
+        confirmed_minor: None,
     }
 }
 
@@ -69,6 +70,20 @@ fn entry_that_sells_a_listed_seat_begins_the_payout_which_frees_no_seat() {
     complete(&mut stage, 1);
     assert_eq!((money(&stage, 1), holder(&stage, 0)), ((OrderStateName::Refunded, 180, 20), Some("bob")));
     assert_eq!(stage.state.claims_of(&"ann".into()), 0);
+}
+
+#[test]
+fn listing_is_refused_for_another_payout_than_was_confirmed() {
+    let mut stage = stage_with(policy(), ReturnPolicy::default());
+    let confirm = |payout_minor| Action::ListForResale {
+        buyer: "ann".into(),
+        order: SELLER,
+        seats: seats(&[0, 1]),
+        to_account: false,
+        confirmed_minor: Some(payout_minor),
+    };
+    assert!(matches!(stage.act(confirm(200)), Err(Rejection::AmountMismatch { expected_minor: 180, .. })));
+    assert_eq!(kinds(&stage.must(confirm(180))), ["listed"]);
 }
 
 #[test]

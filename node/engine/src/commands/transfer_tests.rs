@@ -96,6 +96,7 @@ fn payer_cannot_refund_exchange_list_or_offer_a_ticket_that_is_offered_or_given(
             order: ORDER,
             seats: seats(&[0]),
             to_account: false,
+            confirmed_minor: None,
         };
         for action in
             [refund_all(RefundBy::Buyer("ann".into()), 1), exchange(Some("ann")), list, offer("ann", &[0])]
@@ -151,6 +152,7 @@ fn wheelchair_place_and_companion_seat_move_together() {
         order: ORDER,
         seats: seats(&[1]),
         to_account: false,
+        confirmed_minor: None,
     });
     assert!(matches!(stage.act(offer("ann", &[0])), Err(Rejection::CompanionAlone(_))));
 }
@@ -166,6 +168,7 @@ fn link_with_a_refunded_seat_binds_no_other_seat() {
             seats: seats(&[1]),
             note: "".into(),
             to_account: false,
+            confirmed_minor: None,
         });
         stage.must(Action::CompleteRefund { refund: RefundId(1) });
         assert!(stage.act(accept("bob")).is_err());

@@ -186,7 +186,7 @@ macro_rules! convert_events {
                     | Event::GroupJoined { .. } | Event::GroupLeft { .. } | Event::GroupOffered { .. }
                     | Event::TransferOffered(_) | Event::TransferCancelled(_) | Event::TransferAccepted { .. } | Event::TransferReturned { .. }
                     | Event::Listed(_) | Event::ListingEnded(_) | Event::ListingRecalled(_) | Event::Resold(_)
-                    | Event::BallotLocked(_) | Event::BallotEnded(_) => {
+                    | Event::BallotLocked(_) | Event::BallotEnded(_) | Event::ChannelCorrected(_) => {
                         unreachable!("an entry of form 4 has no such event")
                     }
                     Event::TermsChanged { terms } => {

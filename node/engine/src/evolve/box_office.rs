@@ -1,8 +1,10 @@
-//! Origins of orders and exchanges into state.
+//! Origins of orders, their corrections, and exchanges into state.
 
 use super::Application;
 use crate::state::seats::Claim;
-use crate::{Answer, Entry, Event, Exchange, OrderId, OrderOrigin, SalesChannel, SeatIndex, State};
+use crate::{
+    Answer, ChannelCorrection, Entry, Event, Exchange, OrderId, OrderOrigin, SalesChannel, SeatIndex, State,
+};
 
 /// Gives the order that an entry has begun its origin. Returns the answer to the entry's request: that of the order, even
 /// where the first event is a hold.
@@ -21,6 +23,13 @@ pub(super) fn record_origin(state: &mut State, entry: &Entry, origin: &OrderOrig
 }
 
 impl Application<'_> {
+    pub(super) fn correct_channel(&mut self, correction: &ChannelCorrection) -> Answer {
+        let extras = self.change_order(correction.order_id()).extras.as_mut();
+        let origin = extras.and_then(|extras| extras.origin.as_mut());
+        origin.expect("a sale at the counter has an origin").channel = correction.channel;
+        Answer::Done
+    }
+
     /// The buyer's claims stay as many.
     pub(super) fn exchange_seats(
         &mut self,

@@ -424,7 +424,7 @@ fn refund(random: &mut StdRng, model: &Model, buyer: BuyerId) -> Action {
         seats.clear();
     }
     let note = ["", "ill"][random.random_range(0..2)].into();
-    Action::BeginRefund { by, order, seats, note, to_account: random.random_bool(0.7) }
+    Action::BeginRefund { by, order, seats, note, to_account: random.random_bool(0.7), confirmed_minor: None }
 }
 
 /// What a provider may say of a payment.

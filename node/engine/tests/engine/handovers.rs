@@ -319,7 +319,7 @@ impl Market {
         let seats: Seats =
             view.lines.seats().iter().copied().filter(|own| *own == seat || rng.random_bool(0.5)).collect();
         Some(match rng.random_range(0..12) {
-            0..5 => Action::ListForResale { buyer, order, seats, to_account: false },
+            0..5 => Action::ListForResale { buyer, order, seats, to_account: false, confirmed_minor: None },
             5..7 => Action::WithdrawFromResale {
                 buyer: rng.random_bool(0.6).then_some(buyer),
                 order,
@@ -331,7 +331,14 @@ impl Market {
             }
             choice => {
                 let by = if choice == 10 { RefundBy::Buyer(buyer) } else { RefundBy::Admin { fee_minor: 0 } };
-                Action::BeginRefund { by, order, seats, note: "".into(), to_account: false }
+                Action::BeginRefund {
+                    by,
+                    order,
+                    seats,
+                    note: "".into(),
+                    to_account: false,
+                    confirmed_minor: None,
+                }
             }
         })
     }

@@ -80,7 +80,7 @@ impl Model {
             }
             Action::ConfirmPayment { order, .. } => self.confirm(now, *order),
             Action::DeclinePayment { order, reason } => self.decline(now, *order, reason),
-            Action::BeginRefund { by, order, seats, note, to_account } => {
+            Action::BeginRefund { by, order, seats, note, to_account, .. } => {
                 self.begin_refund(now, by, *order, seats, (note, *to_account))
             }
             Action::CompleteRefund { refund } => self.complete_refund(now, *refund),
@@ -90,6 +90,7 @@ impl Model {
             Action::HoldWithAccess { .. } | Action::ReleaseAllotment { .. } | Action::Ballot(_) => {
                 unreachable!("allotments.rs has their model")
             }
+            Action::CorrectChannel(_) => unreachable!("the simulation has its model"),
             Action::LoseFees { .. } => unreachable!("the histories have no disputes"),
             Action::ReissueTicket { .. }
             | Action::CheckIn(_)

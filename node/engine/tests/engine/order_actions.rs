@@ -51,10 +51,17 @@ fn list_commands(view: &OrderView<'_>, seat: SeatIndex) -> [Vec<Action>; 4] {
             seats: seats(),
             note: "".into(),
             to_account: false,
+            confirmed_minor: None,
         }],
         (0..9).map(|new| Action::ExchangeSeats(Box::new(swap(new)))).collect(),
         vec![Action::Transfer(Box::new(TransferRequest { buyer: Some(buyer()), order, step }))],
-        vec![Action::ListForResale { buyer: buyer(), order, seats: seats(), to_account: false }],
+        vec![Action::ListForResale {
+            buyer: buyer(),
+            order,
+            seats: seats(),
+            to_account: false,
+            confirmed_minor: None,
+        }],
     ]
 }
 

@@ -13,6 +13,7 @@ macro_rules! fingerprint_whole_message {
 mod begin_payment;
 mod block_seats;
 mod cancel_deposit;
+mod correct_channel;
 mod create_long_hold;
 mod create_scanner;
 mod delete_performance;
@@ -83,6 +84,7 @@ pub(super) const MUTATIONS: &[(CommandKind, &str, Option<u32>)] = &[
     describe::<v1::ReturnTicketRequest>(),
     describe::<v1::ListForResaleRequest>(),
     describe::<v1::WithdrawFromResaleRequest>(),
+    describe::<v1::CorrectChannelRequest>(),
     (CHECK_IN, "check_in", None),
     (UNDO_CHECK_IN, "undo_check_in", None),
     (REVOKE_SCANNER, "revoke_scanner", None),

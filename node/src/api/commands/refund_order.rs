@@ -13,6 +13,7 @@ impl Mutation for v1::RefundOrderRequest {
         body.add_later_number(self.fee_minor).add_account(self.refund_account.as_ref());
         body.add_later_text(if self.paid_outside { "paid outside" } else { "" });
         body.add_later_text(if self.paid_by_provider { "paid by provider" } else { "" });
+        body.add_confirmed_sum(self.amount_minor);
     }
 
     fn check_fields(self, by: &mut Fingerprinter) -> Result<CheckedRequest, Problem> {
@@ -26,7 +27,8 @@ impl Mutation for v1::RefundOrderRequest {
         let note = self.reason.into();
         let refund_account = self.refund_account.map(validate::refund_account).transpose()?;
         let to_account = refund_account.is_some();
-        let action = Action::BeginRefund { by, order, seats, note, to_account };
+        let action =
+            Action::BeginRefund { by, order, seats, note, to_account, confirmed_minor: self.amount_minor };
         let mut checked = Self::checked(self.name, id_len, stamp, action);
         checked.set_refund_account(refund_account);
         Ok(checked)

@@ -19,6 +19,7 @@ impl Mutation for v1::ListForResaleRequest {
             order,
             seats,
             to_account: account.is_some(),
+            confirmed_minor: self.payout_minor,
         };
         let mut checked = Self::checked(self.name, id_len, stamp, action);
         checked.set_refund_account(account);

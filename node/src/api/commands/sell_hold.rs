@@ -15,13 +15,7 @@ impl Mutation for v1::SellHoldRequest {
         let stamp = self.stamp(&self.request_id, by)?;
         let (id, hold) = names::hold("hold", &self.hold)?;
         let id_len = id.len();
-        let channel = match self.channel() {
-            v1::SalesChannel::BoxOfficeCash => SalesChannel::BoxOfficeCash,
-            v1::SalesChannel::BoxOfficeCard => SalesChannel::BoxOfficeCard,
-            v1::SalesChannel::Online | v1::SalesChannel::Complimentary => {
-                return Err(Problem::invalid_field("channel", "must be BOX_OFFICE_CASH or BOX_OFFICE_CARD"));
-            }
-        };
+        let channel = check_counter_channel(self.channel())?;
         let coupon = (!self.coupon.is_empty()).then(|| names::coupon("coupon", &self.coupon)).transpose()?;
         let sale = CounterSale {
             buyer: validate::buyer(self.buyer_id)?,
@@ -40,3 +34,13 @@ impl Mutation for v1::SellHoldRequest {
 }
 
 impl BeginsOrder for v1::SellHoldRequest {}
+
+pub(super) fn check_counter_channel(channel: v1::SalesChannel) -> Result<SalesChannel, Problem> {
+    match channel {
+        v1::SalesChannel::BoxOfficeCash => Ok(SalesChannel::BoxOfficeCash),
+        v1::SalesChannel::BoxOfficeCard => Ok(SalesChannel::BoxOfficeCard),
+        v1::SalesChannel::Online | v1::SalesChannel::Complimentary => {
+            Err(Problem::invalid_field("channel", "must be BOX_OFFICE_CASH or BOX_OFFICE_CARD"))
+        }
+    }
+}

@@ -130,6 +130,7 @@ impl Problem {
                     .with_fact("discount_minor", discount_minor.to_string())
                     .with_fact("currency_code", &**currency)
             }
+            Rejection::ChannelFixed => Self::new(Reason::ChannelFixed, rejection.to_string()),
             Rejection::InvalidDiscount { discount_minor, price_minor } => {
                 Self::new(Reason::InvalidDiscount, rejection.to_string())
                     .with_fact("discount_minor", discount_minor.to_string())

@@ -13,7 +13,7 @@ use earlybird_proto::v1;
 
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
-use crate::api::wire::time::wire_time;
+use crate::api::wire::time::{unix_ms, wire_time};
 
 /// Reads an order from the shard, and returns it once all its changes are durable.
 ///
@@ -33,7 +33,9 @@ pub(crate) async fn read_durable_order(
         message.virtual_account = account.map(|account| wire_account(account, deadline));
     }
     show_awaited_account(node, &shard.performance().id, order, &mut message);
-    message.booking_reference = node.contacts.booking_reference(&shard.performance().id, order.0).await?;
+    let began_at = Timestamp(message.create_time.as_ref().map_or(0, unix_ms));
+    let references = node.contacts.booking_references(&shard.performance().id).await?;
+    message.booking_reference = references.write(order.0, began_at).to_string();
     Ok(message)
 }
 
@@ -42,7 +44,7 @@ pub(crate) async fn read_durable_order(
 pub(crate) async fn listed_order(node: &Node, row: &OrderRow) -> Result<v1::Order, Problem> {
     let mut message = from_row(row);
     show_awaited_account(node, &row.performance, OrderId(row.order.0), &mut message);
-    message.booking_reference = node.contacts.booking_reference(&row.performance, row.order.0).await?;
+    message.booking_reference = node.contacts.booking_reference(row).await?.to_string();
     Ok(message)
 }
 

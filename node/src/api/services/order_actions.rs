@@ -2,7 +2,7 @@
 
 use earlybird_core::changes::seat_numbers;
 use earlybird_core::sale::shard::Shard;
-use earlybird_engine::{LineActions, OpenAction, OrderId, Rejection};
+use earlybird_engine::{LineActions, OpenAction, OrderId, Rejection, State};
 use earlybird_proto::v1;
 
 use crate::api::errors::{Problem, Reason};
@@ -10,7 +10,9 @@ use crate::api::wire::time::wire_time;
 
 /// Only the payer may move the order's money.
 pub(super) fn read_actions(shard: &Shard, order: OrderId, is_payer: bool) -> Option<v1::OrderActions> {
-    let actions = shard.read_state(|state| state.list_actions(shard.now(), order))?;
+    let read =
+        |state: &State| Some((state.list_actions(shard.now(), order)?, state.list_entered_seats(order)));
+    let (actions, entered) = shard.read_state(read)?;
     let denied =
         v1::OrderAction { reason: Reason::PermissionDenied.as_str_name().into(), ..Default::default() };
     let for_payer = |action| Some(if is_payer { wire_action(action) } else { denied.clone() });
@@ -20,6 +22,7 @@ pub(super) fn read_actions(shard: &Shard, order: OrderId, is_payer: bool) -> Opt
         exchange: Some(wire_action(exchange)),
         transfer: Some(wire_action(transfer)),
         resale: for_payer(resale),
+        entered: entered.contains(&seat),
     };
     Some(v1::OrderActions {
         lines: actions.lines.into_iter().map(wire_line).collect(),

@@ -87,12 +87,12 @@ impl Api {
         caller: &Caller,
         text: &str,
     ) -> Result<Option<OrderRow>, Problem> {
-        match self.node.contacts.resolve_reference(text).await? {
-            Some((performance, order)) if caller.sees(performance.as_str()) => {
-                Ok(self.node.store.order(&performance, order).await?)
-            }
-            _ => Ok(None),
-        }
+        Ok(self
+            .node
+            .contacts
+            .resolve_reference(text)
+            .await?
+            .filter(|row| caller.sees(row.performance.as_str())))
     }
 
     /// A page of the orders of a show: those of its performances, merged. There is an index for each performance, and none for a show. A

@@ -189,11 +189,14 @@ impl Api {
             let taxes = view
                 .zip(quote.as_ref().ok())
                 .map(|(view, quote)| view.compute_returned_taxes(&quote.seats, quote.fee_minor));
-            (quote, view.is_some_and(|view| view.deposit_deadline.is_some()), taxes.unwrap_or_default())
+            let is_deposit = view.is_some_and(|view| view.deposit_deadline.is_some());
+            (quote, is_deposit, taxes.unwrap_or_default(), state.list_entered_seats(order))
         };
-        let (quote, is_deposit, taxes) = self.read_durably(&shard, quote).await?;
+        let (quote, is_deposit, taxes, mut entered) = self.read_durably(&shard, quote).await?;
         let quote = quote.map_err(|rejection| Problem::from_rejection(rejection, &info.name))?;
+        entered.retain(|seat| quote.seats.contains(seat));
         Ok(v1::QuoteRefundResponse {
+            entered_seats: seat_numbers(&entered),
             seats: seat_numbers(&quote.seats),
             paid_minor: quote.paid_minor,
             fee_minor: quote.fee_minor,

@@ -15,7 +15,7 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
 use super::catalog::CatalogService;
-use super::sheets::{name_orders, wire_sums, wire_taxes};
+use super::sheets::{minor, name_orders, wire_sums, wire_taxes};
 use super::totals::{sum_dates, sum_lines};
 use crate::api::Api;
 use crate::api::auth::Caller;
@@ -143,12 +143,13 @@ impl Api {
 
     async fn settle_date(&self, date: SettledDate, sale: &ListedSale) -> Result<v1::Settlement, Problem> {
         let sheet = write_settlement_sheet(&*self.node.store, &date.id).await?;
-        let lines = sheet.lines.into_iter().map(|(group, sums)| v1::SettlementLine {
+        let lines = sheet.lines.into_iter().map(|(group, line)| v1::SettlementLine {
             category: group.category.into(),
             ticket_type: group.ticket_type.into(),
             unit_price_minor: group.price_minor,
             complimentary: group.is_complimentary,
-            sums: Some(wire_sums(&sums)),
+            sums: Some(wire_sums(&line.sums)),
+            owed_minor: minor(line.owed_minor),
         });
         let figures = sale.figures.unwrap_or_default();
         let capacity = if sale.is_cancelled || sale.is_draft { 0 } else { date.settlement.capacity };

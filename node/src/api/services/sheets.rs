@@ -1,5 +1,6 @@
 //! The cash-up, and what reports and settlements share with it.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -57,12 +58,20 @@ impl Api {
                 sums: Some(wire_sums(sums)),
             });
         }
+        let wire_owed =
+            |((currency, channel), owed_minor): (&(Box<str>, Option<Cow<'_, str>>), &i128)| v1::OwedSum {
+                performance: String::new(),
+                channel: channel_number(channel.as_deref()),
+                currency_code: currency.to_string(),
+                owed_minor: minor(*owed_minor),
+            };
+        let mut owed: Vec<v1::OwedSum> = sheet.owed.iter().map(wire_owed).collect();
         if caller.require_admin().is_err() {
+            let is_at_counter =
+                |channel| matches!(channel, SalesChannel::BoxOfficeCash | SalesChannel::BoxOfficeCard);
             sheet.taxes.clear();
-            lines.retain(|line| {
-                line.paid_outside
-                    || matches!(line.channel(), SalesChannel::BoxOfficeCash | SalesChannel::BoxOfficeCard)
-            });
+            lines.retain(|line| line.paid_outside || is_at_counter(line.channel()));
+            owed.retain(|sum| is_at_counter(sum.channel()));
         }
         let taxes = sum_by_rate(wire_taxes(sheet.taxes));
         Ok(v1::CashUp {
@@ -72,6 +81,7 @@ impl Api {
             taxes,
             time_zone,
             lines,
+            owed,
             damaged_orders: name_orders(&sheet.damaged),
         })
     }

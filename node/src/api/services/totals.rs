@@ -93,6 +93,7 @@ pub(super) fn sum_lines(mut settlement: v1::Settlement) -> v1::Settlement {
         *tickets += line.sums.map_or(0, |sums| sums.seats_sold.saturating_sub(sums.seats_returned));
         add_sums(&mut settlement.total, line.sums);
     }
+    settlement.owed_minor = settlement.lines.iter().map(|line| line.owed_minor).fold(0, i64::saturating_add);
     settlement.tax_total = sum_taxes(&settlement.taxes).pop();
     settlement
 }
@@ -120,7 +121,10 @@ pub(super) fn sum_dates(dates: &[v1::Settlement]) -> Vec<v1::Settlement> {
         start_time: None,
         time_zone: String::new(),
         cancelled: false,
-        lines: merge(all.lines, key_of, |total, line| add_sums(&mut total.sums, line.sums)),
+        lines: merge(all.lines, key_of, |total, line| {
+            add_sums(&mut total.sums, line.sums);
+            total.owed_minor = total.owed_minor.saturating_add(line.owed_minor);
+        }),
         taxes: sum_by_rate(all.taxes),
         ..all
     };

@@ -242,7 +242,8 @@ async fn who_comes_back_is_told_what_one_who_stayed_was_told() {
         if is_refunded {
             let by = RefundBy::Admin { fee_minor: 0 };
             let (seats, note) = (Seats::new(), "".into());
-            let refund = Action::BeginRefund { by, order, seats, note, to_account: false };
+            let refund =
+                Action::BeginRefund { by, order, seats, note, to_account: false, confirmed_minor: None };
             let Answer::RefundBegun { refund, .. } = act(&shard, refund).await else { panic!("it is paid") };
             act(&shard, Action::CompleteRefund { refund }).await;
         }

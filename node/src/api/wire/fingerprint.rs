@@ -100,6 +100,15 @@ impl Body<'_> {
         if url.is_empty() { self } else { self.add_number(u64::MAX - 16).add_text(url) }
     }
 
+    /// Adds the confirmed sum of a refund, if there is one. Like a reference, it follows a number that is no length.
+    pub(crate) fn add_confirmed_sum(&mut self, amount_minor: Option<i64>) -> &mut Self {
+        if amount_minor.is_none() {
+            self
+        } else {
+            self.add_number(u64::MAX - 18).add_later_number(amount_minor)
+        }
+    }
+
     /// Adds the wish of a group, if there is one. Like a reference, it follows a number that is no length.
     pub(crate) fn add_group(&mut self, category: &str, count: u32) -> &mut Self {
         if category.is_empty() {

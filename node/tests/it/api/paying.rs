@@ -63,12 +63,14 @@ impl Shop {
         })
         .await
     }
-}
 
-/// The provider's name of what pays a hold.
-pub(super) fn reference(hold: &v1::Hold) -> String {
-    let number = hold.name.rsplit('/').next().expect("a number").parse().expect("a number");
-    earlybird_core::payments::order_reference(&"carmen".into(), earlybird_engine::HoldId(number))
+    /// The provider's order id for the hold of this name.
+    pub(super) async fn reference(&self, hold: &str) -> String {
+        let (name, number) = hold.split_once("/holds/").expect("a hold");
+        let performance =
+            self.house.catalog.clone().get_performance(v1::GetPerformanceRequest { name: name.into() }).await;
+        performance.expect("it exists").into_inner().payment_order_id_prefix + number
+    }
 }
 
 #[tokio::test]
@@ -122,9 +124,10 @@ async fn a_payment_of_something_else_is_declined() {
     let shop = Shop::open().await;
     let hold = shop.house.hold("mallory", &[0]).await.expect("a free seat");
     let other = shop.house.hold("mallory", &[1]).await.expect("a free seat");
-    for (key, order_id, amount) in
-        [("cheap", reference(&hold), 100), ("other", reference(&other), STALLS_MINOR)]
-    {
+    for (key, order_id, amount) in [
+        ("cheap", shop.reference(&hold.name).await, 100),
+        ("other", shop.reference(&other.name).await, STALLS_MINOR),
+    ] {
         let session: Session = serde_json::from_value(serde_json::json!({
             "paymentKey": key, "orderId": order_id, "amount": amount,
         }))

@@ -8,14 +8,14 @@ use toss_sim::Behaviour;
 
 use super::depositing::{open, open_untold};
 use super::house::*;
-use super::paying::{READ_TIMEOUT, Shop, reference};
+use super::paying::{READ_TIMEOUT, Shop};
 use super::reconciling::reconcile;
 
 /// Pays for three seats in a payment window that declares a tax-free part.
 async fn pay_tax_free(shop: &Shop, tax_free_minor: i64) -> v1::Order {
     let hold = shop.house.hold("ann", &[0, 1, 10]).await.expect("free seats");
     let session = serde_json::json!({
-        "paymentKey": "key", "orderId": reference(&hold), "amount": hold.amount_minor, "taxFreeAmount": tax_free_minor,
+        "paymentKey": "key", "orderId": shop.reference(&hold.name).await, "amount": hold.amount_minor, "taxFreeAmount": tax_free_minor,
     });
     shop.simulator.provider().open(serde_json::from_value(session).expect("a session")).expect("it opens");
     shop.pay(&hold, "key").await.expect("it is paid")

@@ -138,7 +138,8 @@ async fn what_only_people_can_set_right_is_reported() {
     // Somebody refunds by hand, an order was lost, and another shop sells something with the same merchant account.
     shop.by_hand("key-0/cancel", &serde_json::json!({ "cancelReason": "by hand", "cancelAmount": 1_000 }))
         .await;
-    let lost = earlybird_core::payments::order_reference(&"carmen".into(), earlybird_engine::HoldId(999));
+    let lost =
+        earlybird_core::payments::order_reference(&"carmen".into(), Some(7), earlybird_engine::HoldId(999));
     for (key, order_id) in [("lost", lost.as_str()), ("other", "other-shop-999")] {
         let payment = serde_json::json!({ "paymentKey": key, "orderId": order_id, "amount": 500 });
         shop.by_hand("confirm", &payment).await;

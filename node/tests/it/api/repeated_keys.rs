@@ -11,7 +11,7 @@ use toss_sim::ledger::Session;
 
 use super::coupon_orders::{issue, pay, spring};
 use super::house::*;
-use super::paying::{Shop, reference};
+use super::paying::Shop;
 use super::reconciling::reconcile;
 use super::telling::{changed, send};
 
@@ -38,13 +38,15 @@ fn provider_reason<T: std::fmt::Debug>(result: Result<T, tonic::Status>) -> Stri
 
 /// A payment of that key that waits in the provider's window, of another sum than the hold costs.
 fn open(shop: &Shop, hold: &v1::Hold, key: &str) {
-    let session = json!({ "paymentKey": key, "orderId": reference(hold), "amount": OTHER_MINOR });
+    let session =
+        json!({ "paymentKey": key, "orderId": shop.reference(&hold.name).await, "amount": OTHER_MINOR });
     let session: Session = serde_json::from_value(session).expect("a session");
     shop.simulator.provider().open(session).expect("it opens");
 }
 
 async fn capture_by_hand(shop: &Shop, hold: &v1::Hold, key: &str) {
-    let body = json!({ "paymentKey": key, "orderId": reference(hold), "amount": OTHER_MINOR });
+    let body =
+        json!({ "paymentKey": key, "orderId": shop.reference(&hold.name).await, "amount": OTHER_MINOR });
     shop.by_hand("confirm", &body).await;
     assert_eq!(shop.books(), (OTHER_MINOR, 0));
 }
@@ -117,7 +119,7 @@ async fn money_that_goes_back_pays_no_other_order() {
     let request = pay_request(&hold, "sim.silent-8.2");
     let second = tokio::spawn(async move { orders.pay_hold(request).await });
     shop.until(2, State::Paying).await;
-    assert_eq!(send(&shop, Some("t"), &changed(&reference(&hold), key, "DONE")).await, 200);
+    assert_eq!(send(&shop, Some("t"), &changed(&shop.reference(&hold.name).await, key, "DONE")).await, 200);
     shop.until(1, State::Refunding).await;
     // The provider takes no second payment of an order.
     assert_eq!(provider_reason(second.await.expect("no panic")), "ALREADY_PROCESSED_PAYMENT");

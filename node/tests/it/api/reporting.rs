@@ -118,7 +118,8 @@ async fn a_report_says_when_a_journal_is_lost() {
 #[tokio::test]
 async fn money_without_an_order_differs_until_somebody_closes_it() {
     let shop = Shop::open().await;
-    let lost = earlybird_core::payments::order_reference(&"carmen".into(), earlybird_engine::HoldId(999));
+    let lost =
+        earlybird_core::payments::order_reference(&"carmen".into(), Some(7), earlybird_engine::HoldId(999));
     shop.by_hand("confirm", &serde_json::json!({ "paymentKey": "lost", "orderId": lost, "amount": 500 }))
         .await;
     let compare = async || {

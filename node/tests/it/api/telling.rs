@@ -8,7 +8,7 @@ use earlybird_proto::v1::order::State;
 
 use super::depositing;
 use super::house::*;
-use super::paying::{Shop, reference};
+use super::paying::Shop;
 use crate::support::exchange;
 
 /// Sends what the provider would, or would not; returns the status.
@@ -63,7 +63,12 @@ async fn lies_change_nothing() {
         ("key", "WAITING_FOR_DEPOSIT"),
     ]) {
         assert_eq!(
-            send(&shop, Some(&format!("lie-{number}")), &changed(&reference(&hold), key, status)).await,
+            send(
+                &shop,
+                Some(&format!("lie-{number}")),
+                &changed(&shop.reference(&hold.name).await, key, status)
+            )
+            .await,
             200
         );
     }
@@ -132,7 +137,7 @@ async fn webhooks_that_cannot_be_looked_at_keep_no_other_waiting() {
         holds.push(hold);
     }
     for number in 0..120 {
-        let body = changed(&reference(&holds[0]), stuck, "DONE");
+        let body = changed(&shop.reference(&holds[0].name).await, stuck, "DONE");
         assert_eq!(send(&shop, Some(&format!("stuck-{number}")), &body).await, 200);
     }
     // I13: of one order two wait at most, whatever the endpoint is told.
@@ -140,7 +145,7 @@ async fn webhooks_that_cannot_be_looked_at_keep_no_other_waiting() {
         shop.house.metric(&format!("earlybird_webhooks_total{{outcome=\"{outcome}\"}}")).await
     };
     assert_eq!((told("taken").await, told("repeated").await), (2.0, 118.0));
-    let body = changed(&reference(&holds[1]), late, "DONE");
+    let body = changed(&shop.reference(&holds[1].name).await, late, "DONE");
     assert_eq!(send(&shop, Some("late"), &body).await, 200);
     shop.until(2, State::Paid).await;
     shop.until(1, State::Declined).await;
@@ -157,12 +162,15 @@ async fn a_webhook_that_was_taken_survives_a_kill() {
     let key = "sim.done-REJECT_CARD_PAYMENT.find-silent-2.1";
     let hold = shop.house.hold("alice", &[0]).await.expect("a free seat");
     failure(shop.pay(&hold, key).await);
-    assert_eq!(send(&shop, Some("t-1"), &changed(&reference(&hold), key, "DONE")).await, 200);
+    assert_eq!(send(&shop, Some("t-1"), &changed(&shop.reference(&hold.name).await, key, "DONE")).await, 200);
     shop.house.server.kill9().await;
     shop.house.server.restart().await;
     // A repeat is no news, and a good moment to look at what is still open.
     eventually("the money is found", async || {
-        assert_eq!(send(&shop, Some("t-1"), &changed(&reference(&hold), key, "DONE")).await, 200);
+        assert_eq!(
+            send(&shop, Some("t-1"), &changed(&shop.reference(&hold.name).await, key, "DONE")).await,
+            200
+        );
         let get = v1::GetOrderRequest { name: format!("{NAME}/orders/1"), with_actions: false };
         let order = shop.house.orders.clone().get_order(get).await.ok()?.into_inner();
         (order.state() == State::Paid).then_some(())
@@ -199,14 +207,12 @@ async fn a_flood_of_webhooks_leads_to_few_questions() {
     let waiting = shop.await_deposit(&[0], "sim.virtual-account.1").await;
     let hold = shop.house.hold("bob", &[1]).await.expect("a free seat");
     shop.pay(&hold, "key").await.expect("it is paid");
-    let number = waiting.hold.rsplit('/').next().and_then(|number| number.parse().ok()).expect("a number");
-    let waiting =
-        earlybird_core::payments::order_reference(&"tosca".into(), earlybird_engine::HoldId(number));
+    let (waiting, paid) = (shop.reference(&waiting.hold).await, shop.reference(&hold.name).await);
 
     let questions = || shop.simulator.provider().counts().get("find").copied().unwrap_or_default();
     let (before, began) = (questions(), Instant::now());
     for number in 0..300 {
-        for (order, key) in [(&waiting, "sim.virtual-account.1"), (&reference(&hold), "key")] {
+        for (order, key) in [(&waiting, "sim.virtual-account.1"), (&paid, "key")] {
             let body = changed(order, key, "WAITING_FOR_DEPOSIT");
             assert_eq!(send(&shop, Some(&format!("{order}-{number}")), &body).await, 200);
         }

@@ -136,6 +136,7 @@ const METHODS: [(&str, &[(&str, For)]); 28] = [
         "BoxOffice",
         &[
             ("SellHold", Cashiers),
+            ("CorrectChannel", Cashiers),
             ("IssueComplimentary", Administrators),
             ("CreateLongHold", Cashiers),
             ("ListLongHolds", Cashiers),
@@ -404,6 +405,13 @@ fn body(method: &str) -> Vec<u8> {
             new_seats: vec![2],
             request_id: request_id(),
             ..Default::default()
+        }
+        .encode_to_vec(),
+        "CorrectChannel" => v1::CorrectChannelRequest {
+            name,
+            channel: v1::SalesChannel::BoxOfficeCard.into(),
+            reason: String::new(),
+            request_id: request_id(),
         }
         .encode_to_vec(),
         "SellHold" => v1::SellHoldRequest {

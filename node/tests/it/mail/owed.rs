@@ -75,6 +75,51 @@ async fn refund_that_stripe_holds_is_owed_until_the_top_up() {
 }
 
 #[tokio::test]
+async fn refund_that_stripe_refuses_for_lack_of_funds_goes_on_after_the_top_up() {
+    let Some(mut theatre) = Theatre::open_market().await else { return };
+    let stripe = theatre.switch_to_stripe(Behaviour { lacks_funds: true, ..Behaviour::default() }).await;
+    let order =
+        theatre.pay_with(&theatre.hold_for_ann(&[0]).await, "ctoken_sim.method-klarna.1").await["name"]
+            .clone();
+    theatre.call("Admin/CancelPerformance", json!({"name": CARMEN, "reason": "The tenor is ill."})).await;
+    theatre.wait_for_differences(&["REFUND_AWAITS_FUNDS"]).await;
+    theatre.assert_prints("differences", &["Top up", "000 KRW"]).await;
+
+    // The next run of the node starts with the key that Stripe has refused.
+    stripe.provider().behave(Behaviour { lacks_funds: false, ..stripe.provider().behaviour() }).unwrap();
+    theatre.server.kill9().await;
+    theatre.server.restart().await;
+    theatre.wait_for_money(&order, "0", "50000").await;
+    let refunds = &theatre.call("Orders/GetOrder", json!({"name": order})).await["refunds"];
+    assert_eq!(column_of(refunds, "state"), json!(["COMPLETED"]));
+    theatre.wait_for_differences(&[]).await;
+    assert_eq!(stripe.provider().read(Account::list_books).totals.refunded_amount, 50_000);
+    theatre.assert_clean().await;
+}
+
+#[tokio::test]
+async fn sheets_show_the_cash_of_a_cancelled_date_as_owed_in_its_corrected_channel() {
+    let Some(theatre) = Theatre::open_market().await else { return };
+    let held = theatre.hold_for_ann(&[0, 1]).await;
+    let sale = json!({"hold": held["name"], "buyer_id": "ann", "amount_minor": "100000", "channel": "BOX_OFFICE_CASH"});
+    let order = theatre.call("BoxOffice/SellHold", sale).await["name"].clone();
+    theatre.assert_prints("correct-channel|carmen/1|--card|--reason|wrong button|--yes", &["card"]).await;
+    theatre.call("Admin/CancelPerformance", json!({"name": CARMEN, "reason": "The tenor is ill."})).await;
+    theatre.wait_for_money(&order, "100000", "0").await;
+
+    let settlement = theatre.call("Payments/GetSettlement", json!({"performance": CARMEN})).await;
+    assert_eq!([&settlement["owed_minor"], &settlement["lines"][0]["owed_minor"]], ["100000", "100000"]);
+    theatre.assert_prints("settlement|carmen|--csv", &["kept,of that owed", ",100000,100000\n"]).await;
+    // The money waits also on a day without sales.
+    let day = json!({"first_day": "2020-01-01", "last_day": "2020-01-01", "time_zone": "UTC"});
+    let owed = &theatre.call("BoxOffice/GetCashUp", day).await["owed"][0];
+    assert_eq!([&owed["channel"], &owed["owed_minor"]], ["BOX_OFFICE_CARD", "100000"]);
+    theatre.assert_prints("cash-up|--time-zone|UTC", &["card", "owed to buyers"]).await;
+    theatre.assert_prints("history|carmen/1", &["channel corrected to card", "wrong button"]).await;
+    theatre.assert_clean().await;
+}
+
+#[tokio::test]
 async fn cash_seller_hears_of_the_sale_and_can_use_the_other_tickets() {
     let Some(theatre) = Theatre::open_market().await else { return };
     let held = theatre.hold_for_ann(&[0, 1, 2, 3]).await;

@@ -2,13 +2,11 @@
 
 use std::time::Duration;
 
-use earlybird_core::payments::order_reference;
-use earlybird_engine::HoldId;
 use earlybird_persistence::testing::{TempPostgres, skips_postgres};
 use earlybird_proto::v1::order::State;
 
-use super::restoring::{buy, buyer, reconcile, stop};
-use super::shop::MoneyShop;
+use super::restoring::{buy, buyer, read_order_id_prefix, reconcile, stop};
+use super::shop::{MoneyShop, number};
 use crate::chaos::server::Site;
 use crate::chaos::{eventually, house};
 
@@ -30,9 +28,9 @@ async fn promote_standby(has_new_owner: bool) {
     let mut shop = MoneyShop::at(Site::on(&url)).await;
     let mut server = shop.begin(Duration::from_secs(600)).await;
     let mut standby = primary.start_standby().expect("a standby");
-    assert_eq!(buy(&shop, "ann", 1).await, (1, 1));
+    assert_eq!(number(&buy(&shop, "ann", 1).await.hold), 1);
     standby.fall_behind(&primary).await.expect("the standby has ann's order");
-    assert_eq!((buy(&shop, "ben", 2).await, refund(&shop, "cat", 3).await), ((2, 2), 1));
+    assert_eq!((number(&buy(&shop, "ben", 2).await.name), refund(&shop, "cat", 3).await), (2, 1));
 
     if has_new_owner {
         server.kill().await;
@@ -44,13 +42,13 @@ async fn promote_standby(has_new_owner: bool) {
         eventually("the node notices", async || server.log().contains("was promoted").then_some(())).await;
     }
     // The seat of ben is free again.
-    assert_eq!(buy(&shop, "dan", 2).await, (1_000_000_000_001, 1_000_001));
+    let next = buy(&shop, "dan", 2).await;
+    assert!(number(&next.hold) > 3 && number(&next.name) == 1_000_001, "{next:?}");
     assert_eq!(refund(&shop, "eve", 4).await, 1_000_001);
 
     // The store pings a connection only after it has been idle for a second, and the promotion may have cut one since.
     tokio::time::sleep(Duration::from_secs(1)).await;
-    let lost =
-        ["CAPTURED_WITHOUT_ORDER".to_owned(), String::new(), order_reference(&"carmen".into(), HoldId(2))];
+    let lost = ["CAPTURED_WITHOUT_ORDER".to_owned(), String::new(), read_order_id_prefix(&shop).await + "2"];
     assert_eq!(reconcile(&shop).await, [lost], "cat has the money back");
     stop(server).await;
     house::audit(&url).await;

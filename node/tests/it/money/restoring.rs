@@ -1,16 +1,16 @@
-//! A backup is restored with the commands of the operators' page. No number comes again, and the provider's books name what the backup
-//! does not know.
+//! A backup is restored with the commands of the operators' page, and without a setting. No id at the provider and no
+//! booking reference comes again, and the provider's books name what the backup does not know.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, SystemTime};
 
-use earlybird_core::payments::order_reference;
-use earlybird_engine::HoldId;
 use earlybird_persistence::testing::{Installation, TempPostgres};
+use earlybird_proto::v1::catalog_client::CatalogClient;
 use earlybird_proto::v1::change::Type;
 use earlybird_proto::v1::changes_client::ChangesClient;
 use earlybird_proto::v1::order::State;
-use earlybird_proto::v1::{Change, ReadChangesRequest};
+use earlybird_proto::v1::orders_client::OrdersClient;
+use earlybird_proto::v1::{Change, GetPerformanceRequest, ListOrdersRequest, Order, ReadChangesRequest};
 use prost::Message as _;
 use serde_json::Value;
 use tokio::process::Command;
@@ -24,8 +24,6 @@ use crate::pages;
 use crate::support::run;
 
 const HOLD_TTL: Duration = Duration::from_secs(600);
-/// Above all numbers that were given out.
-const FIRST_NUMBER: u64 = 1_000_000_000;
 
 on_both_stores!(what_a_restored_backup_has_forgotten_is_named);
 
@@ -40,23 +38,29 @@ async fn what_a_restored_backup_has_forgotten_is_named(mut shop: MoneyShop) {
     let told = read_ids(&shop, &[]).await;
     stop(server).await;
 
-    let restored = restore(shop.site, &shop.provider).await;
-    shop.site = restored.with("SHARD__FIRST_NUMBER", &FIRST_NUMBER.to_string());
+    shop.site = restore(shop.site, &shop.provider).await;
     let server = shop.site.start().await;
-    // The seat of ben is free again.
-    assert_eq!(buy(&shop, "dan", 2).await, (FIRST_NUMBER, FIRST_NUMBER));
+    // The seat of ben is free again, and so is the number of his order.
+    let next = buy(&shop, "dan", 2).await;
+    assert_eq!(number(&next.name), number(&lost[0].name));
+    assert!(lost.iter().all(|lost| number(&lost.hold) < number(&next.hold)), "{next:?}");
+    assert_ne!(next.booking_reference, lost[0].booking_reference);
+    assert_eq!(find_orders(&shop, &lost[0].booking_reference).await, [""; 0]);
+    assert_eq!(find_orders(&shop, &next.booking_reference).await, [next.name.as_str()]);
+    assert_eq!(find_orders(&shop, &known.booking_reference).await, [known.name.as_str()]);
     let paid = read_ids(&shop, &[Type::Paid]).await;
     assert_eq!(paid.difference(&told).count(), 1, "nobody takes what dan has paid for something lost");
     let eve = buyer(&shop, "eve");
     let order = eve.pay(&eve.hold(&[4]).await, "eve").await.expect("it is captured");
-    assert_eq!(eve.refund(&order, &[]).await.expect("it is paid").refunds[0].number, FIRST_NUMBER);
+    eve.refund(&order, &[]).await.expect("it is paid");
     eve.until(&order, State::Refunded).await;
 
     let named = reconcile(&shop).await;
-    let reference = |hold| order_reference(&"carmen".into(), HoldId(hold));
-    let without_order = |(hold, _)| ["CAPTURED_WITHOUT_ORDER".to_owned(), String::new(), reference(hold)];
-    let refund = ["REFUND_UNKNOWN_TO_US".to_owned(), known.name, reference(number(&known.hold))];
-    assert_eq!(named, [without_order(lost[0]), without_order(lost[1]), refund]);
+    let prefix = read_order_id_prefix(&shop).await;
+    let reference = |order: &Order| format!("{prefix}{}", number(&order.hold));
+    let without_order = |order| ["CAPTURED_WITHOUT_ORDER".to_owned(), String::new(), reference(order)];
+    let refund = ["REFUND_UNKNOWN_TO_US".to_owned(), known.name.clone(), reference(&known)];
+    assert_eq!(named, [without_order(&lost[0]), without_order(&lost[1]), refund]);
 
     stop(server).await;
     house::audit(shop.site.store()).await;
@@ -85,12 +89,24 @@ pub(super) fn buyer(shop: &MoneyShop, name: &str) -> Buyer {
     Buyer::new(&shop.site.endpoint(), "carmen", name)
 }
 
-/// Buys a seat. Returns the numbers of the hold and of the order.
-pub(super) async fn buy(shop: &MoneyShop, name: &str, seat: u32) -> (u64, u64) {
+pub(super) async fn read_order_id_prefix(shop: &MoneyShop) -> String {
+    let mut catalog = CatalogClient::new(house::connect(&shop.site.endpoint()));
+    let request = GetPerformanceRequest { name: "performances/carmen".into() };
+    catalog.get_performance(request).await.expect("it exists").into_inner().payment_order_id_prefix
+}
+
+async fn find_orders(shop: &MoneyShop, text: &str) -> Vec<String> {
+    let mut orders = OrdersClient::new(house::connect(&shop.site.endpoint()));
+    let request =
+        ListOrdersRequest { parent: "performances/-".into(), text: text.into(), ..Default::default() };
+    let found = orders.list_orders(request).await.expect("a list").into_inner().orders;
+    found.into_iter().map(|order| order.name).collect()
+}
+
+pub(super) async fn buy(shop: &MoneyShop, name: &str, seat: u32) -> Order {
     let buyer = buyer(shop, name);
     let hold = buyer.hold(&[seat]).await;
-    let order = buyer.pay(&hold, name).await.expect("it is captured");
-    (number(&hold.0), number(&order.name))
+    buyer.pay(&hold, name).await.expect("it is captured")
 }
 
 /// The ids of all changes of these types so far; of all types if there is none.

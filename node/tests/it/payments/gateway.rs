@@ -75,6 +75,7 @@ pub(super) fn refund(charge: &Charge, amount_minor: i64, attempt: u32) -> Cancel
         amount_minor: Some(amount_minor),
         tax_free_minor: 0,
         if_balance_minor: None,
+        unfunded_attempts: 0,
         currency: "KRW".to_owned(),
         reason: format!("refund {attempt}"),
         idempotency_key: format!("cancel:{}:{attempt}", charge.payment.payment_key),

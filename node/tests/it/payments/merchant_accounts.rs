@@ -14,7 +14,7 @@ use super::gateway::{GatewayShop, charge, refund};
 
 /// A charge of 150,000 won for a hold of this performance.
 fn charge_for(performance: &str) -> Charge {
-    let order_reference = order_reference(&performance.into(), HoldId(7));
+    let order_reference = order_reference(&performance.into(), None, HoldId(7));
     let charge = charge(performance);
     Charge { payment: PaymentName { order_reference, ..charge.payment }, ..charge }
 }

@@ -457,6 +457,17 @@ impl Decision<'_> {
                     "I17: the exchange is not the one that was asked for"
                 );
             }
+            Event::ChannelCorrected(correction) => {
+                let done =
+                    (names::of_order(state.name(), correction.order), correction.channel, &correction.note);
+                let is_same = |sent: &v1::CorrectChannelRequest| {
+                    (sent.name.clone(), sent.channel, &sent.reason) == done
+                };
+                require!(
+                    matches!(request, Some(Request::CorrectChannel(sent)) if is_same(sent)),
+                    "I3: the correction of a channel is not the one that was asked for"
+                );
+            }
             Event::OrdersForgotten { orders } => {
                 let is_final = |order: &crate::model::orders::Purchase| {
                     order.wire.state() == State::Declined
@@ -603,6 +614,10 @@ impl Decision<'_> {
             (true, is_booked) if is_booked || sent.paid_outside => Cause::PaidOutside,
             (true, _) => Cause::Admin,
         };
+        require!(
+            sent.amount_minor.is_none_or(|confirmed| confirmed == *amount_minor),
+            "I3: the refund is not the sum that was confirmed"
+        );
         let expected = quote(&sent.seats, sent.buyer_id.is_empty().then(|| sent.fee_minor()));
         require!(
             Ok(begun) == expected && cause == expected_cause && *sent.reason == **note,

@@ -190,7 +190,10 @@ pub(super) fn read_order(call: &Call, attempt: &Attempt) -> Option<v1::Order> {
     (is_of_order
         || matches!(
             *call.request,
-            Request::SellHold(_) | Request::IssueComplimentary(_) | Request::EndRefund(_)
+            Request::SellHold(_)
+                | Request::CorrectChannel(_)
+                | Request::IssueComplimentary(_)
+                | Request::EndRefund(_)
         ))
     .then(|| attempt.reply())?
 }

@@ -174,6 +174,8 @@ fn list_edits_of_tickets() -> Edits {
     Vec::from(edits!(Event:
         SeatsExchanged { order, .. } => order.0 += 1,
         SeatsExchanged { old_seats, new_seats, .. } => new_seats.clone_from(old_seats),
+        ChannelCorrected(correction) => correction.channel = 0,
+        ChannelCorrected(correction) => correction.order += UNKNOWN,
         TicketReissued { order, .. } => order.0 += 1,
         TicketReissued { issued_at, .. } => issued_at.0 -= 1,
         TransferOffered(transfer) => transfer.deadline_ms += FAR_MS,

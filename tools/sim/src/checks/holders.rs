@@ -63,7 +63,11 @@ pub(super) fn check_handover(decision: &Decision<'_>, state: &SaleModel, event: 
     let is_same =
         |one: &[u32], other: &[u32]| one.len() == other.len() && one.iter().all(|seat| other.contains(seat));
     let is_right = match (event, request) {
-        (Event::Listed(listing), Some(Request::ListForResale(sent))) => is_same(&listing.seats, &sent.seats),
+        (Event::Listed(listing), Some(Request::ListForResale(sent))) => {
+            let payout_minor: i64 = listing.payouts_minor.iter().sum();
+            is_same(&listing.seats, &sent.seats)
+                && sent.payout_minor.is_none_or(|confirmed| confirmed == payout_minor)
+        }
         (Event::TransferOffered(link), Some(Request::TransferTicket(sent))) => {
             link.seats == sent.seats
                 && link.deadline_ms == state.find_transfer_close().min(decision.at + 72 * 3_600_000)

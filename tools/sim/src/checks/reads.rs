@@ -35,7 +35,7 @@ pub(super) fn strip_order(outside: &Outside<'_>, mut order: v1::Order) -> v1::Or
 
 /// Its letters are not in the journal. A reference with another order's number stays, and so fits no state.
 fn strip_booking_reference(reference: &mut String, order: &str) {
-    if reference.ends_with(&format!("-{}", parse_number(order))) {
+    if reference.split('-').nth(1) == Some(&parse_number(order).to_string()) {
         reference.clear();
     }
 }

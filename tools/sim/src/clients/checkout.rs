@@ -252,10 +252,12 @@ impl Client {
         order: &v1::Order,
         buyer_id: &str,
     ) -> Step<Answered<v1::GetOrderRequest>> {
-        let refund = self.draw_refund(order, buyer_id);
+        let mut refund = self.draw_refund(order, buyer_id);
         if !self.is_hasty && self.dice.roll(0.3) {
             let v1::RefundOrderRequest { name, buyer_id, seats, fee_minor, .. } = refund.clone();
-            self.ask(v1::QuoteRefundRequest { name, buyer_id, seats, fee_minor }).await?.ok();
+            let quote = self.ask(v1::QuoteRefundRequest { name, buyer_id, seats, fee_minor }).await?.ok();
+            // Some confirm a page that has been open since other terms applied.
+            refund.amount_minor = quote.map(|quote| quote.amount_minor + self.dice.pick(&[0, 0, 0, 500]));
         }
         match self.insist(refund).await? {
             Ok(order) if order.settle_deadline.is_some() && self.dice.roll(0.8) => {

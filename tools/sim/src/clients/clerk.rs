@@ -13,6 +13,7 @@ enum CounterChore {
     Sell,
     GiveAway,
     MoveBuyer,
+    CorrectChannel,
     RefundAsAdmin,
     BookRefund,
     Settle,
@@ -29,6 +30,7 @@ impl Client {
             (Sell, 20),
             (GiveAway, 10),
             (MoveBuyer, 12),
+            (CorrectChannel, 4),
             (RefundAsAdmin, 16),
             (BookRefund, 10),
             (Settle, 8),
@@ -43,6 +45,7 @@ impl Client {
             Sell => self.sell_at_counter().await?,
             GiveAway => self.give_away().await?,
             MoveBuyer => drop(self.exchange(&order()?, "", &Credentials::default()).await?),
+            CorrectChannel => self.correct_channel(order()?.name).await?,
             RefundAsAdmin => drop(self.refund(&order()?, "").await?),
             BookRefund => self.book_refund(&order()?).await?,
             Settle => {
@@ -128,7 +131,7 @@ impl Client {
         let channel =
             self.dice.pick(&[v1::SalesChannel::BoxOfficeCash, v1::SalesChannel::BoxOfficeCard]).into();
         let (reference, request_id) = (self.dice.text(&["", "A-1"]), self.dice.uuid());
-        self.insist(v1::SellHoldRequest {
+        let sold = self.insist(v1::SellHoldRequest {
             hold,
             buyer_id,
             amount_minor,
@@ -138,9 +141,18 @@ impl Client {
             reference,
             request_id,
             contact: None,
-        })
-        .await
-        .map(drop)
+        });
+        match sold.await? {
+            Ok(order) if self.dice.roll(0.2) => self.correct_channel(order.name).await,
+            _ => Ok(()),
+        }
+    }
+
+    async fn correct_channel(&self, name: String) -> Step {
+        let channel =
+            self.dice.pick(&[v1::SalesChannel::BoxOfficeCash, v1::SalesChannel::BoxOfficeCard]).into();
+        let (reason, request_id) = (self.dice.text(&["", "wrong button"]), self.dice.uuid());
+        self.insist(v1::CorrectChannelRequest { name, channel, reason, request_id }).await.map(drop)
     }
 
     /// For a refund that the house has begun, and that waits for an account.

@@ -176,6 +176,10 @@ fn describe_event(before: &SaleModel, after: &SaleModel, at: u64, event: &Event)
                 (to_numbers(new_seats), wire_of(order.0)?.clone());
             change!(Exchanged, order: names::of_order(name, order), buyer_id, seat_labels: label(&seats), seats, old_seats: to_numbers(old_seats), currency_code)
         }
+        Event::ChannelCorrected(correction) => {
+            let (order, reason) = (names::of_order(name, correction.order), correction.note.clone());
+            change!(ChannelCorrected, order, channel: correction.channel, reason)
+        }
         Event::WaitlistJoined { seat, buyer } => {
             change!(Waiting, buyer_id: buyer.0.to_string(), seats: vec![seat.0])
         }

@@ -102,10 +102,7 @@ impl SaleModel {
         for (&seat, &payout_minor) in listing.seats.iter().zip(&listing.payouts_minor) {
             let charge =
                 &order.wire.charges[order.find_line(seat).ok_or("I23: the order has no such seat")?];
-            let price_minor = charge.price_minor - charge.discount_minor;
-            let fee_minor =
-                price_minor * i64::from(policy.fee_basis_points) / 10_000 + policy.fee_per_seat_minor;
-            if payout_minor != (price_minor - fee_minor).max(0) {
+            if payout_minor != compute_payout(policy, charge) {
                 return Err("I23: the payout is wrong".into());
             }
             order.wire.resales.push(v1::ResaleSeat { seat, payout_minor, resold: false });
@@ -265,6 +262,16 @@ impl<'m> Judge<'m> {
         );
         self.check_unused(order, &sent.seats);
         self.check_remaining_seats(order, &sent.seats);
+        let payouts = order.wire.charges.iter().filter(|charge| sent.seats.contains(&charge.seat));
+        let payout_minor: Option<i64> = model
+            .terms
+            .wire
+            .resale_policy
+            .map(|policy| payouts.map(|charge| compute_payout(policy, charge)).sum());
+        self.object_if(
+            sent.payout_minor.is_some() && sent.payout_minor != payout_minor,
+            Reason::AmountMismatch,
+        );
         if order.is_deposit() && sent.refund_account.is_none() {
             self.allow(Reason::RefundAccountRequired);
         }
@@ -287,4 +294,10 @@ impl<'m> Judge<'m> {
             !sent.buyer_id.is_empty() && model.owner_of(seat).is_some_and(|holder| !holder.is_empty())
         });
     }
+}
+
+fn compute_payout(policy: v1::ResalePolicy, charge: &v1::SeatCharge) -> i64 {
+    let price_minor = charge.price_minor - charge.discount_minor;
+    let fee_minor = price_minor * i64::from(policy.fee_basis_points) / 10_000 + policy.fee_per_seat_minor;
+    (price_minor - fee_minor).max(0)
 }

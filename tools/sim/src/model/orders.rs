@@ -39,6 +39,10 @@ pub(crate) struct Purchase {
 }
 
 impl Purchase {
+    pub(super) fn is_paid_at_counter(&self) -> bool {
+        matches!(self.wire.channel(), v1::SalesChannel::BoxOfficeCash | v1::SalesChannel::BoxOfficeCard)
+    }
+
     pub(crate) fn is_paying(&self) -> bool {
         matches!(self.wire.state(), State::Paying | State::AwaitingDeposit)
     }
@@ -255,6 +259,10 @@ impl SaleModel {
                         box_office: *is_box_office,
                     },
                 )?;
+            }
+            Event::ChannelCorrected(correction) => {
+                self.change_order(correction.order, at, Purchase::is_paid_at_counter)?.wire.channel =
+                    correction.channel;
             }
             Event::OrdersForgotten { orders } => {
                 for order in orders {

@@ -50,8 +50,10 @@ impl SaleModel {
         let fee_minor = fee_minor + resale_fees_minor;
         let (amount_minor, currency_code) = (paid_minor - fee_minor, order.wire.currency_code.clone());
         let refund_account_required = order.is_deposit() && amount_minor > 0;
+        let is_entered = |seat: &u32| seats.contains(seat) && self.is_ticket_used(order, *seat);
         Ok(v1::QuoteRefundResponse {
             taxes: find_returned_taxes(&order.wire, &seats, fee_minor),
+            entered_seats: order.wire.seats_left.iter().copied().filter(is_entered).collect(),
             seats,
             paid_minor,
             fee_minor,
@@ -59,6 +61,12 @@ impl SaleModel {
             currency_code,
             refund_account_required,
         })
+    }
+
+    fn is_ticket_used(&self, order: &Purchase, seat: u32) -> bool {
+        let number = parse_number(&order.wire.name);
+        self.cancelled_at.is_none()
+            && order.find_line(seat).is_some_and(|line| self.has_entered((number, line)))
     }
 
     /// Whether a wheelchair place is the buyer's for good: paid for, and not being refunded.
@@ -183,6 +191,14 @@ impl<'m> Judge<'m> {
             }
             Request::RefundOrder(sent) => self.judge_refund_order(sent),
             Request::ExchangeSeats(sent) => self.judge_exchange(sent),
+            Request::CorrectChannel(sent) => {
+                let Some(order) = self.find_order(&sent.name, "") else { return true };
+                let is_same = order.wire.channel == sent.channel;
+                self.object_if(
+                    !order.is_paid_at_counter() || order.wire.refunded_minor > 0 && !is_same,
+                    Reason::ChannelFixed,
+                );
+            }
             Request::CancelDeposit(sent) => {
                 let Some(order) = self.find_order(&sent.name, &sent.buyer_id) else { return true };
                 let is_cancelled = order.is_deposit_cancelled && order.wire.state() == State::Declined;
@@ -236,21 +252,38 @@ impl<'m> Judge<'m> {
         {
             self.find_order(&sent.name, &sent.buyer_id);
             self.allow(Reason::OrderState);
+            if sent.amount_minor.is_some() {
+                self.allow(Reason::AmountMismatch);
+            }
             return self.allow(Reason::LimitReached);
         }
-        let needs_account = self.judge_refund(&sent.name, &sent.buyer_id, &sent.seats, sent.fee_minor);
+        let Some(quote) = self.judge_refund(&sent.name, &sent.buyer_id, &sent.seats, sent.fee_minor) else {
+            return;
+        };
+        if sent.amount_minor.is_some_and(|confirmed| confirmed != quote.amount_minor) {
+            self.object(Reason::AmountMismatch).with("expected_minor", quote.amount_minor).breaks("I3");
+        }
         self.object_if(
-            needs_account && sent.refund_account.is_none() && !sent.paid_outside && !sent.paid_by_provider,
+            quote.refund_account_required
+                && sent.refund_account.is_none()
+                && !sent.paid_outside
+                && !sent.paid_by_provider,
             Reason::RefundAccountRequired,
         );
     }
 
-    /// Returns whether the money needs an account to go to.
-    fn judge_refund(&mut self, name: &str, buyer: &str, seats: &[u32], fee_minor: Option<i64>) -> bool {
+    /// Returns the quote, if there is one.
+    fn judge_refund(
+        &mut self,
+        name: &str,
+        buyer: &str,
+        seats: &[u32],
+        fee_minor: Option<i64>,
+    ) -> Option<v1::QuoteRefundResponse> {
         let (model, now) = (self.model, self.now);
         let is_busy = model.orders.get(&parse_number(name)).is_some_and(|order| !order.takes_refund());
         self.object_if(is_busy, Reason::OrderState);
-        let Some(order) = self.find_own_seats(name, buyer, seats) else { return false };
+        let order = self.find_own_seats(name, buyer, seats)?;
         let returned = &if seats.is_empty() { order.list_refundable_seats() } else { seats.to_vec() };
         self.object_if(returned.is_empty(), Reason::OrderState);
         if model.cancelled_at.is_none() {
@@ -276,7 +309,7 @@ impl<'m> Judge<'m> {
             self.check_remaining_seats(order, returned);
         }
         let quote = model.quote_refund(order, seats, buyer.is_empty().then(|| fee_minor.unwrap_or(0)), now);
-        quote.map_err(|reason| _ = self.object(reason)).is_ok_and(|quote| quote.refund_account_required)
+        quote.map_err(|reason| _ = self.object(reason)).ok()
     }
 
     pub(super) fn check_remaining_seats(&mut self, order: &Purchase, returned: &[u32]) {
@@ -301,11 +334,8 @@ impl<'m> Judge<'m> {
     }
 
     pub(super) fn check_unused(&mut self, order: &Purchase, seats: &[u32]) {
-        let (model, number) = (self.model, parse_number(&order.wire.name));
-        let is_used = |seat| {
-            model.cancelled_at.is_none()
-                && order.find_line(seat).is_some_and(|line| model.has_entered((number, line)))
-        };
+        let model = self.model;
+        let is_used = |seat| model.is_ticket_used(order, seat);
         self.object_to_seats(Reason::TicketUsed, seats, is_used).map(|objection| objection.breaks("I19"));
     }
 

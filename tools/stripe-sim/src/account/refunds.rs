@@ -53,6 +53,8 @@ impl Account {
             Some((status, _)) if status != "won" => Some("charge_disputed"),
             _ if left == 0 => Some("charge_already_refunded"),
             _ if amount > left => Some("amount_too_large"),
+            // Only a refund to a card waits for funds.
+            _ if self.lacks_funds && script.find_method() != "card" => Some("balance_insufficient"),
             _ => (amount == 0).then_some("amount_too_small"),
         };
         if let Some(code) = refusal {

@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { toLocal, toMs } from "../../time";
 import { caller } from "../api/caller";
 import { DAY_MS, type ShowingDate } from "../api/queries";
+import { day } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { LineField, TimeField } from "../ui/fields";
@@ -18,6 +19,9 @@ import { words } from "./words";
 type Purpose = "choose" | "reserve" | "give";
 
 const RESERVATION_MS = { usual: 7 * DAY_MS, beforeStart: 30 * 60_000 };
+
+/** For so long after the start, the till serves latecomers without a question. */
+const LATECOMERS_MS = 60 * 60_000;
 
 /** In a week, and half an hour before the start at the latest. */
 function suggestDeadline({ performance: { startTime }, timeZone }: ShowingDate): string {
@@ -40,6 +44,11 @@ export function NewSale({ counter, purpose }: { counter: Counter; purpose: Purpo
     if (purpose === "reserve") return { does: purpose, ...common, untilMs: form.time("until", date.timeZone) ?? 0 };
     return purpose === "give" ? { does: purpose, ...common, note: form.text("note") } : { does: "hold", ...common };
   };
+  const askIfOver = (): JSX.Element | null => {
+    const { startTime } = date.performance;
+    const mayBeOver = startTime && toMs(startTime) + LATECOMERS_MS < Date.now();
+    return mayBeOver ? <p>{words.askPastDate(day(startTime, date.timeZone))}</p> : null;
+  };
   const turnTo = (is: Purpose) => (): void => form.set({ step: { is }, until: suggestDeadline(date) });
   const others =
     purpose === "choose" ? (
@@ -56,7 +65,7 @@ export function NewSale({ counter, purpose }: { counter: Counter; purpose: Purpo
         <h2 tabIndex={-1}>{title}</h2>
         <p class="hint">{words.chooseHint}</p>
       </div>
-      <Action label={label} review={review} run={askForSeats(counter)} extra={others}>
+      <Action label={label} review={review} confirm={askIfOver} run={askForSeats(counter)} extra={others}>
         <div class="fields">
           {!chosen.length && <BestSeats counter={counter} />}
           <SeatSource counter={counter} />

@@ -6,6 +6,7 @@ import type { ReportLine } from "../../../api/earlybird/v1/payments_pb.js";
 import { api } from "../api/client";
 import { useRead } from "../api/reads";
 import { nameAllotment, type TakingsRow, TakingsTable } from "../live/takings";
+import { OwedNote } from "../reports/owed";
 import { joinFacts, nameChannel } from "../text/format";
 import { Loaded } from "../ui/loaded";
 import { Section } from "../ui/page";
@@ -39,6 +40,7 @@ export function Takings({ performance }: { performance: Performance }): JSX.Elem
           )
         }
       </Loaded>
+      {query.data && <OwedNote owed={query.data.owed} />}
     </Section>
   );
 }

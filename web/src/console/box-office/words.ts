@@ -18,6 +18,11 @@ export const words = {
   ),
 
   newSale: t("New sale", "현장 판매"),
+  askPastDate: (start: string): string =>
+    t(
+      `This date began on ${start}, and may be over. Is it the right one?`,
+      `이 회차는 ${start}에 시작하여 이미 끝났을 수 있습니다. 이 회차가 맞습니까?`,
+    ),
   chooseHint: t(
     "Select seats on the hall, enter their names, or take the best available.",
     "배치도에서 좌석을 선택하거나, 좌석 이름을 입력하거나, 자동 배정을 이용하세요.",

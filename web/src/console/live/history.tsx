@@ -9,7 +9,7 @@ import { api } from "../api/client";
 import { PAGE, type ShowingDate } from "../api/queries";
 import { useList } from "../api/reads";
 import { nameOutcome } from "../door/scan-text";
-import { clock, count, instant, money, shorten } from "../text/format";
+import { clock, count, instant, money, nameChannel, shorten } from "../text/format";
 import { Button } from "../ui/button";
 import { Loaded } from "../ui/loaded";
 import { BuyerLink } from "./buyer-name";
@@ -71,6 +71,7 @@ function listFacts(change: Change, { performance, timeZone }: ShowingDate, hall:
     order && text.order(shorten(order)),
     amountMinor > 0n ? money(amountMinor, performance.currencyCode) : "",
     expireTime ? text.until(clock(expireTime, timeZone)) : "",
+    type === Type.CHANNEL_CORRECTED ? nameChannel(change.channel) : "",
     reason,
     scan ? text.scannedBy(scan.byHand ? 0 : scan.scanner, scan.offlineVerdict > 0) : "",
     scan && type !== Type.CHECKED_IN && type !== Type.CHECKED_OUT ? nameOutcome(scan) : "",

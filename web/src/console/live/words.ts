@@ -134,4 +134,5 @@ export const CHANGES: Record<string, string | undefined> = {
   LISTED: t("Listed for resale", "재판매 등록"),
   LISTING_ENDED: t("Returned to the seller", "판매자에게 반환"),
   RESOLD: t("Resold", "재판매 완료"),
+  CHANNEL_CORRECTED: t("Payment corrected", "결제 수단 정정"),
 };

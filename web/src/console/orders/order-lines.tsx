@@ -13,9 +13,10 @@ interface Props {
   onTick?: (ticked: number[]) => void;
 }
 
-function nameFate({ resales, transferredSeats, refunds }: Order, seat: number): string {
+function nameFate({ resales, transferredSeats, refunds, actions }: Order, seat: number): string {
   const resale = resales.find(each => each.seat === seat);
   if (resale) return resale.resold ? words.resold : words.listed;
+  if (actions?.lines.some(line => line.seat === seat && line.entered)) return words.entered;
   if (transferredSeats.includes(seat)) return words.transferred;
   return refunds.some(({ state, seats }) => state === Refund_State.COMPLETED && seats.includes(seat))
     ? words.refunded

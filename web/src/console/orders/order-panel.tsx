@@ -14,6 +14,7 @@ import { FoldedHistory } from "../live/history";
 import { day, joinFacts, nameChannel } from "../text/format";
 import { REASONS } from "../text/reasons";
 import { Loaded } from "../ui/loaded";
+import { CorrectChannel } from "./correct-channel";
 import { OpenMoney, OpenMoneyActions } from "./open-money";
 import { OrderAddress, useOrderContact } from "./order-contact";
 import { OrderLines } from "./order-lines";
@@ -84,6 +85,7 @@ function SeatsAndMoney({
         {mayRefund && order.actions?.lines.some(line => line.refund?.allowed) && (
           <RefundAction {...{ order, date, nameSeats }} seats={ticked} isByTerms />
         )}
+        {hasTickets && <CorrectChannel order={order} />}
       </div>
     </div>
   );

@@ -5,8 +5,8 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Order, QuoteRefundResponse } from "../../../api/earlybird/v1/orders_pb.js";
 import { api } from "../api/client";
-import { readProblem, unless } from "../api/problem";
-import type { ShowingDate } from "../api/queries";
+import { Refusal, readProblem, unless } from "../api/problem";
+import { refreshReads, type ShowingDate } from "../api/queries";
 import { money } from "../text/format";
 import { describeResaleDelay } from "../text/resale-delay";
 import { Action } from "../ui/action";
@@ -38,6 +38,12 @@ function AccountFields({ form }: { form: Form<Account> }): JSX.Element {
   );
 }
 
+function explainNewSum(error: unknown): never {
+  if (readProblem(error).reason !== "AMOUNT_MISMATCH") throw error;
+  void refreshReads();
+  throw new Refusal(words.sumChanged);
+}
+
 interface Props {
   order: Order;
   date: ShowingDate;
@@ -64,24 +70,28 @@ export function RefundAction({ order, date, seats, nameSeats, isByTerms }: Props
   const opener = isByTerms ? words.refundLessFee : seats.length ? words.refundSeats(seats.length) : words.refundOrder;
   const labelOf = ({ amountMinor, currencyCode }: QuoteRefundResponse): string =>
     words.refund(money(amountMinor, currencyCode));
-  const ask = ({ amountMinor, feeMinor, currencyCode, seats }: QuoteRefundResponse): JSX.Element => (
+  const ask = ({ amountMinor, feeMinor, currencyCode, seats, enteredSeats }: QuoteRefundResponse): JSX.Element => (
     <p>
+      {enteredSeats.length > 0 && <b>{words.hasEntered(nameSeats(enteredSeats))} </b>}
       {words.askRefund(money(amountMinor, currencyCode), nameSeats(seats))}{" "}
       {feeMinor > 0 && words.keepsFee(money(feeMinor, currencyCode))} {describeResaleDelay(date.performance)}
     </p>
   );
   // The query may still hold the quote from before an exchange.
   const review = (): Promise<QuoteRefundResponse> => api.orders.quoteRefund(request);
-  const run = async (requestId: string, { seats, refundAccountRequired }: QuoteRefundResponse): Promise<void> => {
+  const run = async (requestId: string, reviewed: QuoteRefundResponse): Promise<void> => {
     setLate(false);
+    // A form with an account has no question, so its sum is the one on its button.
+    const { seats, amountMinor, refundAccountRequired } = quote.refundAccountRequired ? quote : reviewed;
     const call = api.orders.refundOrder({
       ...request,
       seats,
+      amountMinor,
       reason: NOTE,
       refundAccount: refundAccountRequired ? readAccount(form) : undefined,
       requestId,
     });
-    setLate(!(await unless(call, "INVALID_SEATS")));
+    setLate(!(await unless(call.catch(explainNewSum), "INVALID_SEATS")));
   };
   // A question is about the seats that were ticked when it was asked.
   const key = seats.join();

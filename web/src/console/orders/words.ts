@@ -38,6 +38,25 @@ export const words = {
     "Your refund was not made: one of its seats was refunded or exchanged in the meantime. Check the order, and try again.",
     "환불하지 못했습니다. 그사이 일부 좌석이 환불되거나 변경되었습니다. 주문을 확인한 뒤 다시 시도하세요.",
   ),
+  sumChanged: t(
+    "Your refund was not made, because its amount has changed. Check the new amount, and try again.",
+    "환불 금액이 변경되어 환불하지 않았습니다. 새 금액을 확인한 뒤 다시 시도하세요.",
+  ),
+  entered: t("Checked in", "입장 완료"),
+  hasEntered: (seats: string): string => t(`Already checked in: ${seats}.`, `이미 입장한 티켓입니다: ${seats}.`),
+  paidByCard: t("Paid by card instead", "카드 결제로 정정"),
+  paidInCash: t("Paid in cash instead", "현금 결제로 정정"),
+  askPaidByCard: (sum: string): string =>
+    t(
+      `Record ${sum} as paid by card, and not in cash? The order's history names you.`,
+      `${sum}을 현금이 아닌 카드 결제로 정정할까요? 주문 이력에 담당자가 기록됩니다.`,
+    ),
+  askPaidInCash: (sum: string): string =>
+    t(
+      `Record ${sum} as paid in cash, and not by card? The order's history names you.`,
+      `${sum}을 카드가 아닌 현금 결제로 정정할까요? 주문 이력에 담당자가 기록됩니다.`,
+    ),
+  correctChannel: t("Correct the payment", "결제 수단 정정"),
   keepsFee: (sum: string): string => t(`You keep a fee of ${sum}.`, `수수료 ${sum}은 차감됩니다.`),
   tickSeats: t("Tick seats to refund only those.", "일부만 환불하려면 좌석을 선택하세요."),
   mayRefund: t("The terms allow the customer a refund.", "규정상 고객이 환불할 수 있습니다."),

@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import type { CashUp, CashUpLine } from "../../../api/earlybird/v1/box_office_pb.js";
 import { nameChannel, shorten } from "../text/format";
 import { type Cell, NO_SUMS, type SheetRow, type SheetTable } from "./cells";
+import { tabulateOwedByChannel } from "./owed";
 import { PeriodReport, readCashUp } from "./period-report";
 import { type Days, findDay, findMonths, showDay } from "./periods";
 import { words } from "./words";
@@ -27,7 +28,7 @@ function toCashierRow(line: CashUpLine): SheetRow {
   return toRow([day, cashier, nameLine(line)], line);
 }
 
-const tabulate = ({ lines, channelTotals, totals }: CashUp): SheetTable[] => [
+const tabulate = ({ lines, channelTotals, totals, owed }: CashUp): SheetTable[] => [
   {
     title: words.byChannel,
     names: [words.channel],
@@ -35,6 +36,7 @@ const tabulate = ({ lines, channelTotals, totals }: CashUp): SheetTable[] => [
     rows: channelTotals.map(line => toRow([nameLine(line)], line)),
     totals: totals.map(line => toRow([words.total], line)),
   },
+  ...tabulateOwedByChannel(owed),
   {
     title: words.byCashier,
     names: [words.day, words.cashier, words.channel],

@@ -40,9 +40,9 @@ function tabulateHouse({ dates, totals }: SettlementSheet, hasTitles: boolean): 
 }
 
 function tabulateTickets(totals: Settlement[]): SheetTable {
-  const toRow = (names: Cell[], currency: string, sums: SalesSums = NO_SUMS): SheetRow => {
+  const toRow = (names: Cell[], currency: string, owedMinor: bigint, sums: SalesSums = NO_SUMS): SheetRow => {
     const { priceMinor, feeMinor, discountMinor, refundedMinor, refundFeeMinor, keptMinor } = sums;
-    const amounts = [priceMinor, feeMinor, discountMinor, refundedMinor, refundFeeMinor, keptMinor];
+    const amounts = [priceMinor, feeMinor, discountMinor, refundedMinor, refundFeeMinor, keptMinor, owedMinor];
     return { currency, cells: [...names, sums.seatsSold, sums.seatsReturned, ...amounts.map(minor => ({ minor }))] };
   };
   return {
@@ -50,15 +50,15 @@ function tabulateTickets(totals: Settlement[]): SheetTable {
     names: [words.category, words.ticketType],
     figures: [
       ...[words.price, words.ticketsSold, words.returned, words.faceValue, words.bookingFees],
-      ...[words.discounts, words.refunded, words.refundFees, words.net],
+      ...[words.discounts, words.refunded, words.refundFees, words.net, words.ofThatOwed],
     ],
     rows: totals.flatMap(({ lines, currencyCode }) =>
-      lines.map(({ category, complimentary, ticketType, unitPriceMinor, sums }) => {
+      lines.map(({ category, complimentary, ticketType, unitPriceMinor, owedMinor, sums }) => {
         const type = complimentary ? words.complimentary : ticketType || words.standard;
-        return toRow([category, type, { minor: unitPriceMinor }], currencyCode, sums);
+        return toRow([category, type, { minor: unitPriceMinor }], currencyCode, owedMinor, sums);
       }),
     ),
-    totals: totals.map(({ currencyCode, total }) => toRow([words.total, "", ""], currencyCode, total)),
+    totals: totals.map(all => toRow([words.total, "", ""], all.currencyCode, all.owedMinor, all.total)),
   };
 }
 

@@ -56,6 +56,7 @@ export const words = {
   performance: t("Performance", "회차"),
   month: t("Month", "월"),
   owed: t("Owed to buyers", "구매자에게 돌려줄 금액"),
+  ofThatOwed: t("Of that owed", "그중 미지급 환불금"),
   owedAmount: t("Included in net", "순매출에 포함된 금액"),
 
   settlementOf: (title: string): string => t(`Settlement: ${title}`, `정산서: ${title}`),

@@ -26,6 +26,10 @@ export const REASONS: Record<string, string | undefined> = {
   CODE_EXISTS: t("This code is in use", "이미 사용 중인 코드"),
   CONTACT_NOT_FOUND: t("Contact not found", "연락처를 찾을 수 없음"),
   COORDINATOR_CHANGED: t("Coordinator changed, try again", "코디네이터 변경됨, 재시도 필요"),
+  CHANNEL_FIXED: t(
+    "The payment cannot be corrected after money was handed back",
+    "환불금이 지급된 주문은 결제 수단을 정정할 수 없음",
+  ),
   CORRECTION_NOT_ALLOWED: t("This address cannot be corrected", "정정할 수 없는 주소"),
   COUPON_EXPIRED: t("Coupon expired", "만료된 쿠폰"),
   COUPON_NOT_APPLICABLE: t("Coupon not applicable", "적용할 수 없는 쿠폰"),

@@ -8,6 +8,7 @@ import { caller } from "../api/caller";
 import { api } from "../api/client";
 import { useTimeZones } from "../api/queries";
 import { nameLine } from "../reports/cash-up";
+import { OwedNote } from "../reports/owed";
 import { money } from "../text/format";
 import { Loaded } from "../ui/loaded";
 import { Figure, Section } from "../ui/page";
@@ -39,6 +40,7 @@ export function Takings(): JSX.Element {
           )
         }
       </Loaded>
+      {query.data && <OwedNote owed={query.data.owed} />}
     </Section>
   );
 }

@@ -395,6 +395,7 @@ impl Ledger {
             Event::SeatsExchanged { order, old_seats, new_seats, is_box_office } => {
                 self.exchange_seats(*order, (old_seats, new_seats), *is_box_office, findings);
             }
+            Event::ChannelCorrected(correction) => self.correct_channel(correction, findings),
             Event::RefundFailed { refund, order, .. } => self.fail_refund(*refund, *order, findings),
             other => findings
                 .add_violation(Rule::Journal, || format!("{} is not known to the ledger", other.kind())),

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
+use earlybird_engine::{ChannelCorrection, PaymentFacts, SalesChannel, Sequence, Timestamp};
 use earlybird_engine::{CouponUse, Form, HoldId, OrderId, OrderStateName, SeatCharge, SeatIndex, Seats};
-use earlybird_engine::{PaymentFacts, SalesChannel, Sequence, Timestamp};
 
 use super::holds::Hold;
 use super::orders::Order;
@@ -28,6 +28,25 @@ impl Ledger {
         findings.require(Rule::Journal, begun.is_some(), || "a reference has no order".to_owned());
         if let Some(order) = begun {
             order.reference = Some(reference.into());
+        }
+    }
+
+    /// Only cash and card replace each other, and only while none of the order's money was handed back.
+    pub(super) fn correct_channel(&mut self, correction: &ChannelCorrection, findings: &mut Findings) {
+        let (id, channel) = (correction.order_id(), correction.channel());
+        let state = self.order(id).map_or(OrderStateName::Paid, |order| order.state);
+        let Some(order) = self.change_order(id, state, state, Rule::Money, findings) else { return };
+        let former = order.origin.as_ref().map_or(SalesChannel::Online, |origin| origin.channel());
+        let is_swap = matches!(
+            (former, channel),
+            (SalesChannel::BoxOfficeCash, SalesChannel::BoxOfficeCard)
+                | (SalesChannel::BoxOfficeCard, SalesChannel::BoxOfficeCash)
+        );
+        findings.require(Rule::Money, is_swap && order.refunded_minor == 0, || {
+            format!("order {id} may not change from {former:?} to {channel:?}")
+        });
+        if let Some(origin) = &mut order.origin {
+            origin.set_channel(channel);
         }
     }
 

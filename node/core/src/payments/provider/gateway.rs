@@ -9,6 +9,10 @@ pub(crate) const DISPUTED: &str = "DISPUTED";
 
 /// The code of the unknown outcome of a refund that is [`CancelState::AwaitingFunds`].
 pub(crate) const AWAITING_FUNDS: &str = "AWAITING_FUNDS";
+/// The code of a refund that was not made, because the seller's balance is too low. It can be sent again later.
+pub(crate) const LACKS_FUNDS: &str = "LACKS_FUNDS";
+/// The same as the stored answer to an earlier request, which says nothing of the present balance.
+pub(crate) const LACKED_FUNDS: &str = "LACKED_FUNDS";
 
 /// The two ids that identify a payment.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -51,8 +55,10 @@ pub struct Cancellation {
     /// Shown in the provider's books; at most 200 characters.
     pub reason: String,
     /// Unique to the refund and the attempt, as of a [`Charge`]. A provider that ignores `if_balance_minor` must use one key for each
-    /// `reason` instead.
+    /// `reason` and `unfunded_attempts` instead.
     pub idempotency_key: String,
+    /// The number of attempts that are known to have failed for lack of funds.
+    pub unfunded_attempts: u32,
     /// The bank account that a deposit goes back to. Other means of payment need none.
     pub refund_account: Option<RefundAccount>,
 }

@@ -33,6 +33,7 @@ use super::journal::OutOfReach;
 use super::reference::{name_payment, payment_name};
 use super::review::{REVIEW_MAX, ReviewError, ReviewOutcome};
 use super::{GatewayError, PaymentName, Payments, Window, paid_outside};
+use crate::catalog::PerformanceSpec;
 use crate::runtime::time::to_store;
 use crate::sale::shard::read_order_state;
 
@@ -106,6 +107,12 @@ impl Reconciliation {
         Self { payments }
     }
 
+    /// The row of an order has the salt too, unless it is damaged.
+    async fn read_order_id_salt(&self, performance: &PerformanceId) -> Result<Option<u32>, ReconcileError> {
+        let row = self.payments.store.performance(performance).await?;
+        Ok(row.and_then(|row| PerformanceSpec::decode(&row.body).ok()?.settings.order_id_salt()))
+    }
+
     /// Compares the orders that were created in the window, and the payments that had transactions in it. With `repairs`,
     /// also repairs the differences that the node can.
     ///
@@ -148,6 +155,7 @@ impl Reconciliation {
                         let (performance, order) = summary.add_damaged(damaged);
                         let payment = name_payment(
                             &performance,
+                            self.read_order_id_salt(&performance).await?,
                             HoldId(damaged.hold.0),
                             damaged.payment_key.as_deref(),
                         );

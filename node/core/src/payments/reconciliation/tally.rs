@@ -6,7 +6,7 @@ use earlybird_persistence::PerformanceId;
 
 use super::{ReconcileError, Reconciliation};
 use crate::payments::order_reference_prefix;
-use crate::payments::reference::hold_of;
+use crate::payments::reference::split_order_reference;
 use crate::payments::{Direction, PaymentName, Transaction, UnreadableTransaction, Window};
 
 const PAGE_TRANSACTIONS: usize = 1_000;
@@ -110,12 +110,11 @@ impl Reconciliation {
         let mut refused_accounts = Vec::new();
         let mut after: Option<String> = None;
         let prefixes: Option<BTreeSet<String>> =
-            performances.map(|ids| ids.iter().copied().map(order_reference_prefix).collect());
+            performances.map(|ids| ids.iter().map(|id| order_reference_prefix(id, None)).collect());
         // Other shops may share the merchant account.
         let is_wanted = |PaymentName { order_reference, .. }: &PaymentName| {
-            let prefix = order_reference.trim_end_matches(|last| last != '-');
-            hold_of(order_reference).is_some()
-                && prefixes.as_ref().is_none_or(|wanted| wanted.contains(prefix))
+            split_order_reference(order_reference)
+                .is_some_and(|(prefix, _)| prefixes.as_ref().is_none_or(|wanted| wanted.contains(&prefix)))
         };
         let mut count = 0;
         loop {

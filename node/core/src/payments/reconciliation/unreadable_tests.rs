@@ -173,7 +173,7 @@ async fn a_payment_without_an_order_has_the_balance_of_its_record() {
     let house = House::new();
     let (node, _) = house.start(&config).await;
     let payment = PaymentName {
-        order_reference: order_reference(&"carmen".into(), HoldId(999)),
+        order_reference: order_reference(&"carmen".into(), None, HoldId(999)),
         payment_key: "lost".into(),
     };
     let (currency, idempotency_key) = ("KRW".to_owned(), "a".to_owned());
@@ -197,6 +197,7 @@ async fn a_payment_without_an_order_has_the_balance_of_its_record() {
         amount_minor: Some(200),
         tax_free_minor: 0,
         if_balance_minor: None,
+        unfunded_attempts: 0,
         currency,
         reason: "by hand".into(),
         idempotency_key: "b".into(),

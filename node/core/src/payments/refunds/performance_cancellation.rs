@@ -358,6 +358,7 @@ async fn begin_refund(shard: &Shard, order: OrderId) -> Result<Option<RefundId>,
         seats: Seats::new(),
         note: "".into(),
         to_account: false,
+        confirmed_minor: None,
     };
     match shard.submit_and_wait(Command::from(action), None).await {
         Ok(Answer::RefundBegun { refund, .. }) => Ok(Some(refund)),

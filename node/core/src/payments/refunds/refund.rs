@@ -17,10 +17,11 @@
 use earlybird_engine::{OrderId, RefundId, RefundReason, Sequence, Timestamp};
 use earlybird_persistence::{HoldToken, PerformanceId};
 
+use super::waiting::FUNDS_BACKOFF;
 use crate::payments::attempt_number::AttemptNumber;
 use crate::payments::compare::{Difference, DifferenceKind};
 use crate::payments::provider::accounts::classify_refusal;
-use crate::payments::provider::gateway::{AWAITING_FUNDS, DISPUTED, RefusalKind};
+use crate::payments::provider::gateway::{AWAITING_FUNDS, DISPUTED, LACKED_FUNDS, LACKS_FUNDS, RefusalKind};
 use crate::payments::reference::{REVERSION_MARK, cancel_key, old_refund_mark};
 use crate::payments::repeated_refusal::RepeatedRefusal;
 use crate::payments::tasks::TaskGuard;
@@ -81,7 +82,7 @@ struct RefundAttempts {
     refusal: RepeatedRefusal,
     /// The provider's final code for the last one, until the payment's record confirms that the refund was not made.
     declined: Option<String>,
-    /// Whether the provider has just said that it holds the refund.
+    /// Whether the provider has just said that its balance is too low for the refund.
     is_held: bool,
 }
 
@@ -127,7 +128,7 @@ impl Payments {
         if self.accounts.lacks_account(&repayment.cancellation.route) {
             return self.wait_for_refund_key(repayment, guard).await.map(RefundAnswer::Refused);
         }
-        let mut backoff = self.provider_backoff();
+        let (mut backoff, mut funds_backoff) = (self.provider_backoff(), FUNDS_BACKOFF);
         let mut attempts = RefundAttempts::default();
         // Without the account that it needs a refund is never sent. Its record is read all the same, since there may be
         // nothing to refund.
@@ -149,6 +150,7 @@ impl Payments {
                 self.wait_for_funds(
                     repayment.order,
                     (&repayment.cancellation, repayment.balance_after_minor),
+                    &mut funds_backoff,
                     guard,
                 )
                 .await?;
@@ -288,6 +290,11 @@ impl Payments {
             cancel_key(reference, (repayment.refund, repayment.began_at), named_by, attempts.number.get());
         match self.send_cancellation(cancellation).await {
             Ok(()) => return true,
+            Err(GatewayError::Declined(code)) if code == LACKS_FUNDS || code == LACKED_FUNDS => {
+                cancellation.unfunded_attempts += 1;
+                attempts.is_held = code == LACKS_FUNDS;
+                return false;
+            }
             Err(GatewayError::Declined(code)) => {
                 attempts.declined = Some(code);
                 return false;
@@ -435,6 +442,7 @@ mod tests {
             amount_minor: Some(300),
             tax_free_minor: 0,
             if_balance_minor: None,
+            unfunded_attempts: 0,
             currency: "KRW".into(),
             reason: OURS.into(),
             idempotency_key: String::new(),

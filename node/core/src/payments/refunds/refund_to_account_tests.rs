@@ -43,7 +43,14 @@ async fn cancel(shard: &Shard) {
 }
 
 fn refund_by(by: RefundBy, to_account: bool) -> Action {
-    Action::BeginRefund { by, order: OrderId(1), seats: Seats::new(), note: "".into(), to_account }
+    Action::BeginRefund {
+        by,
+        order: OrderId(1),
+        seats: Seats::new(),
+        note: "".into(),
+        to_account,
+        confirmed_minor: None,
+    }
 }
 
 fn account(number: u8) -> RefundAccount {

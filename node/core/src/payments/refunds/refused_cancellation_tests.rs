@@ -39,7 +39,14 @@ async fn buy(shard: &Shard, asks: bool) {
 }
 
 fn refund(by: RefundBy) -> Action {
-    Action::BeginRefund { by, order: OrderId(1), seats: Seats::new(), note: "".into(), to_account: false }
+    Action::BeginRefund {
+        by,
+        order: OrderId(1),
+        seats: Seats::new(),
+        note: "".into(),
+        to_account: false,
+        confirmed_minor: None,
+    }
 }
 
 async fn act(shard: &Shard, action: Action) {

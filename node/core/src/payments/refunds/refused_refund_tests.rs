@@ -25,7 +25,14 @@ const NEVER_REFUNDED: &str = "sim.cancel-COMMON_ERROR-always.1";
 
 async fn refund(shard: &Shard, request: u8) {
     let (by, seats) = (RefundBy::Admin { fee_minor: 0 }, Seats::new());
-    let refund = Action::BeginRefund { by, order: OrderId(1), seats, note: "".into(), to_account: false };
+    let refund = Action::BeginRefund {
+        by,
+        order: OrderId(1),
+        seats,
+        note: "".into(),
+        to_account: false,
+        confirmed_minor: None,
+    };
     shard.submit_and_wait(command(request, refund), None).await.expect("the order is paid");
 }
 
@@ -112,8 +119,10 @@ async fn wait_for_refusals(simulator: &Simulator, shard: &Shard, count: u64) {
 /// Lists the payment as refunded in the provider's console.
 async fn list_refund_by_hand(node: &Node, shard: &Shard, key: &str) {
     let performance = shard.performance().id.clone();
-    let payment =
-        PaymentName { order_reference: order_reference(&performance, HoldId(1)), payment_key: key.into() };
+    let payment = PaymentName {
+        order_reference: order_reference(&performance, None, HoldId(1)),
+        payment_key: key.into(),
+    };
     let difference = Difference { kind: DifferenceKind::RefundUnknownToUs, ..Difference::not_compared() };
     node.payments
         .keep_difference(Some((performance, OrderId(1))), &payment, &difference)
@@ -177,7 +186,14 @@ async fn a_refund_by_hand_stays_known_when_the_payment_is_not_found() {
 async fn begin_slow_partial_refund(house: &House) -> (Simulator, Arc<Node>, Arc<Shard>, Repayment) {
     let (simulator, node, shard) = sell(house, "sim.delay-1500.1").await;
     let (by, seats) = (RefundBy::Admin { fee_minor: 600 }, Seats::new());
-    let refund = Action::BeginRefund { by, order: OrderId(1), seats, note: "".into(), to_account: false };
+    let refund = Action::BeginRefund {
+        by,
+        order: OrderId(1),
+        seats,
+        note: "".into(),
+        to_account: false,
+        confirmed_minor: None,
+    };
     shard.submit_and_wait(command(3, refund), None).await.expect("the order is paid");
     let pending = shard.read_state(|state| read_pending_refund(&shard.performance().id, state, RefundId(1)));
     (simulator, node, shard, pending.expect("the provider is slow"))

@@ -11,7 +11,7 @@ use crate::payments::{Cancellation, Payments};
 use crate::runtime::backoff::Backoff;
 
 /// The pauses between questions to the provider. A webhook or a reconciliation ends a pause.
-const FUNDS_BACKOFF: Backoff = Backoff::new(Duration::from_secs(30), Duration::from_secs(3_600));
+pub(super) const FUNDS_BACKOFF: Backoff = Backoff::new(Duration::from_secs(30), Duration::from_secs(3_600));
 const TURN_PAUSE: Duration = Duration::from_millis(500);
 
 impl Payments {
@@ -33,11 +33,13 @@ impl Payments {
         Some(())
     }
 
-    /// Lists the refund as a difference, and waits until the provider no longer holds it. Returns none as the function above does.
+    /// Lists the refund as a difference, and waits until the provider no longer holds it. A refund that the provider
+    /// has refused instead waits for one pause. Returns none as the function above does.
     pub(super) async fn wait_for_funds(
         &self,
         order: earlybird_engine::OrderId,
         (refund, balance_after_minor): (&Cancellation, i64),
+        backoff: &mut Backoff,
         guard: &TaskGuard,
     ) -> Option<()> {
         let (performance, amount_minor) = (guard.task().performance(), refund.amount_minor.unwrap_or(0));
@@ -62,9 +64,8 @@ impl Payments {
         }
         guard.leave_backlog();
         guard.set_stage(TaskStage::Parked);
-        let mut backoff = FUNDS_BACKOFF;
         loop {
-            self.pause_task(guard, &mut backoff).await?;
+            self.pause_task(guard, backoff).await?;
             // Thousands may wait, and buyers' payments share the account's rate.
             let _turn = self.funds_questions.lock().await;
             if let Ok(record) = self.find_record(&refund.payment, &refund.route).await

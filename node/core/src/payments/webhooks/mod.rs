@@ -318,7 +318,7 @@ mod tests {
     async fn a_few_webhooks_ask_the_store_at_a_time() {
         let house = House::new();
         let (node, _) = house.start(&Config::default()).await;
-        let order = order_reference(&"carmen".into(), HoldId(1));
+        let order = order_reference(&"carmen".into(), None, HoldId(1));
         let payment = serde_json::json!({ "paymentKey": "key", "orderId": order, "status": "DONE" });
         for body in [
             serde_json::json!({ "eventType": "PAYMENT_STATUS_CHANGED", "data": payment }),

@@ -12,6 +12,7 @@ use tokio::sync::{OwnedSemaphorePermit, watch};
 use tokio::time::{Instant, timeout};
 use tokio_util::task::AbortOnDropHandle;
 
+use super::numbers::derive_hold_number;
 use super::recovery::{self, RecoveredState, RecoveryError};
 use super::supervisor::{BucketSupervisor, SupervisorMessage};
 use super::{Activation, Directory, PerformanceSlot, RETRY_BACKOFF, bucket_of};
@@ -262,10 +263,13 @@ impl Directory {
         let RecoveredState { mut state, last_at, snapshot, snapshot_records, rest, erasures } = recovered;
         let entries = state.sequence();
 
-        // 3. Holds that are acknowledged from memory may have been lost in a crash. Skip as many numbers as each previous owner
-        //    can have lost, so that a buyer's lost hold never has the number of somebody else's.
+        // 3. Skip the numbers that the store may have lost, so that a buyer's lost hold never has the number of somebody
+        //    else's. Each previous owner can also have lost the holds that it acknowledged from memory.
         let hold_ack_memory = info.hold_ack_memory;
         let lost_max = if hold_ack_memory { lane.config.outbox_entries_max + BATCH_COMMANDS_MAX } else { 0 };
+        if promotions > 0 || !self.is_first_owner(&info, epoch) {
+            state.number_holds_from(derive_hold_number(last_at.max(self.parts.clock.now())));
+        }
         self.skip_used_numbers(id, &mut state, promotions, (lost_max as u64).saturating_mul(epoch.0));
 
         // 4. New entries must not be older than the last one, even if the clock of the store was set back; nor may a deadline

@@ -75,6 +75,7 @@ impl Directory {
 
     fn serve_buckets(&self, gained: BTreeSet<Bucket>) {
         if !gained.is_empty() {
+            self.record_ownership(&gained);
             self.has_arrived.notify_waiters();
             self.load_buckets(gained);
         }

@@ -31,7 +31,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use earlybird_engine::{HoldId, State, Timestamp};
-use earlybird_persistence::{Bucket, PerformanceId, SaleStore};
+use earlybird_persistence::{Bucket, Epoch, PerformanceId, SaleStore};
 use hashbrown::HashMap;
 use parking_lot::{Mutex, RwLock};
 use ractor::ActorRef;
@@ -119,6 +119,8 @@ pub struct Directory {
     failed: Mutex<Vec<Bucket>>,
     /// The next number of a hold, of performances whose last entries may be lost.
     next_holds: Mutex<HashMap<PerformanceId, HoldId>>,
+    /// When this run of the node got each bucket, and under which epoch.
+    owned_since: Mutex<HashMap<Bucket, (Epoch, Timestamp)>>,
     /// Buckets that are being handed over to another node, and those that stay here meanwhile because this performance is suspended.
     moving: RwLock<HashMap<Bucket, Option<PerformanceId>>>,
     /// Buckets that another node is about to hand over, and when it announced them.
@@ -152,6 +154,7 @@ impl Directory {
             leased_by_crash: watch::Sender::default(),
             failed: Mutex::default(),
             next_holds: Mutex::default(),
+            owned_since: Mutex::default(),
             moving: RwLock::default(),
             expected: Mutex::default(),
             handed_over_at: Mutex::default(),

@@ -1,40 +1,53 @@
 //! The first numbers that a loaded performance gives to holds, orders and refunds.
 //!
-//! The payment provider and the shop remember numbers that the database has lost. Numbers therefore skip ahead after a restore, after
-//! a promotion of a standby, and after a crash that can lose holds.
+//! The payment provider and the shop remember numbers that the database has lost, and a node cannot tell that its
+//! database was restored. So only the first owner of a performance counts its holds from 1, and every later one continues
+//! from a number that follows from the clock. Order numbers are too short for that: they skip ahead after a promotion of
+//! a standby, and booking references have a suffix.
 
-use earlybird_engine::{HoldId, OrderId, RefundId, State};
-use earlybird_persistence::PerformanceId;
+use std::collections::BTreeSet;
+
+use earlybird_engine::{HoldId, OrderId, RefundId, State, Timestamp};
+use earlybird_persistence::{Bucket, Epoch, PerformanceId};
 
 use super::Directory;
+use crate::catalog::PerformanceInfo;
 use crate::sale::reply::Unavailable;
 use crate::sale::shard::Shard;
 
-/// The numbers that one performance can use between two promotions. With `hold_ack: MEMORY`, each load skips many hold numbers.
-const HOLDS_PER_PROMOTION: u64 = 1_000_000_000_000;
+/// The holds that an owner may accept on average, before it reaches the numbers of its successor.
+const HOLDS_PER_MILLISECOND: u64 = 1_000;
+/// The numbers of orders and refunds that one performance can use between two promotions.
 const ORDERS_PER_PROMOTION: u64 = 1_000_000;
 /// Order numbers must fit into 32 bits.
 const FIRST_ORDER_MAX: u64 = 4_200_000_000;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct FirstNumbers {
-    hold: u64,
-    /// Also of refunds.
-    order: u64,
+/// A number above that of every earlier hold. It fits a JavaScript number until the year 2255.
+pub(super) fn derive_hold_number(now: Timestamp) -> HoldId {
+    HoldId(now.0 * HOLDS_PER_MILLISECOND)
 }
 
-impl FirstNumbers {
-    fn new(first_number: u64, promotions: u64) -> Self {
-        let counted = promotions.min(FIRST_ORDER_MAX / ORDERS_PER_PROMOTION);
-        Self {
-            hold: first_number + counted * HOLDS_PER_PROMOTION,
-            order: (first_number + counted * ORDERS_PER_PROMOTION).min(FIRST_ORDER_MAX),
-        }
-    }
+/// Also the first number of refunds.
+fn compute_first_order(first_number: u64, promotions: u64) -> u64 {
+    first_number.saturating_add(promotions.saturating_mul(ORDERS_PER_PROMOTION)).min(FIRST_ORDER_MAX)
 }
 
 impl Directory {
-    /// `lost_holds_max` is the most holds that earlier owners can have acknowledged from memory and lost.
+    pub(super) fn record_ownership(&self, gained: &BTreeSet<Bucket>) {
+        let now = self.parts.clock.now();
+        let owned: Vec<_> =
+            gained.iter().filter_map(|&bucket| Some((bucket, (self.epoch(bucket)?, now)))).collect();
+        self.owned_since.lock().extend(owned);
+    }
+
+    /// Whether this run of the node has owned a performance since its creation, so that no other has given out numbers.
+    pub(super) fn is_first_owner(&self, info: &PerformanceInfo, epoch: Epoch) -> bool {
+        let owned = self.owned_since.lock().get(&info.bucket).copied();
+        owned.is_some_and(|(owned_under, since)| owned_under == epoch && since <= info.spec.created_at)
+    }
+
+    /// `lost_holds_max` is the most holds that earlier owners can have acknowledged from memory and lost. To skip them
+    /// keeps numbers apart even if the clock was set back.
     pub(super) fn skip_used_numbers(
         &self,
         id: &PerformanceId,
@@ -42,11 +55,11 @@ impl Directory {
         promotions: u64,
         lost_holds_max: u64,
     ) {
-        let first = FirstNumbers::new(self.parts.config.first_number, promotions);
-        state.number_holds_from(HoldId(first.hold));
+        let first_order = compute_first_order(self.parts.config.first_number, promotions);
+        state.number_holds_from(HoldId(self.parts.config.first_number));
         state.skip_hold_numbers(lost_holds_max);
-        state.number_orders_from(OrderId(first.order));
-        state.number_refunds_from(RefundId(first.order));
+        state.number_orders_from(OrderId(first_order));
+        state.number_refunds_from(RefundId(first_order));
 
         // A database that is restored under a running node shows no promotion.
         let mut next_holds = self.next_holds.lock();
@@ -70,7 +83,7 @@ impl Directory {
             promotions,
             "a standby of the database was promoted; if it was asynchronous, run `earlybird reconcile` to find lost orders"
         );
-        if FirstNumbers::new(self.parts.config.first_number, promotions).order == FIRST_ORDER_MAX {
+        if compute_first_order(self.parts.config.first_number, promotions) == FIRST_ORDER_MAX {
             tracing::error!("order numbers cannot skip any further, so those of lost orders may repeat");
         }
         for shard in self.active_shards() {
@@ -85,15 +98,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_promotion_raises_the_first_numbers() {
-        assert_eq!(FirstNumbers::new(1, 0), FirstNumbers { hold: 1, order: 1 });
-        assert_eq!(FirstNumbers::new(500, 2), FirstNumbers { hold: 2_000_000_000_500, order: 2_000_500 });
+    fn each_promotion_raises_the_first_order() {
+        assert_eq!([compute_first_order(1, 0), compute_first_order(500, 2)], [1, 2_000_500]);
     }
 
     #[test]
     fn first_numbers_fit_an_order_slot_and_a_javascript_number() {
-        let last = FirstNumbers::new(4_000_000_000, u64::MAX);
-        assert!(last.order + ORDERS_PER_PROMOTION < u64::from(u32::MAX));
-        assert!(last.hold + HOLDS_PER_PROMOTION < 1 << 53);
+        assert!(compute_first_order(4_000_000_000, u64::MAX) + ORDERS_PER_PROMOTION < u64::from(u32::MAX));
+        let in_2250 = Timestamp(280 * 366 * 86_400_000);
+        assert!(derive_hold_number(in_2250).0 < 1 << 53);
     }
 }

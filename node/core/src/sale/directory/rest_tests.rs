@@ -219,6 +219,7 @@ async fn money_under_way_keeps_a_performance_awake() {
         seats: Seats::new(),
         note: "".into(),
         to_account: false,
+        confirmed_minor: None,
     };
     shard.submit_and_wait(command(4, refund), None).await.expect("the refund begins");
     let (node, shard) = take_over(&config, node, shard).await;

@@ -36,6 +36,7 @@ pub fn order_details(state: &State, order: &OrderView<'_>) -> OrderDetails {
         resales: order.resales.iter().map(resale_details).collect(),
         provider: route.map(|route| route.provider.as_str().into()).unwrap_or_default(),
         provider_account: route.map(|route| route.account.as_str().into()).unwrap_or_default(),
+        order_id_salt: state.settings().order_id_salt(),
         payment_intent: route
             .and_then(|route| Some(storable_text(&route.intent.as_ref()?.id)))
             .unwrap_or_default(),

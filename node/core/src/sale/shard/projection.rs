@@ -65,6 +65,7 @@ pub(crate) fn project_entry(
             | Event::DepositAwaited { order, .. }
             | Event::DepositCancelled { order, .. } => (*order, ChangedSeats::None),
             Event::IntentCreated(intent) => (intent.order_id(), ChangedSeats::None),
+            Event::ChannelCorrected(correction) => (correction.order_id(), ChangedSeats::None),
             Event::PaymentDeclined { order, .. } => (*order, ChangedSeats::Order(SeatGuard::Free)),
             Event::LateSold { order, .. } => (*order, ChangedSeats::Order(SeatGuard::Take)),
             Event::RefundBegun { order, .. }

@@ -175,7 +175,14 @@ async fn what_buyers_hear_of_their_own_is_durable() {
     let by = earlybird_engine::RefundBy::Buyer("ann".into());
     let refund = command(
         12,
-        Action::BeginRefund { by, order, seats: Default::default(), note: "".into(), to_account: false },
+        Action::BeginRefund {
+            by,
+            order,
+            seats: Default::default(),
+            note: "".into(),
+            to_account: false,
+            confirmed_minor: None,
+        },
     );
     let own = [join(11, "ann", 1), refund.clone()];
     for asked in [pay(3, "ann", ann, "key"), pay(4, "ann", ann, "key"), join(5, "ann", 2), join(6, "ann", 2)]
@@ -234,7 +241,14 @@ async fn a_request_that_waits_is_not_rejected_at_its_second_attempt() {
     let (by, seats) = (earlybird_engine::RefundBy::Cancellation, earlybird_engine::Seats::new());
     let order = earlybird_engine::OrderId(1);
     assert_eq!(
-        rejects(&[&Action::BeginRefund { by, order, seats, note: "".into(), to_account: false }]),
+        rejects(&[&Action::BeginRefund {
+            by,
+            order,
+            seats,
+            note: "".into(),
+            to_account: false,
+            confirmed_minor: None
+        }]),
         None
     );
     let release = command(4, Action::ReleaseHold { buyer: "ann".into(), hold: earlybird_engine::HoldId(1) });
@@ -287,8 +301,14 @@ fn sell(mut state: State, orders: u32, now: Timestamp) -> State {
         let Answer::PaymentBegun { order, .. } = act(pay) else { panic!("it is held") };
         act(Action::ConfirmPayment { order, receipt: Receipt::default() });
         let by = RefundBy::Admin { fee_minor: 0 };
-        let refund =
-            Action::BeginRefund { by, order, seats: Seats::new(), note: "".into(), to_account: false };
+        let refund = Action::BeginRefund {
+            by,
+            order,
+            seats: Seats::new(),
+            note: "".into(),
+            to_account: false,
+            confirmed_minor: None,
+        };
         let Answer::RefundBegun { refund, .. } = act(refund) else { panic!("it is paid") };
         act(Action::CompleteRefund { refund });
     }

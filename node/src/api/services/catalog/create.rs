@@ -244,6 +244,7 @@ impl CatalogService {
             join_rooms(&self.node, &id, &rooms).await?;
         }
         let bucket = Bucket::new(earlybird_cluster::bucket_of(&name)).ok_or_else(internal_error)?;
+        spec.settings.set_order_id_salt(self.node.clock.machine().draw_u64() as u32);
         let body = spec.encode().map_err(|error| encoding_failed(&error))?.into();
         let created_at = to_store(now);
         Ok((NewPerformance { id, bucket, venue, request_id, fingerprint, body, created_at }, spec))

@@ -126,7 +126,7 @@ pub(super) fn wire_performance(id: &str, venue: &str, spec: &PerformanceSpec) ->
         hold_ack: if spec.hold_ack_memory { v1::HoldAck::Memory } else { v1::HoldAck::Durable }.into(),
         capacity: spec.capacity,
         create_time: Some(wire_time(spec.created_at)),
-        payment_order_id_prefix: order_reference_prefix(&id.into()),
+        payment_order_id_prefix: order_reference_prefix(&id.into(), spec.settings.order_id_salt()),
         etag: "0".to_owned(),
         ..Default::default()
     };

@@ -30,11 +30,16 @@ impl Client {
                 hold,
                 buyer_id,
                 amount_minor,
-                channel: channel.into(),
+                channel: self.dice.pick(&[BoxOfficeCash, BoxOfficeCard]).into(),
                 request_id: self.dice.uuid()
             });
             let (order, kept_fee_minor) =
                 (self.demand(sell).await?, self.dice.pick(&[None, Some(0), Some(700)]));
+            if order.channel() != channel {
+                let (name, request_id) = (order.name.clone(), self.dice.uuid());
+                self.demand(message!(CorrectChannelRequest { name, channel: channel.into(), request_id }))
+                    .await?;
+            }
             if kept_fee_minor.is_some() {
                 let (seats, request_id) = (vec![order.seats[1]], self.dice.uuid());
                 let refund = message!(RefundOrderRequest {
@@ -45,6 +50,9 @@ impl Client {
                 });
                 let (refund, outcome) =
                     (self.demand(refund).await?.refunds[0].number, v1::MoneyOutcome::Moved.into());
+                let owed_minor = PRICE_MINOR + fee_minor - kept_fee_minor.unwrap_or(0);
+                let settlement = v1::GetSettlementRequest { performance: performance.clone() };
+                self.demand_soon(settlement, |told| told.owed_minor == owed_minor).await?;
                 self.demand(message!(SettleRefundRequest { name: order.name, refund, outcome })).await?;
             }
             for sums in [by_channel.entry(channel).or_default(), &mut total] {

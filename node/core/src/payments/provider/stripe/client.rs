@@ -149,12 +149,11 @@ impl StripeClient {
         response: &Response<Bytes>,
     ) -> Result<PostReply<T>, CallError> {
         let status = response.status();
+        let is_replayed = response.headers().get("idempotent-replayed").is_some_and(|value| value == "true");
         if status.is_success() {
             let object = serde_json::from_slice(response.body());
             let object =
                 object.map_err(|error| report_silence(format!("a response that cannot be read: {error}")))?;
-            let is_replayed =
-                response.headers().get("idempotent-replayed").is_some_and(|value| value == "true");
             return Ok(PostReply { object, is_replayed });
         }
         let body = serde_json::from_slice(response.body());
@@ -168,7 +167,7 @@ impl StripeClient {
             StatusCode::CONFLICT | StatusCode::TOO_MANY_REQUESTS => {
                 report_silence(format!("{status}: {}", error.read_code()))
             }
-            _ if status.is_client_error() => CallError::Refused(error),
+            _ if status.is_client_error() => CallError::Refused(ErrorObject { is_replayed, ..error }),
             _ => CallError::Indefinite(describe_refusal(&error, status == StatusCode::INTERNAL_SERVER_ERROR)),
         })
     }

@@ -35,8 +35,8 @@ use self::wire::{
     RefundObject, TokenObject,
 };
 use super::gateway::{
-    AWAITING_FUNDS, CancelState, Cancellation, Charge, DISPUTED, GatewayError, PaymentName, PaymentRecord,
-    TransactionPage, Window,
+    AWAITING_FUNDS, CancelState, Cancellation, Charge, DISPUTED, GatewayError, LACKED_FUNDS, LACKS_FUNDS,
+    PaymentName, PaymentRecord, TransactionPage, Window,
 };
 use super::http::{ConnectProvider, Credentials, ProviderHttp};
 use super::intents::{IntentGateway, IntentState};
@@ -285,24 +285,35 @@ impl IntentGateway for StripeGateway {
         let mut form = vec![("payment_intent", intent.as_str())];
         form.extend(amount.as_deref().map(|amount| ("amount", amount)));
         form.extend(metadata.iter().map(|(name, value)| (name.as_str(), *value)));
-        let (kind, key) =
-            (CallKind::Undo { can_wait: *can_wait }, format!("refund:{intent}:{}", reason.replace(' ', "-")));
-        let refund = match self.client.post::<RefundObject>(kind, &["refunds"], Some(&key), &form).await {
-            Ok(reply) if reply.is_replayed => {
-                self.client.require(&["refunds", &reply.object.id], &[]).await?
-            }
-            Ok(reply) => reply.object,
-            Err(CallError::Refused(refusal)) => {
-                return Err(match refusal.read_code() {
-                    "resource_missing" | KEY_REUSED => CallError::Refused(refusal).into(),
-                    "charge_disputed" | "refund_disputed_payment" => {
-                        GatewayError::Declined(DISPUTED.to_owned())
-                    }
-                    code => GatewayError::Declined(code.to_owned()),
-                });
-            }
-            Err(CallError::Indefinite(error)) => return Err(error),
+        // Stripe repeats a refusal to its key, so only a definite refusal for lack of funds leads to the next key.
+        let key =
+            match (format!("refund:{intent}:{}", reason.replace(' ', "-")), cancellation.unfunded_attempts) {
+                (first, 0) => first,
+                (first, attempts) => format!("{first}:{attempts}"),
+            };
+        let lack_funds = |is_replayed| {
+            GatewayError::Declined(if is_replayed { LACKED_FUNDS } else { LACKS_FUNDS }.to_owned())
         };
+        let kind = CallKind::Undo { can_wait: *can_wait };
+        let (refund, is_replayed) =
+            match self.client.post::<RefundObject>(kind, &["refunds"], Some(&key), &form).await {
+                Ok(reply) if reply.is_replayed => {
+                    (self.client.require(&["refunds", &reply.object.id], &[]).await?, true)
+                }
+                Ok(reply) => (reply.object, false),
+                Err(CallError::Refused(refusal)) => {
+                    return Err(match refusal.read_code() {
+                        "resource_missing" | KEY_REUSED => CallError::Refused(refusal).into(),
+                        "charge_disputed" | "refund_disputed_payment" => {
+                            GatewayError::Declined(DISPUTED.to_owned())
+                        }
+                        // Stripe holds only refunds to cards until the balance covers them.
+                        "balance_insufficient" | "insufficient_funds" => lack_funds(refusal.is_replayed),
+                        code => GatewayError::Declined(code.to_owned()),
+                    });
+                }
+                Err(CallError::Indefinite(error)) => return Err(error),
+            };
         match record::read_refund_state(&refund) {
             CancelState::Done => Ok(()),
             CancelState::AwaitingFunds => Err(GatewayError::Unknown {
@@ -310,6 +321,9 @@ impl IntentGateway for StripeGateway {
                 is_answered: true,
                 code: AWAITING_FUNDS.to_owned(),
             }),
+            CancelState::Failed if refund.failure_reason.as_deref() == Some("insufficient_funds") => {
+                Err(lack_funds(is_replayed))
+            }
             CancelState::Failed => Err(GatewayError::Declined(record::read_refund_failure(&refund))),
             CancelState::UnderWay => {
                 Err(GatewayError::from_indefinite_answer("the refund has not arrived yet"))

@@ -43,6 +43,9 @@ pub(super) struct ErrorObject {
     pub(super) code: Option<String>,
     pub(super) decline_code: Option<String>,
     pub(super) message: Option<String>,
+    /// Whether it is the stored response of an earlier request.
+    #[serde(skip)]
+    pub(super) is_replayed: bool,
 }
 
 impl ErrorObject {

@@ -5,22 +5,28 @@ use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
 
 use earlybird_engine::{Entry, Event, OrderId, RefundReason, Timestamp, decode_entry};
-use earlybird_persistence::{FeedStore, JournalStore, OrderRow, PerformanceId, Sequence, StoreError};
+use earlybird_persistence::{
+    DamagedOrder, FeedStore, JournalStore, OrderFilter, OrderRow, PerformanceId, Sequence, StoreError,
+};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
-use super::changed_orders::visit_orders;
+use super::changed_orders::{PAGE_ORDERS, visit_orders};
 use super::sums::{CategorySums, is_for, visit_seats};
 use super::taxes::{TaxLine, TaxSums, add_taxes};
+use crate::payments::owed::sum_owed_in_row;
 use crate::runtime::time::to_calendar;
 
 /// Few enough to decode on a thread that serves sessions.
 const PAGE_ENTRIES: usize = 500;
+const REFUNDING: &str = "REFUNDING";
 
 #[derive(Default)]
 pub struct CashUp {
     pub lines: BTreeMap<CashUpLine, CategorySums>,
     pub taxes: BTreeMap<TaxLine, TaxSums>,
+    /// The money that waits to be paid back now, by currency and channel.
+    pub owed: BTreeMap<(Box<str>, Option<Cow<'static, str>>), i128>,
     pub damaged: Vec<(PerformanceId, OrderId)>,
 }
 
@@ -63,6 +69,10 @@ pub async fn cash_up(
         if !is_included(&order.performance) {
             return;
         }
+        // `add_pending_refunds` reads the others.
+        if order.state != REFUNDING {
+            sheet.add_owed(order);
+        }
         add_taxes(&mut sheet.taxes, order, &period);
         visit_seats(order, &period, |moved| {
             let refund = order.details.refunds.iter().find(|refund| Some(refund.refund) == moved.refund);
@@ -89,6 +99,7 @@ pub async fn cash_up(
     };
     sheet.damaged = visit_orders(store, None, period.clone(), add).await?;
     sheet.damaged.retain(|(performance, _)| is_included(performance));
+    sheet.add_pending_refunds(store, is_included).await?;
     for (performance, deals) in counters {
         let mut cashiers = find_cashiers(store, &performance, &deals).await?;
         for (deal, (line, sums)) in deals.sums {
@@ -97,6 +108,42 @@ pub async fn cash_up(
         }
     }
     Ok(sheet)
+}
+
+impl CashUp {
+    fn add_owed(&mut self, order: &OrderRow) {
+        if let owed_minor @ 1.. = sum_owed_in_row(order) {
+            let key = (order.currency.as_ref().into(), order.details.channel.clone());
+            *self.owed.entry(key).or_default() += owed_minor;
+        }
+    }
+
+    /// A customer can come for the money weeks after the sale, so this reads the orders of all times, with an index.
+    async fn add_pending_refunds(
+        &mut self,
+        store: &dyn FeedStore,
+        is_included: impl Fn(&PerformanceId) -> bool,
+    ) -> Result<(), StoreError> {
+        let (filter, mut after) = (OrderFilter { states: vec![REFUNDING], ..OrderFilter::default() }, None);
+        loop {
+            let page = store.list_orders(&filter, after.as_ref(), PAGE_ORDERS).await?;
+            for listed in page.orders {
+                match listed {
+                    Ok(order) if is_included(&order.performance) => self.add_owed(&order),
+                    Err(DamagedOrder { place, .. }) if is_included(&place.performance) => {
+                        self.damaged.push((place.performance, OrderId(place.order.0)));
+                    }
+                    _ => {}
+                }
+            }
+            after = page.next;
+            if after.is_none() {
+                self.damaged.sort();
+                self.damaged.dedup();
+                return Ok(());
+            }
+        }
+    }
 }
 
 /// Reads the journal from the first deal to the last.

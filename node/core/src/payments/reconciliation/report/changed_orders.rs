@@ -8,7 +8,7 @@ use earlybird_persistence::{
     UnixMillis,
 };
 
-const PAGE_ORDERS: usize = 1_000;
+pub(super) const PAGE_ORDERS: usize = 1_000;
 
 /// Calls `visit` for each order that was created before the period's end and has changed since its start, the oldest first. Returns those
 /// whose rows are damaged.

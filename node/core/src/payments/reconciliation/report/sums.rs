@@ -73,7 +73,7 @@ pub(super) struct SeatMovement<'o> {
 impl SeatMovement<'_> {
     /// The category at the time of the sale.
     pub(super) fn category(&self) -> Box<str> {
-        self.charge.exchanged.as_ref().map_or(&self.charge.category, |seat| &seat.sold_category).clone()
+        sold_category(self.charge)
     }
 
     /// Its line in a report.
@@ -86,6 +86,10 @@ impl SeatMovement<'_> {
             allotment: order.details.allotment.clone(),
         }
     }
+}
+
+pub(super) fn sold_category(charge: &ChargeDetails) -> Box<str> {
+    charge.exchanged.as_ref().map_or(&charge.category, |seat| &seat.sold_category).clone()
 }
 
 /// Adds an order to the sums of its categories, as far as its money moved within the period. Returns what that adds to the money that
@@ -192,7 +196,7 @@ pub(super) fn is_for(refund: &RefundDetails, reason: RefundReason) -> bool {
     refund.reason == refund_reason_name(reason)
 }
 
-fn paid_for(charge: &ChargeDetails) -> i64 {
+pub(super) fn paid_for(charge: &ChargeDetails) -> i64 {
     charge.price_minor.saturating_add(charge.fee_minor).saturating_sub(charge.discount_minor)
 }
 
@@ -213,7 +217,7 @@ pub(super) fn settled_at(refund: &RefundDetails) -> u64 {
 }
 
 /// What each seat was sold for. An order of form 2 tells only what all of them cost together: its first seat has it all.
-fn charges_of(order: &OrderRow) -> Vec<ChargeDetails> {
+pub(super) fn charges_of(order: &OrderRow) -> Vec<ChargeDetails> {
     if order.details.charges.len() == order.seats.len() {
         return order.details.charges.clone();
     }

@@ -78,11 +78,12 @@ async fn store_dates(writer: &Writer<'_>, part: &Part, steps: &[Step]) -> Result
         }
         let ((hall, hints), mut wrong) = (&halls[&venue], Violations::default());
         let terms = v1::Performance { draft: after.draft || part.creates_drafts, ..after.clone() };
-        let spec = PerformanceSpec {
+        let mut spec = PerformanceSpec {
             hints: hints.clone(),
             ..check_spec(&terms, &hall.venue.layout.0, now, &mut wrong)
         };
         wrong.into_result(Reason::InvalidPerformance)?;
+        spec.settings.set_order_id_salt(node.clock.machine().draw_u64() as u32);
         let rooms = named_rooms(&spec.settings);
         if !rooms.is_empty() {
             require_same_sign_in(node, &id, &spec.settings, &[]).await?;
