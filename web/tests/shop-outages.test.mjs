@@ -110,6 +110,7 @@ async function listSteps() {
   const code = { code: await stranger.takeCode("ed@example.com"), request: randomUUID() };
   const as = (browser, path, form, orHeading) =>
     ({ path, form, orHeading, cookies: Object.fromEntries(browser.cookies) });
+  const readForm = async path => Object.fromEntries((await ann.open(path)).listFields());
   const signedOut = "You are signed out of this browser";
   return [
     as(guest, `code/${date}`, { code: CODE }),
@@ -124,8 +125,8 @@ async function listSteps() {
     as(ann, `received/${returned}`, { request: "return" }),
     as(ann, `cancel/${cancelled}`, {}),
     as(ann, `exchange/${order}`, { old: 0, new: 12, request: "exchange" }),
-    as(ann, `refund/${order}`, { seat: 1, request: "refund" }),
-    as(ann, `resell/${order}`, { seat: 2, request: "resell" }),
+    as(ann, `refund/${order}`, await readForm(`refund/${order}?seat=1`)),
+    as(ann, `resell/${order}`, await readForm(`resell/${order}?seat=2`)),
     as(ann, `withdraw/${order}`, { request: "withdraw" }),
     as(ann, `transfer/${order}`, { seat: 3, request: "transfer" }),
     as(ann, "ballots/fans", { ...contact, seats: 1, "choice-1": choice }),

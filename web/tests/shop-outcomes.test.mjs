@@ -106,7 +106,7 @@ test("a refund that waits for funds is owed, and the other ticket stays usable",
   const house = await openStripeShop(context, { lacks_funds: true });
   const [browser, performance] = [new HttpBrowser(house), await sell(house.api, join(PLANS, "club.json"), "gala", "Gala", { transferPolicy: {}, exchangesMax: 1 })];
   const order = await browser.waitForPayment(await (await prepare(browser, performance, [0, 1]))("card"));
-  const { text } = await browser.open(`refund/${order.path}`, { seat: "0", request: "1" });
+  const { text } = await browser.press(await browser.open(`refund/${order.path}?seat=0`), "Confirm refund");
   for (const part of [/We owe you ₩198,000/, /href="\/transfer/, /href="\/exchange/, /name="seat" value="1"/]) assert.match(text, part);
   assert.doesNotMatch(text, />Refunded<|name="seat" value="0"/);
   assert.match((await browser.open("orders")).text, /Still owed to you/);

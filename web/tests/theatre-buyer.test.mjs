@@ -131,7 +131,7 @@ test("an order offers the refund that it was promised, and gives the reason agai
     assert.match(text, /Request a refund[\s\S]*only while their category is sold out/);
     assert.doesNotMatch(text, /non-refundable|deadline has passed|href="\/resell/);
   }
-  await buyer.open(`refund/${order}`, { seat: 0, request: "1" });
+  await buyer.press(await buyer.open(`refund/${order}?seat=0`), "Confirm refund");
   await house.inbox.take("terms@example.com", /Refund/);
   const { messages } = await house.api.mail.listMail({ performance: date });
   await house.api.mail.resendMail({ name: messages.find(message => message.kind === 1).name });

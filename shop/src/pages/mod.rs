@@ -21,6 +21,7 @@ pub(crate) mod orders;
 pub(crate) mod payment;
 mod payment_links;
 pub(crate) mod payment_progress;
+mod quoted_sum;
 pub(crate) mod refunds;
 pub(crate) mod resale;
 pub(crate) mod retry;

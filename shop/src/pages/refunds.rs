@@ -5,6 +5,7 @@ use earlybird_proto::v1::{self, order::State};
 use minijinja::context;
 
 use super::orders::describe_order;
+use super::quoted_sum::{create_id_function, read_quoted_sum};
 use crate::access::read_order_as_payer;
 use crate::answer::Answer;
 use crate::cookies::derive_uuid;
@@ -17,27 +18,27 @@ const NOTE: &str = "by the buyer";
 
 /// Asks once more, with the sum.
 pub(crate) async fn quote_refund(visit: &Visit) -> Outcome<Answer> {
+    write_quote(visit, None).await
+}
+
+async fn write_quote(visit: &Visit, failure: Option<&str>) -> Outcome<Answer> {
     let ((order, event), seats) = (read_order_as_payer(visit).await?, visit.form.seats("seat"));
     if seats.is_empty() {
         return Ok(return_to_order(visit, "REFUND_NONE"));
     }
-    match visit
-        .shop
-        .node
-        .ask(v1::QuoteRefundRequest {
-            name: order.name.clone(),
-            buyer_id: order.buyer_id.clone(),
-            seats,
-            fee_minor: None,
-        })
-        .await?
-    {
-        Ok(quote) => visit.render(
-            "refund.html",
-            context! { quote => show("QuoteRefundResponse", &quote), failure => name_account_failure(visit), ..describe_order(&order, &event) },
-        ),
-        Err(error) => Ok(return_to_order(visit, name_failure(&error))),
-    }
+    let (name, buyer_id) = (order.name.clone(), order.buyer_id.clone());
+    let quote =
+        match visit.shop.node.ask(v1::QuoteRefundRequest { name, buyer_id, seats, fee_minor: None }).await? {
+            Ok(quote) => quote,
+            Err(error) => return Ok(return_to_order(visit, name_failure(&error))),
+        };
+    let values = context! {
+        quote => show("QuoteRefundResponse", &quote),
+        uuid => create_id_function(quote.amount_minor),
+        failure,
+        ..describe_order(&order, &event)
+    };
+    visit.render("refund.html", values)
 }
 
 /// Without seats, the form names the account for a refund that waits for one.
@@ -48,6 +49,10 @@ pub(crate) async fn refund(visit: &Visit) -> Outcome<Answer> {
     if seats.is_empty() && refunds.iter().all(|refund| refund.state() != v1::refund::State::AwaitingAccount) {
         return Ok(return_to_order(visit, if form.find("holder").is_some() { "" } else { "REFUND_NONE" }));
     }
+    let amount_minor = read_quoted_sum(form);
+    if amount_minor.is_none() && !seats.is_empty() {
+        return write_quote(visit, None).await;
+    }
     let (refund_account, request_id) = (read_account(form), derive_request_id(visit, &buyer_id));
     let request = v1::RefundOrderRequest {
         name,
@@ -56,14 +61,18 @@ pub(crate) async fn refund(visit: &Visit) -> Outcome<Answer> {
         reason: NOTE.into(),
         request_id,
         refund_account,
+        amount_minor,
         ..Default::default()
     };
     match (visit.shop.node.call(request).await, &visit.shop.bank) {
         // The refund has begun, and the order's page follows it.
         (Err(error), _) if error.reason == Reason::PaymentUnknown => {}
         (Err(error), _) if error.is_unanswered() => return Err(error),
-        (Err(error), _) if is_wrong_account(&error) && form.find("seat").is_some() => {
-            return quote_refund(visit).await;
+        (Err(error), _)
+            if amount_minor.is_some()
+                && let Some(failure) = name_correctable_failure(&error) =>
+        {
+            return write_quote(visit, Some(failure)).await;
         }
         (Err(error), _) => return Ok(return_to_order(visit, name_failure(&error))),
         (Ok(order), Some(bank)) => drop(bank.settle(order).await),
@@ -99,13 +108,17 @@ pub(crate) async fn cancel_deposit(visit: &Visit) -> Outcome<Answer> {
     }
 }
 
-pub(super) fn is_wrong_account(error: &ShopError) -> bool {
+fn is_wrong_account(error: &ShopError) -> bool {
     error.detail("field").starts_with("refund_account")
 }
 
-/// A form with a bank account comes back only if that was refused.
-pub(super) fn name_account_failure(visit: &Visit) -> Option<&'static str> {
-    visit.form.find("holder").map(|_| "REFUND_ACCOUNT_REQUIRED")
+/// The failure of a confirmation, if its page must ask again.
+pub(super) fn name_correctable_failure(error: &ShopError) -> Option<&'static str> {
+    if error.reason == Reason::AmountMismatch {
+        Some("REFUND_CHANGED")
+    } else {
+        is_wrong_account(error).then_some("REFUND_ACCOUNT_REQUIRED")
+    }
 }
 
 pub(super) fn read_account(form: &Form) -> Option<v1::RefundAccount> {

@@ -4,9 +4,8 @@ use earlybird_proto::v1;
 use minijinja::context;
 
 use super::orders::describe_order;
-use super::refunds::{
-    derive_request_id, is_wrong_account, name_account_failure, read_account, return_to_order,
-};
+use super::quoted_sum::{create_id_function, read_quoted_sum};
+use super::refunds::{derive_request_id, name_correctable_failure, read_account, return_to_order};
 use super::transfers::name_failure;
 use crate::access::read_order_as_payer;
 use crate::answer::Answer;
@@ -16,40 +15,39 @@ use crate::visit::Visit;
 
 /// Asks for the tickets, and then once more with the payout.
 pub(crate) async fn show_resale(visit: &Visit) -> Outcome<Answer> {
+    write_page(visit, None).await
+}
+
+async fn write_page(visit: &Visit, failure: Option<&str>) -> Outcome<Answer> {
     let ((order, event), seats) = (read_order_as_payer(visit).await?, visit.form.seats("seat"));
     let request =
         v1::QuoteResaleRequest { name: order.name.clone(), buyer_id: order.buyer_id.clone(), seats };
-    let (quote, failure) = if request.seats.is_empty() {
-        (None, visit.form.find("chosen").map(|_| "TICKETS_NONE".to_owned()))
+    let values = if request.seats.is_empty() {
+        context! { quote => (), failure => visit.form.find("chosen").map(|_| "TICKETS_NONE") }
     } else {
         match visit.shop.node.ask(request).await? {
-            Ok(quote) => {
-                (Some(show("QuoteResaleResponse", &quote)), name_account_failure(visit).map(str::to_owned))
-            }
-            Err(error) => (None, Some(name_failure(&error))),
+            Ok(quote) => context! {
+                quote => show("QuoteResaleResponse", &quote),
+                uuid => create_id_function(quote.payout_minor),
+                failure,
+            },
+            Err(error) => context! { quote => (), failure => name_failure(&error) },
         }
     };
-    visit.render("resale.html", context! { quote, failure, ..describe_order(&order, &event) })
+    visit.render("resale.html", context! { ..values, ..describe_order(&order, &event) })
 }
 
 pub(crate) async fn list(visit: &Visit) -> Outcome<Answer> {
+    let payout_minor @ Some(_) = read_quoted_sum(&visit.form) else { return write_page(visit, None).await };
     let v1::Order { name, buyer_id, .. } = read_order_as_payer(visit).await?.0.into_order();
     let (request_id, seats, refund_account) =
         (derive_request_id(visit, &buyer_id), visit.form.seats("seat"), read_account(&visit.form));
-    match visit
-        .shop
-        .node
-        .ask(v1::ListForResaleRequest {
-            name,
-            buyer_id,
-            seats,
-            refund_account,
-            request_id,
-            payout_minor: None,
-        })
-        .await?
-    {
-        Err(error) if is_wrong_account(&error) => show_resale(visit).await,
+    let request =
+        v1::ListForResaleRequest { name, buyer_id, seats, refund_account, request_id, payout_minor };
+    match visit.shop.node.ask(request).await? {
+        Err(error) if let Some(failure) = name_correctable_failure(&error) => {
+            write_page(visit, Some(failure)).await
+        }
         outcome => Ok(finish(visit, outcome)),
     }
 }
