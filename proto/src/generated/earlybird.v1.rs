@@ -4047,7 +4047,7 @@ pub struct Order {
     /// Set while the payment waits for the buyer. Only `PayHold` and `GetOrder` return it, and only to a caller who may act for the buyer.
     #[prost(message, optional, tag = "34")]
     pub next_action: ::core::option::Option<NextAction>,
-    /// A short name that is unique across performances and never changes, such as `CMRT-17`. It is not a secret.
+    /// A short name that is unique across performances and never changes, such as `CMRT-17-QBXZ`. It is not a secret.
     #[prost(string, tag = "35")]
     pub booking_reference: ::prost::alloc::string::String,
     /// The name in the order's contact. Only `ListOrders` with `with_names` sets it.
@@ -4692,6 +4692,10 @@ pub struct RefundOrderRequest {
     /// nor `paid_outside`.
     #[prost(bool, tag = "9")]
     pub paid_by_provider: bool,
+    /// The `amount_minor` of the quote that a person has confirmed. If another sum would go back now, the call fails with
+    /// `AMOUNT_MISMATCH`, whose metadata `expected_minor` has that sum. Leave it out only if nobody was shown a sum.
+    #[prost(int64, optional, tag = "10")]
+    pub amount_minor: ::core::option::Option<i64>,
 }
 /// Request of `CancelDeposit`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4776,6 +4780,9 @@ pub struct QuoteRefundResponse {
     /// The tax that would go back, by rate; empty if the order has no `taxes`.
     #[prost(message, repeated, tag = "7")]
     pub taxes: ::prost::alloc::vec::Vec<TaxAmount>,
+    /// The `seats` whose tickets have entered. Only an administrator can refund those.
+    #[prost(uint32, repeated, tag = "8")]
+    pub entered_seats: ::prost::alloc::vec::Vec<u32>,
 }
 /// A seat that its order has put on sale again.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4808,6 +4815,9 @@ pub struct ListForResaleRequest {
     /// Makes a retry harmless; a UUID.
     #[prost(string, tag = "5")]
     pub request_id: ::prost::alloc::string::String,
+    /// The `payout_minor` of the quote that the seller has confirmed. It is compared as in `RefundOrder`.
+    #[prost(int64, optional, tag = "6")]
+    pub payout_minor: ::core::option::Option<i64>,
 }
 /// Request of `QuoteResale`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4888,6 +4898,9 @@ pub struct LineActions {
     /// `ListForResale`. The payment provider is asked only by that call, and can still refuse an old or disputed payment.
     #[prost(message, optional, tag = "5")]
     pub resale: ::core::option::Option<OrderAction>,
+    /// Whether the order has a ticket for the seat that has entered, also if it has left again.
+    #[prost(bool, tag = "6")]
+    pub entered: bool,
 }
 /// An action with its deadline, or the reason against it.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -5188,7 +5201,8 @@ pub mod orders_client {
         ///
         /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION` (`ORDER_STATE`,
         /// `REFUND_NOT_ALLOWED`, `REFUND_DEADLINE_PASSED` with metadata `close_time`, `INVALID_FEE` with metadata `paid_minor`,
-        /// `REFUND_FAILED` with the provider's reason, `REFUND_ACCOUNT_REQUIRED`); `INVALID_ARGUMENT` (`INVALID_SEATS`);
+        /// `REFUND_FAILED` with the provider's reason, `REFUND_ACCOUNT_REQUIRED`, `AMOUNT_MISMATCH` with metadata
+        /// `expected_minor` and `currency_code`); `INVALID_ARGUMENT` (`INVALID_SEATS`);
         /// `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `payment_attempts_max`). An order that is still `REFUNDING` in the response is
         /// refunded once the provider answers, or you call `SettleRefund` where `BeginPayment` made it: ask `GetOrder`.
         ///
@@ -5209,7 +5223,7 @@ pub mod orders_client {
             crate::unary_client::decode_reply(reply.await)
         }
         /// Tells what `RefundOrder` would give back now, and changes nothing. Errors: those of `RefundOrder` but
-        /// `REFUND_ACCOUNT_REQUIRED`.
+        /// `REFUND_ACCOUNT_REQUIRED` and `AMOUNT_MISMATCH`.
         pub async fn quote_refund(
             &mut self,
             request: impl tonic::IntoRequest<super::QuoteRefundRequest>,
@@ -5261,7 +5275,7 @@ pub mod orders_client {
         /// paid, the order gets a refund with the reason `RESALE`.
         ///
         /// Errors: `FAILED_PRECONDITION` (`RESALE_NOT_ALLOWED`, `SEAT_LISTED`, `TICKET_TRANSFERRED`, `TICKET_USED`, `REFUND_NOT_ALLOWED`,
-        /// `REFUND_ACCOUNT_REQUIRED`, `ORDER_STATE`); `UNAVAILABLE` (`PROVIDER_UNAVAILABLE`).
+        /// `REFUND_ACCOUNT_REQUIRED`, `ORDER_STATE`, `AMOUNT_MISMATCH`); `UNAVAILABLE` (`PROVIDER_UNAVAILABLE`).
         pub async fn list_for_resale(
             &mut self,
             request: impl tonic::IntoRequest<super::ListForResaleRequest>,
@@ -8849,6 +8863,9 @@ pub struct Settlement {
     /// Whether it is cancelled.
     #[prost(bool, tag = "17")]
     pub cancelled: bool,
+    /// The sum of `owed_minor` in `lines`.
+    #[prost(int64, tag = "18")]
+    pub owed_minor: i64,
 }
 /// The tickets of one category and type that were sold at one price.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8868,6 +8885,9 @@ pub struct SettlementLine {
     /// The sums.
     #[prost(message, optional, tag = "5")]
     pub sums: ::core::option::Option<SalesSums>,
+    /// The part of `Order.owed_minor` that is for these tickets. `sums` count it as kept until it is paid.
+    #[prost(int64, tag = "6")]
+    pub owed_minor: i64,
 }
 /// Sales and refunds, in minor units. The fields are those of `ReportLine`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9034,7 +9054,7 @@ pub mod payment_difference {
         /// The buyer disputes the payment, and `provider_code` has the status of the dispute. The order cannot be refunded. The difference goes
         /// if you win. If you lose, `RefundOrder.paid_by_provider` books the loss and frees the seats.
         Disputed = 13,
-        /// The provider holds a refund until the seller's balance covers it. The amount is `theirs_minor` less `ours_minor`.
+        /// A refund waits until the seller's balance at the provider covers it. The amount is `theirs_minor` less `ours_minor`.
         RefundAwaitsFunds = 14,
     }
     impl Kind {
@@ -10449,7 +10469,7 @@ pub struct TicketsPdf {
     /// The PDF file.
     #[prost(bytes = "vec", tag = "1")]
     pub content: ::prost::alloc::vec::Vec<u8>,
-    /// A name for the file, such as `tickets-CMRT-17.pdf`.
+    /// A name for the file, such as `tickets-CMRT-17-QBXZ.pdf`.
     #[prost(string, tag = "2")]
     pub file_name: ::prost::alloc::string::String,
     /// The scripts, such as `Hangul`, for which the node has no font. Their characters are left out.
@@ -11612,7 +11632,7 @@ pub struct Change {
     /// Of `ALLOTMENT_RELEASED`, and of `HELD` from an allotment: the allotment's id.
     #[prost(string, tag = "23")]
     pub allotment: ::prost::alloc::string::String,
-    /// Of `PAYING`: how the order is sold.
+    /// Of `PAYING` and `CHANNEL_CORRECTED`: how the order is sold.
     #[prost(enumeration = "SalesChannel", tag = "24")]
     pub channel: i32,
     /// Of `CHECKED_IN`, `CHECKED_OUT`, `SCAN_REFUSED`, `CHECK_IN_UNDONE` and `SCAN_CONFLICT`: the scan.
@@ -11769,6 +11789,8 @@ pub mod change {
         ListingEnded = 46,
         /// Listed `seats` were paid by the next buyer, so their `order` is owed `amount_minor`. Its `REFUNDING` and `REFUNDED` free no seat.
         Resold = 47,
+        /// Staff have corrected the `channel` of an `order` that was sold at the counter, for this `reason`.
+        ChannelCorrected = 48,
     }
     impl Type {
         /// String value of the enum field names used in the ProtoBuf definition.
@@ -11825,6 +11847,7 @@ pub mod change {
                 Self::Listed => "LISTED",
                 Self::ListingEnded => "LISTING_ENDED",
                 Self::Resold => "RESOLD",
+                Self::ChannelCorrected => "CHANNEL_CORRECTED",
             }
         }
         /// Creates an enum from field names used in the ProtoBuf definition.
@@ -11878,6 +11901,7 @@ pub mod change {
                 "LISTED" => Some(Self::Listed),
                 "LISTING_ENDED" => Some(Self::ListingEnded),
                 "RESOLD" => Some(Self::Resold),
+                "CHANNEL_CORRECTED" => Some(Self::ChannelCorrected),
                 _ => None,
             }
         }
@@ -12701,6 +12725,22 @@ pub struct SellHoldRequest {
     #[prost(message, optional, tag = "9")]
     pub contact: ::core::option::Option<ContactDetails>,
 }
+/// Request of `CorrectChannel`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CorrectChannelRequest {
+    /// `performances/{performance}/orders/{order}`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// `BOX_OFFICE_CASH` or `BOX_OFFICE_CARD`.
+    #[prost(enumeration = "SalesChannel", tag = "2")]
+    pub channel: i32,
+    /// The reason, for the record; at most 200 characters. It must not contain personal data, because erasure keeps it.
+    #[prost(string, tag = "3")]
+    pub reason: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+}
 /// Request of `IssueComplimentary`. It has either `seats` or `count`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct IssueComplimentaryRequest {
@@ -12848,6 +12888,10 @@ pub struct CashUp {
     /// The sums of `taxes`, as in `Report`.
     #[prost(message, repeated, tag = "7")]
     pub tax_totals: ::prost::alloc::vec::Vec<ReportTax>,
+    /// The money that waits to be paid back now, whenever it was taken, for each currency and channel. It has no
+    /// `performance`. The lines count it as kept until it is paid.
+    #[prost(message, repeated, tag = "8")]
+    pub owed: ::prost::alloc::vec::Vec<OwedSum>,
 }
 /// The money that one cashier has moved on one day in one channel.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -12979,6 +13023,19 @@ pub mod box_office_client {
         ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
             let request = crate::unary_client::encode_request(request.into_request());
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.BoxOffice/SellHold", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Corrects whether a sale at the counter was paid in cash or by card. No money moves. The cash-up and the reports
+        /// then count the sale in the new channel, for its original day and cashier. The order's history and the change feed
+        /// record the correction and its caller as `CHANNEL_CORRECTED`.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `FAILED_PRECONDITION` (`CHANNEL_FIXED`).
+        pub async fn correct_channel(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CorrectChannelRequest>,
+        ) -> std::result::Result<tonic::Response<super::Order>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.BoxOffice/CorrectChannel", request);
             crate::unary_client::decode_reply(reply.await)
         }
         /// Gives free seats away, all or none, as a `PAID` order of zero without a booking fee. Sale phases and the buyer's limits do not apply.
@@ -15476,7 +15533,7 @@ pub enum Reason {
     HoldExpired = 33,
     /// The hold is being paid.
     PaymentInProgress = 34,
-    /// The amount is not what the seats cost.
+    /// The confirmed amount is not the price, the refund or the payout that would move now.
     AmountMismatch = 35,
     /// The sum of the prices is beyond what can be charged.
     AmountOverflow = 36,
@@ -15660,6 +15717,8 @@ pub enum Reason {
     SessionEnded = 134,
     /// Another account signs in with this address.
     AddressTaken = 135,
+    /// The order was not paid at the counter, or some of its money was handed back, so its channel cannot be corrected.
+    ChannelFixed = 136,
     /// What is stored cannot be what was written.
     StoreCorrupt = 74,
     /// A fault of the server.
@@ -15806,6 +15865,7 @@ impl Reason {
             Self::CorrectionNotAllowed => "CORRECTION_NOT_ALLOWED",
             Self::SessionEnded => "SESSION_ENDED",
             Self::AddressTaken => "ADDRESS_TAKEN",
+            Self::ChannelFixed => "CHANNEL_FIXED",
             Self::StoreCorrupt => "STORE_CORRUPT",
             Self::Internal => "INTERNAL",
         }
@@ -15947,6 +16007,7 @@ impl Reason {
             "CORRECTION_NOT_ALLOWED" => Some(Self::CorrectionNotAllowed),
             "SESSION_ENDED" => Some(Self::SessionEnded),
             "ADDRESS_TAKEN" => Some(Self::AddressTaken),
+            "CHANNEL_FIXED" => Some(Self::ChannelFixed),
             "STORE_CORRUPT" => Some(Self::StoreCorrupt),
             "INTERNAL" => Some(Self::Internal),
             _ => None,

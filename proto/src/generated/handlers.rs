@@ -537,6 +537,9 @@ impl v1::box_office_server::BoxOffice for Services {
     async fn sell_hold(&self, request: Request<v1::SellHoldRequest>) -> Result<Response<v1::Order>, Status> {
         Ok(Response::new(self.0.sell_hold(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
+    async fn correct_channel(&self, request: Request<v1::CorrectChannelRequest>) -> Result<Response<v1::Order>, Status> {
+        self.0.run_mutation(request).await.map(Response::new)
+    }
     async fn issue_complimentary(&self, request: Request<v1::IssueComplimentaryRequest>) -> Result<Response<v1::Order>, Status> {
         Ok(Response::new(self.0.issue_complimentary(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }

@@ -165,6 +165,7 @@ pub(crate) enum Request {
     ListAllotments(v1::ListAllotmentsRequest),
     ReleaseAllotment(v1::ReleaseAllotmentRequest),
     SellHold(v1::SellHoldRequest),
+    CorrectChannel(v1::CorrectChannelRequest),
     IssueComplimentary(v1::IssueComplimentaryRequest),
     CreateLongHold(v1::CreateLongHoldRequest),
     ListLongHolds(v1::ListLongHoldsRequest),
@@ -378,6 +379,7 @@ impl Request {
             Self::ListAllotments(_) => "Allotments/ListAllotments",
             Self::ReleaseAllotment(_) => "Allotments/ReleaseAllotment",
             Self::SellHold(_) => "BoxOffice/SellHold",
+            Self::CorrectChannel(_) => "BoxOffice/CorrectChannel",
             Self::IssueComplimentary(_) => "BoxOffice/IssueComplimentary",
             Self::CreateLongHold(_) => "BoxOffice/CreateLongHold",
             Self::ListLongHolds(_) => "BoxOffice/ListLongHolds",
@@ -476,6 +478,7 @@ impl Request {
             Self::CreateScanner(sent) => Some(&sent.request_id),
             Self::ReleaseAllotment(sent) => Some(&sent.request_id),
             Self::SellHold(sent) => Some(&sent.request_id),
+            Self::CorrectChannel(sent) => Some(&sent.request_id),
             Self::IssueComplimentary(sent) => Some(&sent.request_id),
             Self::CreateLongHold(sent) => Some(&sent.request_id),
             Self::ResendMail(sent) => Some(&sent.request_id),
@@ -650,6 +653,7 @@ impl Request {
             Self::ListAllotments(sent) => sent.encode_to_vec().into(),
             Self::ReleaseAllotment(sent) => sent.encode_to_vec().into(),
             Self::SellHold(sent) => sent.encode_to_vec().into(),
+            Self::CorrectChannel(sent) => sent.encode_to_vec().into(),
             Self::IssueComplimentary(sent) => sent.encode_to_vec().into(),
             Self::CreateLongHold(sent) => sent.encode_to_vec().into(),
             Self::ListLongHolds(sent) => sent.encode_to_vec().into(),
@@ -861,6 +865,7 @@ impl From<v1::ReplayDeliveryRequest> for Request { fn from(sent: v1::ReplayDeliv
 impl From<v1::ListAllotmentsRequest> for Request { fn from(sent: v1::ListAllotmentsRequest) -> Self { Self::ListAllotments(sent) } }
 impl From<v1::ReleaseAllotmentRequest> for Request { fn from(sent: v1::ReleaseAllotmentRequest) -> Self { Self::ReleaseAllotment(sent) } }
 impl From<v1::SellHoldRequest> for Request { fn from(sent: v1::SellHoldRequest) -> Self { Self::SellHold(sent) } }
+impl From<v1::CorrectChannelRequest> for Request { fn from(sent: v1::CorrectChannelRequest) -> Self { Self::CorrectChannel(sent) } }
 impl From<v1::IssueComplimentaryRequest> for Request { fn from(sent: v1::IssueComplimentaryRequest) -> Self { Self::IssueComplimentary(sent) } }
 impl From<v1::CreateLongHoldRequest> for Request { fn from(sent: v1::CreateLongHoldRequest) -> Self { Self::CreateLongHold(sent) } }
 impl From<v1::ListLongHoldsRequest> for Request { fn from(sent: v1::ListLongHoldsRequest) -> Self { Self::ListLongHolds(sent) } }

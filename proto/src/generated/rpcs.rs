@@ -287,6 +287,7 @@ impl Rpc for v1::ReplayDeliveryRequest { type Response = v1::ReplayDeliveryRespo
 impl Rpc for v1::ListAllotmentsRequest { type Response = v1::ListAllotmentsResponse; const PATH: &'static str = "/earlybird.v1.Allotments/ListAllotments"; }
 impl Rpc for v1::ReleaseAllotmentRequest { type Response = v1::ReleaseAllotmentResponse; const PATH: &'static str = "/earlybird.v1.Allotments/ReleaseAllotment"; }
 impl Rpc for v1::SellHoldRequest { type Response = v1::Order; const PATH: &'static str = "/earlybird.v1.BoxOffice/SellHold"; }
+impl Rpc for v1::CorrectChannelRequest { type Response = v1::Order; const PATH: &'static str = "/earlybird.v1.BoxOffice/CorrectChannel"; }
 impl Rpc for v1::IssueComplimentaryRequest { type Response = v1::Order; const PATH: &'static str = "/earlybird.v1.BoxOffice/IssueComplimentary"; }
 impl Rpc for v1::CreateLongHoldRequest { type Response = v1::Hold; const PATH: &'static str = "/earlybird.v1.BoxOffice/CreateLongHold"; }
 impl Rpc for v1::ListLongHoldsRequest { type Response = v1::ListLongHoldsResponse; const PATH: &'static str = "/earlybird.v1.BoxOffice/ListLongHolds"; }

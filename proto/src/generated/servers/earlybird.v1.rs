@@ -1675,7 +1675,8 @@ pub mod orders_server {
         ///
         /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `FAILED_PRECONDITION` (`ORDER_STATE`,
         /// `REFUND_NOT_ALLOWED`, `REFUND_DEADLINE_PASSED` with metadata `close_time`, `INVALID_FEE` with metadata `paid_minor`,
-        /// `REFUND_FAILED` with the provider's reason, `REFUND_ACCOUNT_REQUIRED`); `INVALID_ARGUMENT` (`INVALID_SEATS`);
+        /// `REFUND_FAILED` with the provider's reason, `REFUND_ACCOUNT_REQUIRED`, `AMOUNT_MISMATCH` with metadata
+        /// `expected_minor` and `currency_code`); `INVALID_ARGUMENT` (`INVALID_SEATS`);
         /// `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `payment_attempts_max`). An order that is still `REFUNDING` in the response is
         /// refunded once the provider answers, or you call `SettleRefund` where `BeginPayment` made it: ask `GetOrder`.
         ///
@@ -1692,7 +1693,7 @@ pub mod orders_server {
             request: tonic::Request<crate::v1::RefundOrderRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
         /// Tells what `RefundOrder` would give back now, and changes nothing. Errors: those of `RefundOrder` but
-        /// `REFUND_ACCOUNT_REQUIRED`.
+        /// `REFUND_ACCOUNT_REQUIRED` and `AMOUNT_MISMATCH`.
         fn quote_refund(
             &self,
             request: tonic::Request<crate::v1::QuoteRefundRequest>,
@@ -1732,7 +1733,7 @@ pub mod orders_server {
         /// paid, the order gets a refund with the reason `RESALE`.
         ///
         /// Errors: `FAILED_PRECONDITION` (`RESALE_NOT_ALLOWED`, `SEAT_LISTED`, `TICKET_TRANSFERRED`, `TICKET_USED`, `REFUND_NOT_ALLOWED`,
-        /// `REFUND_ACCOUNT_REQUIRED`, `ORDER_STATE`); `UNAVAILABLE` (`PROVIDER_UNAVAILABLE`).
+        /// `REFUND_ACCOUNT_REQUIRED`, `ORDER_STATE`, `AMOUNT_MISMATCH`); `UNAVAILABLE` (`PROVIDER_UNAVAILABLE`).
         fn list_for_resale(
             &self,
             request: tonic::Request<crate::v1::ListForResaleRequest>,
@@ -5568,6 +5569,15 @@ pub mod box_office_server {
             &self,
             request: tonic::Request<crate::v1::SellHoldRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
+        /// Corrects whether a sale at the counter was paid in cash or by card. No money moves. The cash-up and the reports
+        /// then count the sale in the new channel, for its original day and cashier. The order's history and the change feed
+        /// record the correction and its caller as `CHANNEL_CORRECTED`.
+        ///
+        /// Errors: `NOT_FOUND` (`ORDER_NOT_FOUND`); `FAILED_PRECONDITION` (`CHANNEL_FIXED`).
+        fn correct_channel(
+            &self,
+            request: tonic::Request<crate::v1::CorrectChannelRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Order>, tonic::Status>> + Send;
         /// Gives free seats away, all or none, as a `PAID` order of zero without a booking fee. Sale phases and the buyer's limits do not apply.
         ///
         /// Errors: those of `Seating.HoldSeats` and `Seating.HoldBestAvailable` with `box_office`.
@@ -5681,6 +5691,12 @@ pub mod box_office_server {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
                         crate::unary::encode_reply(<T as BoxOffice>::sell_hold(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.BoxOffice/CorrectChannel" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as BoxOffice>::correct_channel(inner, request).await)
                     }))
                 }
                 "/earlybird.v1.BoxOffice/IssueComplimentary" => {
