@@ -322,7 +322,9 @@ test("offline, a code with an unknown key and a scan that cannot be stored admit
 
 test("the page speaks Korean, fits a small phone in the dark, and warns of a pairing that ends early", async () => {
   const [code] = await show.issue(FLOOR_3);
-  const page = await pair({ displayName: "<i>북문</i>".repeat(15) }, { locale: "ko-KR", colorScheme: "dark", viewport: { width: 320, height: 640 } });
+  const forOneDay = await show.addScanner({ displayName: "<i>북문</i>".repeat(15) }, { seconds: 86_400n });
+  const phone = { locale: "ko-KR", colorScheme: "dark", viewport: { width: 320, height: 640 } };
+  const page = await openScanner(browser, network.link(forOneDay), phone);
   await page.getByText(/카메라를 찾을 수 없습니다|카메라 접근이 차단되었습니다/).waitFor();
   assert.match(await scan(page, code), /^입장 가능 구역 Floor 입장 번호 3 일반/);
   await checkPage(page);
