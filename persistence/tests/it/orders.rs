@@ -40,6 +40,7 @@ fn full_details() -> OrderDetails {
         exchanged: None,
     };
     OrderDetails {
+        order_id_salt: Some(7),
         taxes,
         provider: "stripe".into(),
         provider_account: "blue".into(),

@@ -9,11 +9,12 @@ use earlybird_core::sale::shard::{Shard, order_details, order_state_name};
 use earlybird_engine::{HoldId, OrderId, OrderView, State, Timestamp};
 use earlybird_persistence as store;
 use earlybird_persistence::{ChargeDetails, ExchangeDetails, OrderDetails, OrderRow, RefundDetails};
+use earlybird_proto::time::unix_ms;
 use earlybird_proto::v1;
 
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::names;
-use crate::api::wire::time::{unix_ms, wire_time};
+use crate::api::wire::time::wire_time;
 
 /// Reads an order from the shard, and returns it once all its changes are durable.
 ///
