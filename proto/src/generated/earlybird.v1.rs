@@ -4452,7 +4452,8 @@ pub struct VirtualAccount {
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 #[prost(skip_debug)]
 pub struct RefundAccount {
-    /// The bank's code, as the payment provider has it; 1 to 20 ASCII letters and digits.
+    /// A Korean bank or securities firm: its code of two or three characters, or its Korean or English name. The refusal
+    /// of an unknown one lists them all.
     #[prost(string, tag = "1")]
     pub bank_code: ::prost::alloc::string::String,
     /// Number of the account; 1 to 20 digits, nothing between them.
