@@ -494,7 +494,7 @@ fn body(method: &str) -> Vec<u8> {
             buyer_id: "alice".into(),
             seats,
             request_id: request_id(),
-            refund_account: None,
+            ..Default::default()
         }
         .encode_to_vec(),
         "QuoteResale" => v1::QuoteResaleRequest { name, buyer_id: "alice".into(), seats }.encode_to_vec(),
