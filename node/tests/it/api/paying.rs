@@ -67,8 +67,9 @@ impl Shop {
     /// The provider's order id for the hold of this name.
     pub(super) async fn reference(&self, hold: &str) -> String {
         let (name, number) = hold.split_once("/holds/").expect("a hold");
-        let performance =
-            self.house.catalog.clone().get_performance(v1::GetPerformanceRequest { name: name.into() }).await;
+        let performance = v1::catalog_client::CatalogClient::new(self.house.server.channel())
+            .get_performance(v1::GetPerformanceRequest { name: name.into() })
+            .await;
         performance.expect("it exists").into_inner().payment_order_id_prefix + number
     }
 }

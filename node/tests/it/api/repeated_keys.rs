@@ -37,7 +37,7 @@ fn provider_reason<T: std::fmt::Debug>(result: Result<T, tonic::Status>) -> Stri
 }
 
 /// A payment of that key that waits in the provider's window, of another sum than the hold costs.
-fn open(shop: &Shop, hold: &v1::Hold, key: &str) {
+async fn open(shop: &Shop, hold: &v1::Hold, key: &str) {
     let session =
         json!({ "paymentKey": key, "orderId": shop.reference(&hold.name).await, "amount": OTHER_MINOR });
     let session: Session = serde_json::from_value(session).expect("a session");
@@ -81,7 +81,7 @@ async fn money_of_no_orders_sum_goes_back_before_its_order_is_declined() {
     for key in ["key", "sim.cancel-silent-done.1", "sim.cancel-PROVIDER_ERROR-2.1"] {
         let shop = Shop::open().await;
         let hold = shop.house.hold("alice", &[0]).await.expect("a free seat");
-        open(&shop, &hold, key);
+        open(&shop, &hold, key).await;
         capture_by_hand(&shop, &hold, key).await;
         assert_eq!(provider_reason(shop.pay(&hold, key).await), "PAYMENT_OF_ANOTHER_AMOUNT", "{key}");
         assert_eq!(shop.books(), (OTHER_MINOR, OTHER_MINOR), "{key}");
@@ -93,7 +93,7 @@ async fn money_of_no_orders_sum_goes_back_before_its_order_is_declined() {
 async fn money_that_no_order_can_be_paid_with_any_more_goes_back() {
     let shop = Shop::build(Behaviour::default(), Plan::default().with_short_holds()).await;
     let hold = shop.house.hold("alice", &[0]).await.expect("a free seat");
-    open(&shop, &hold, "key");
+    open(&shop, &hold, "key").await;
     assert_eq!(provider_reason(shop.pay(&hold, "key").await), "PAYMENT_OF_ANOTHER_AMOUNT");
     capture_by_hand(&shop, &hold, "key").await;
     eventually("it is repaired once the hold is gone", async || {

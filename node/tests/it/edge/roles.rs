@@ -490,6 +490,7 @@ fn body(method: &str) -> Vec<u8> {
                 .encode_to_vec()
         }
         "ListForResale" => v1::ListForResaleRequest {
+            payout_minor: None,
             name,
             buyer_id: "alice".into(),
             seats,
