@@ -153,16 +153,10 @@ impl Client {
                 let order =
                     self.obtain(v1::GetOrderRequest { name: name.clone(), with_actions: false }).await?;
                 let refund_account = self.draw_refund(&order, "").refund_account;
-                let mut payout_minor = None;
-                if self.dice.roll(0.3) {
-                    let asked = v1::QuoteResaleRequest {
-                        name: name.clone(),
-                        buyer_id: buyer_id.clone(),
-                        seats: seats.clone(),
-                    };
-                    let quote = self.ask(asked).await?.ok();
-                    payout_minor = quote.map(|quote| quote.payout_minor + self.dice.pick(&[0, 0, 500]));
-                }
+                // The face value is the payout only where the terms keep no fee.
+                let charges = order.charges.iter().filter(|charge| seats.contains(&charge.seat));
+                let face_minor = charges.map(|charge| charge.price_minor - charge.discount_minor).sum();
+                let payout_minor = self.dice.roll(0.25).then_some(face_minor);
                 self.insist(message!(ListForResaleRequest {
                     payout_minor,
                     name,
