@@ -153,10 +153,11 @@ impl Client {
                 let order =
                     self.obtain(v1::GetOrderRequest { name: name.clone(), with_actions: false }).await?;
                 let refund_account = self.draw_refund(&order, "").refund_account;
-                // The face value is the payout only where the terms keep no fee.
+                // The payout under the most usual terms, so that other terms refuse it.
                 let charges = order.charges.iter().filter(|charge| seats.contains(&charge.seat));
-                let face_minor = charges.map(|charge| charge.price_minor - charge.discount_minor).sum();
-                let payout_minor = self.dice.roll(0.25).then_some(face_minor);
+                let prices = charges.map(|charge| charge.price_minor - charge.discount_minor);
+                let usual_minor = prices.map(|price| price - price / 10 - 500).sum();
+                let payout_minor = self.dice.roll(0.25).then_some(usual_minor);
                 self.insist(message!(ListForResaleRequest {
                     payout_minor,
                     name,
