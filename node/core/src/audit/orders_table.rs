@@ -147,6 +147,7 @@ impl<'l> OrdersTable<'l> {
             && self.has_charges(record, details)
             && has_origin(record, details)
             && has_route(record, details)
+            && details.order_id_salt == self.ledger.settings().order_id_salt()
             && details.taxes == tax_details(record.taxes)
             && refunds
                 .iter()
