@@ -13,7 +13,7 @@ use crate::fields::{Fields, Value};
 use crate::reflection::DESCRIPTORS;
 
 /// A shorter request cannot reach the limit, and is not examined.
-const EXAMINED_BYTES_MIN: usize = 16 << 10;
+const EXAMINED_BYTES_MIN: usize = 4 << 10;
 /// The entries of a request's lists may take this much memory, and [`GROWTH_MAX`] times its length.
 const FREE_BYTES: usize = 32 << 20;
 const GROWTH_MAX: usize = 8;
