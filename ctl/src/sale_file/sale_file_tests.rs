@@ -381,6 +381,7 @@ fn file_beyond_a_limit_is_refused() {
             (0..1_001).fold(HALL.to_owned(), |text, key| format!("{text}k{key} = 1\n")),
             "stopped after 1000 errors",
         ),
+        ("k = 1\n".repeat(10_001), "more than 10000 keys"),
         (run(20_001), "more than 20000 performances"),
         (
             format!("{}[defaults]\nphases = [{}]\n", run(1_000), "1,".repeat(2_000)),

@@ -7,13 +7,15 @@ use std::rc::Rc;
 use serde_json::value::RawValue;
 use toml_edit::{Document, Item, TableLike, Value};
 use toml_parser::Source;
-use toml_parser::lexer::TokenKind::{Comma, Dot, Equals, LeftSquareBracket};
+use toml_parser::lexer::TokenKind::{Comma, Dot, Equals, LeftCurlyBracket, LeftSquareBracket};
 
 use super::faults::{Faults, Origin};
 use super::tree::{Content, Tree};
 
 /// Most keys, list items and tables in a file. The parser needs up to about 1 KiB of memory for each.
 const VALUES_MAX: usize = 500_000;
+/// No message of the API has nearly as many fields.
+const TABLE_KEYS_MAX: usize = 10_000;
 /// A refund table is three levels deep.
 const JSON_DEPTH_MAX: usize = 8;
 
@@ -49,12 +51,8 @@ impl LineIndex {
 /// None if the text is not TOML. The parser stops at its first error.
 pub(super) fn parse_toml(file: &str, text: &str, faults: &mut Faults) -> Option<Rc<Tree>> {
     let lines = LineIndex::new(file, text);
-    let tokens = Source::new(text).lex();
-    let mut separators =
-        tokens.filter(|token| matches!(token.kind(), Equals | Comma | LeftSquareBracket | Dot));
-    if let Some(excess) = separators.nth(VALUES_MAX) {
-        let message = format!("the file has more than {VALUES_MAX} values; split it, or use [defaults]");
-        faults.add(&lines.at_offset(excess.span().start()), message);
+    if let Some((offset, message)) = find_excess(text) {
+        faults.add(&lines.at_offset(offset), message);
         return None;
     }
     match Document::parse(text) {
@@ -72,6 +70,30 @@ pub(super) fn parse_toml(file: &str, text: &str, faults: &mut Faults) -> Option<
             None
         }
     }
+}
+
+/// The offset at which the text exceeds a limit, and the error. The lexer is much faster than the parser.
+fn find_excess(text: &str) -> Option<(usize, String)> {
+    let (mut values, mut keys) = (0, 0);
+    for token in Source::new(text).lex() {
+        values += usize::from(matches!(token.kind(), Equals | Comma | LeftSquareBracket | Dot));
+        match token.kind() {
+            Equals => keys += 1,
+            LeftSquareBracket | LeftCurlyBracket => keys = 0,
+            _ => {}
+        }
+        let offset = token.span().start();
+        if values > VALUES_MAX {
+            return Some((
+                offset,
+                format!("the file has more than {VALUES_MAX} values; split it, or use [defaults]"),
+            ));
+        }
+        if keys > TABLE_KEYS_MAX {
+            return Some((offset, format!("a table has more than {TABLE_KEYS_MAX} keys")));
+        }
+    }
+    None
 }
 
 fn read_table(table: &dyn TableLike, origin: Origin, lines: &LineIndex) -> Rc<Tree> {
