@@ -106,9 +106,13 @@ pub(super) fn remove_formula_guard(text: &str) -> &str {
     guarded.or_else(|| text.strip_prefix("=\"")?.strip_suffix('"')).unwrap_or(text)
 }
 
+/// Programs that keep numbers as fractions write `1001` as `1001.0`.
+pub(super) fn remove_zero_fraction(text: &str) -> &str {
+    text.strip_suffix(".0").filter(|whole| whole.bytes().all(|byte| byte.is_ascii_digit())).unwrap_or(text)
+}
+
 fn unwrap_phone(text: &str) -> &str {
-    let whole = text.strip_suffix(".0").filter(|whole| whole.bytes().all(|byte| byte.is_ascii_digit()));
-    whole.or(text.strip_prefix("tel:")).unwrap_or(text)
+    text.strip_prefix("tel:").unwrap_or_else(|| remove_zero_fraction(text))
 }
 
 /// The id of a row whose address is its id. Its letter case stays, because a backend may send it so.

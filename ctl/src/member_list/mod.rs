@@ -22,7 +22,7 @@ use jiff::civil::Date;
 use self::birth_date::{DateError, DateFormat, is_blank_date, lacks_year, parse_birth_date};
 use self::contact::{
     CONTACT_COLUMNS, EMAIL_COLUMN, read_address_as_id, read_contact, remove_export_marks,
-    remove_formula_guard,
+    remove_formula_guard, remove_zero_fraction,
 };
 use self::contact_notes::ContactNotes;
 pub(crate) use self::ids::ListedIds;
@@ -242,7 +242,7 @@ impl MemberList {
         let member_id = if is_id_address {
             read_address_as_id(id).map_err(wrong("member_id"))?
         } else {
-            remove_formula_guard(id)
+            remove_zero_fraction(remove_formula_guard(id))
         }
         .to_owned();
         if is_rounded_number(&member_id) {

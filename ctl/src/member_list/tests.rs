@@ -96,6 +96,7 @@ fn rounded_id_is_refused_in_each_notation() {
 #[test]
 fn id_loses_the_marks_of_its_export() {
     assert_eq!(read("Customer ID\n'7302641234567\n'tHart7", "").0, ["7302641234567|||", "'tHart7|||"]);
+    assert_eq!(read("id,tier\n1001.0,\nv1.0,", "").0, ["1001|||", "v1.0|||"]);
     let list = "Email,Tier\nmailto:a@x.example,gold\nCy <C@x.example>,gold\nN/A,gold\nInfo Requested,gold";
     let (rows, _) = read(list, "--id-column Email");
     assert_eq!(rows[..2], ["a@x.example||a@x.example|gold", "C@x.example||C@x.example|gold"]);
