@@ -2,14 +2,12 @@
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { eventually, openShopHouse, PLANS } from "./house.mjs";
-import { HttpBrowser } from "./http-browser.mjs";
-import { sell } from "./sales.mjs";
+import { eventually } from "./house.mjs";
+import { HttpBrowser, openMailingShop } from "./http-browser.mjs";
 
 let house;
-before(async () => (house = await openShopHouse()));
+before(async () => (house = await openMailingShop()));
 after(() => house?.close());
 
 /** Returns the buyer, the page of their order, and functions that await its next state or cause it at the bank. */
@@ -17,12 +15,12 @@ async function orderByTransfer(depositWithinMs = 3_600_000) {
   const body = JSON.stringify({ webhooks: { url: house.webhooks }, deposit_within_ms: depositWithinMs });
   const headers = { "content-type": "application/json" };
   assert.ok((await fetch(`${house.provider}/sim/behaviour`, { method: "PATCH", headers, body })).ok);
-  const terms = { depositTtl: { seconds: 3_600n } };
-  const performance = await sell(house.api, join(PLANS, "club.json"), `date-${randomUUID()}`, "Gala", terms);
+  const performance = await house.sellDate({ depositTtl: { seconds: 3_600n } });
+  const email = `${randomUUID()}@example.com`;
   const buyer = new HttpBrowser(house);
   const checkout = await buyer.checkOut(performance, [0]);
   const [paymentKey] = checkout.listChoices("bank transfer");
-  const order = await buyer.pressPay(checkout, { paymentKey });
+  const order = await buyer.pressPay(checkout, { paymentKey, buyerName: "Minji", email, terms: "on" });
   const waitFor = heading => eventually(heading, async () => {
     const page = await buyer.open(order.path);
     return page.heading === heading && page;
@@ -31,11 +29,12 @@ async function orderByTransfer(depositWithinMs = 3_600_000) {
     assert.ok((await fetch(`${house.provider}/sim/payments/${paymentKey}/${step}`, { method: "POST" })).ok);
     return waitFor(heading);
   }
-  return { buyer, order, waitFor, atBank };
+  return { buyer, email, order, waitFor, atBank };
 }
 
 test("the account has its bank's name and a number to copy, on pages that stay still", async () => {
-  const { buyer, order } = await orderByTransfer();
+  const { buyer, email, order } = await orderByTransfer();
+  assert.match((await house.inbox.take(email, /./)).text, /Woori Bank/);
   const { accountNumber } = (await house.api.orders.getOrder({ name: order.path })).virtualAccount;
   assert.deepEqual(order.list("section", "deposit")[0].listWords("dd"), ["Woori Bank", accountNumber, "₩198,000"]);
   const korean = await buyer.open(`${order.path}?language=ko`);
