@@ -10,7 +10,6 @@ use earlybird_proto::v1::mail_message::Kind;
 use super::Mail;
 use super::error::MailError;
 use super::letter::{Letter, LetterPerformance, LetterRefund, LetterSeat, LetterSeller, MASK};
-use super::order_letter::{holds_ticket, is_issued_after};
 use super::postponement::describe_new_start;
 use super::row::{Addressee, MailDetails, is_for_all_holders, kind_of};
 use crate::catalog::StoredVenue;
@@ -298,6 +297,18 @@ impl Mail {
 
 pub(super) fn has_paid_nothing(state: &State, buyer: &str) -> bool {
     state.orders_of(&buyer.into()).all(|order| order.amount_minor == 0)
+}
+
+/// Whether the buyer still holds a seat of the order that is not being refunded.
+fn holds_ticket(state: &State, order: OrderId, buyer: &str) -> bool {
+    let seats = state.order(order).into_iter().flat_map(|order| order.lines.sold_seats());
+    seats.filter_map(|&seat| state.ticket(seat)).any(|ticket| *ticket.buyer.0 == *buyer)
+}
+
+/// Whether a ticket of the order has got its code after a time.
+fn is_issued_after(state: &State, order: OrderId, time: Timestamp) -> bool {
+    let seats = state.order(order).into_iter().flat_map(|order| order.lines.sold_seats());
+    seats.filter_map(|&seat| state.ticket(seat)).any(|ticket| ticket.issued_at > time)
 }
 
 fn describe_offer(source: &LetterSource, hold: HoldId, letter: &mut Letter) -> Result<(), MailError> {

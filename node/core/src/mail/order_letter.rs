@@ -249,18 +249,6 @@ impl Mail {
     }
 }
 
-/// Whether the buyer still holds a seat of the order that is not being refunded.
-pub(super) fn holds_ticket(state: &State, order: OrderId, buyer: &str) -> bool {
-    let seats = state.order(order).into_iter().flat_map(|order| order.lines.sold_seats());
-    seats.filter_map(|&seat| state.ticket(seat)).any(|ticket| *ticket.buyer.0 == *buyer)
-}
-
-/// Whether a ticket of the order has got its code after a time.
-pub(super) fn is_issued_after(state: &State, order: OrderId, time: Timestamp) -> bool {
-    let seats = state.order(order).into_iter().flat_map(|order| order.lines.sold_seats());
-    seats.filter_map(|&seat| state.ticket(seat)).any(|ticket| ticket.issued_at > time)
-}
-
 fn is_with_other(state: &State, order: OrderId, seat: SeatIndex, buyer: &str) -> bool {
     let holder = state.recipient_of(order, seat).or_else(|| Some(state.order(order)?.buyer));
     holder.is_some_and(|holder| *holder.0 != *buyer)
