@@ -143,7 +143,8 @@ fn apply_tls_rules(mut options: PgConnectOptions, url: &Url) -> Result<PgConnect
     let needs_binding =
         find_setting(url, &["channel_binding"], "PGCHANNELBINDING").is_some_and(|value| value == "require");
     // With `prefer`, the default of libpq, an attacker on the network can read the password and all data.
-    let default_mode = if is_on_this_machine(&options) { PgSslMode::Prefer } else { PgSslMode::VerifyFull };
+    let default_mode =
+        if is_on_this_machine(&options, url) { PgSslMode::Prefer } else { PgSslMode::VerifyFull };
     // The driver trusts the system's authorities beside the given one. Without a check of the host name, any
     // certificate from a public authority would pass. The driver has no channel binding, so the same check replaces it.
     let mode = match mode.unwrap_or(default_mode) {
@@ -173,8 +174,10 @@ fn read_ssl_mode(url: &Url) -> Result<Option<PgSslMode>, OpenError> {
     mode.map(|mode| mode.parse().map_err(unknown)).transpose()
 }
 
-fn is_on_this_machine(address: &PgConnectOptions) -> bool {
-    let host = address.get_host();
+fn is_on_this_machine(address: &PgConnectOptions, url: &Url) -> bool {
+    // With `hostaddr`, the driver connects there, and the host is only the name in the certificate.
+    let hostaddr = find_setting(url, &["hostaddr"], "PGHOSTADDR");
+    let host = hostaddr.as_deref().unwrap_or_else(|| address.get_host());
     address.get_socket().is_some()
         || host.starts_with('/')
         || host.eq_ignore_ascii_case("localhost")
