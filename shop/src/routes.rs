@@ -9,6 +9,7 @@ use crate::pages::{
     account, ballots, brand, checkout, contact, correction, entrance, event, exchanges, feed, listing,
     orders, payment, payment_progress, refunds, resale, seats, share, sign_in, tickets, transfers, waitlist,
 };
+use crate::sellers::SellerNeed;
 use crate::visit::Visit;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -30,16 +31,6 @@ pub(crate) struct Route {
     pub(crate) path: &'static str,
     pub(crate) audience: Audience,
     pub(crate) handle: fn(&Visit) -> BoxFuture<'_, Outcome<Answer>>,
-}
-
-/// What a route needs of the seller's profile.
-#[derive(Clone, Copy)]
-pub(crate) enum SellerNeed {
-    Nothing,
-    /// The name and the look, which may be old while the node does not answer.
-    Brand,
-    /// The present terms.
-    Terms,
 }
 
 impl Route {

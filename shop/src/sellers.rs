@@ -19,6 +19,16 @@ const KNOWN_MAX: usize = 1_024;
 /// A longer name is no organiser's, and must not become the key of a cache.
 const ORGANISER_BYTES_MAX: usize = 64;
 
+/// What a route needs of the seller's profile.
+#[derive(Clone, Copy)]
+pub(crate) enum SellerNeed {
+    Nothing,
+    /// The name and the look, which may be old while the node does not answer.
+    Brand,
+    /// The present terms.
+    Terms,
+}
+
 pub(crate) struct ShownSeller {
     /// `logo` is a path of the shop.
     pub(crate) shown: v1::Seller,

@@ -19,8 +19,7 @@ use crate::cookies::{Cookies, YEAR_S, draw_secret, hash};
 use crate::documents::{Document, find_document};
 use crate::form::{Form, add_query};
 use crate::node::{Outcome, ShopError};
-use crate::routes::SellerNeed;
-use crate::sellers::ShownSeller;
+use crate::sellers::{SellerNeed, ShownSeller};
 use crate::settings::SignInRule;
 use crate::shop::Shop;
 

@@ -135,18 +135,18 @@ fn is_on_file(site: &Site) -> bool {
 /// A database is dumped while the node serves, a file is copied while it is stopped.
 async fn back_up(site: &Site, server: ChaosServer) -> ChaosServer {
     if !is_on_file(site) {
-        follow_page(site, "pg_dump").await;
+        run_block(site, "pg_dump --format=custom --file=earlybird.dump postgres://user@host/earlybird").await;
         return server;
     }
     stop(server).await;
-    follow_page(site, "mkdir backup").await;
+    follow_page(site, "mkdir -m 700 backup").await;
     site.start().await
 }
 
 /// Returns the site of a node on what was restored.
 async fn restore(site: Site, provider: &Simulator) -> Site {
     if is_on_file(&site) {
-        follow_page(&site, "mkdir lost").await;
+        follow_page(&site, "mkdir -m 700 lost").await;
         return site;
     }
     // The page's commands need an installed system. The test of "Going live" runs them.
@@ -162,12 +162,10 @@ fn server_address() -> String {
     url.strip_suffix("/postgres").expect("its first database").to_owned()
 }
 
-/// Runs the block of the operators' page that begins so, with the store of this site.
+/// Runs the line of the operators' page that begins so, with the store of this site.
 async fn follow_page(site: &Site, begin: &str) {
     let page = pages::read("docs/operations/backup.md");
-    let mut blocks = page.split("\n```");
-    let block = blocks.find(|block| block.trim_start().starts_with(begin)).expect("the page has it");
-    run_block(site, block).await;
+    run_block(site, page.lines().find(|line| line.starts_with(begin)).expect("the page has it")).await;
 }
 
 async fn run_block(site: &Site, block: &str) {
