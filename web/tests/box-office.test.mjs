@@ -337,7 +337,7 @@ test("seats from the hall are sold for cash with a ticket type, once despite dou
   assert.deepEqual(page.faults, []);
 });
 
-test("a sale for a past date is asked about, corrected to card, and owed after the refund of a used ticket", async () => {
+test("a past date is asked about, its sale corrected to card, and a used ticket refunded and owed", async () => {
   await open({ terms: { startTime: fromNow(-16 * 86_400) } });
   await clickPlan(0, 220);
   await clickPlan(30, 220);

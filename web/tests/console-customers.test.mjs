@@ -88,7 +88,8 @@ test("a caller who forgot the date is found in two steps, with the orders of all
   const page = await openHouse("customers");
   await find(page, "mueller", /Mara Müller/);
   await showsCustomer(page, "Mara Müller");
-  const references = async () => (await page.locator(".customer-order > summary").allTextContents()).map(text => /[A-Z]+-\d+-[A-Z]{4}/.exec(text)[0]).sort();
+  const references = async () => (await page.locator(".customer-order > summary").allTextContents())
+    .map(text => /[A-Z]+-\d+-[A-Z]{4}/.exec(text)[0]).sort();
   assert.deepEqual(await references(), orders.map(order => order.bookingReference).sort());
   await page.getByText("Stalls, row A, seat 2").waitFor();
 
@@ -366,7 +367,8 @@ test("a seat is refunded once, and a cashier hands the money back without a forb
   await till.getByText("Hand back ₩198,000 in cash.").waitFor();
   await press(till, "Money handed back");
   await showsState(till, "Partially refunded");
-  assert.deepEqual(await till.getByRole("main").getByRole("button").allTextContents(), ["Print tickets", "Paid by card instead", "Correct the address"]);
+  const buttons = await till.getByRole("main").getByRole("button").allTextContents();
+  assert.deepEqual(buttons, ["Print tickets", "Paid by card instead", "Correct the address"]);
   assert.deepEqual((await house.api.orders.getOrder({ name: order.name })).refunds.map(refund => refund.seats), [[1]]);
   assert.deepEqual(till.faults, []);
 });

@@ -375,7 +375,8 @@ test("cash-up, settlement and tax show the node's sums with aligned decimals", a
   const lines = await readLines(page);
   assert.deepEqual([lines[0], ...lines.slice(3)], [
     "Date,Capacity,Paid tickets,Complimentary,Attendance,Blocked,Sellable,Currency", "Total,16,6,0,1,1,7,", "",
-    "Category,Ticket type,Price,Sold,Returned,Face value,Booking fees,Discounts,Refunded,Kept on refunds,Net,Of that owed,Currency",
+    "Category,Ticket type,Price,Sold,Returned,Face value,Booking fees,Discounts,Refunded," +
+      "Kept on refunds,Net,Of that owed,Currency",
     "Stalls,Standard,13.50,7,1,94.50,10.50,0.00,15.00,0.00,90.00,0.00,GBP",
     "Total,,,7,1,94.50,10.50,0.00,15.00,0.00,90.00,0.00,GBP", "",
     "Rate,Sales after refunds, with tax,Tax included,Currency", "VAT (20%),90.00,15.00,GBP",

@@ -70,7 +70,7 @@ pub(super) async fn refund(on: &Node, manner: Manner, terms: RefundTerms) -> Res
 fn explain_refusal(status: Status) -> Failure {
     match status.get_details_error_info() {
         Some(info) if info.reason == Reason::AmountMismatch.as_str_name() => Failure::failed(
-            "nothing was refunded, because the sum has changed since it was shown; repeat the command to see the new sum",
+            "nothing was refunded, because the sum has changed; repeat the command to see the new sum",
         ),
         _ => status.into(),
     }

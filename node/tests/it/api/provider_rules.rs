@@ -15,7 +15,8 @@ use super::reconciling::reconcile;
 async fn pay_tax_free(shop: &Shop, tax_free_minor: i64) -> v1::Order {
     let hold = shop.house.hold("ann", &[0, 1, 10]).await.expect("free seats");
     let session = serde_json::json!({
-        "paymentKey": "key", "orderId": shop.reference(&hold.name).await, "amount": hold.amount_minor, "taxFreeAmount": tax_free_minor,
+        "paymentKey": "key", "orderId": shop.reference(&hold.name).await,
+        "amount": hold.amount_minor, "taxFreeAmount": tax_free_minor,
     });
     shop.simulator.provider().open(serde_json::from_value(session).expect("a session")).expect("it opens");
     shop.pay(&hold, "key").await.expect("it is paid")

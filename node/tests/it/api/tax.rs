@@ -53,7 +53,8 @@ async fn toss_gets_the_exact_tax_free_amount_and_the_report_tells_unknown_from_z
         CouponsClient::new(shop.house.server.channel()).quote_price(ask).await.expect("a quote").into_inner();
     assert_eq!(quote.tax_free_minor, STALLS_MINOR + CIRCLE_MINOR);
     let session = serde_json::json!({
-        "paymentKey": "taxed", "orderId": shop.reference(&hold.name).await, "amount": quote.payable_minor, "taxFreeAmount": quote.tax_free_minor,
+        "paymentKey": "taxed", "orderId": shop.reference(&hold.name).await,
+        "amount": quote.payable_minor, "taxFreeAmount": quote.tax_free_minor,
     });
     shop.simulator.provider().open(serde_json::from_value(session).expect("a session")).expect("it opens");
     let order = shop.pay(&hold, "taxed").await.expect("it is paid");

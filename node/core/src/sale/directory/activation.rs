@@ -263,8 +263,8 @@ impl Directory {
         let RecoveredState { mut state, last_at, snapshot, snapshot_records, rest, erasures } = recovered;
         let entries = state.sequence();
 
-        // 3. Skip the numbers that the store may have lost, so that a buyer's lost hold never has the number of somebody
-        //    else's. Each previous owner can also have lost the holds that it acknowledged from memory.
+        // 3. Skip the numbers that the store may have lost, so that a buyer's lost hold never has the number of
+        //    somebody else's. Each previous owner can also have lost the holds that it acknowledged from memory.
         let hold_ack_memory = info.hold_ack_memory;
         let lost_max = if hold_ack_memory { lane.config.outbox_entries_max + BATCH_COMMANDS_MAX } else { 0 };
         if promotions > 0 || !self.is_first_owner(&info, epoch) {

@@ -1,9 +1,9 @@
 //! The first numbers that a loaded performance gives to holds, orders and refunds.
 //!
 //! The payment provider and the shop remember numbers that the database has lost, and a node cannot tell that its
-//! database was restored. So only the first owner of a performance counts its holds from 1, and every later one continues
-//! from a number that follows from the clock. Order numbers are too short for that: they skip ahead after a promotion of
-//! a standby, and booking references have a suffix.
+//! database was restored. So only the first owner of a performance counts its holds from 1, and every later one
+//! continues from a number that follows from the clock. Order numbers are too short for that: they skip ahead after a
+//! promotion of a standby, and booking references have a suffix.
 
 use std::collections::BTreeSet;
 
