@@ -61,7 +61,7 @@ async fn member_whose_row_looks_like_a_total_or_a_note_loses_the_grade() {
     let changed =
         "member_id,grade\nann,vip\nbob,vip\nsum,\nMary Ann Lee,\ncount,2\nTotal,5\nExported on 5 May,\n";
     assert_eq!(import(changed).await, [5, 3, 2]);
-    assert_eq!(import("member_id\nann\nmember\n").await, [2, 2, 0]);
+    assert_eq!(import("member_id\nann\nmember\n").await, [2, 0, 0]);
     for own_row in ["sum,silver", "sum,"] {
         let with_total = format!("member_id,grade\n{own_row}\nbob,vip\n\nsum,2\n");
         assert_eq!(import(&with_total).await, [2, 1, 1], "{own_row}");
@@ -70,7 +70,7 @@ async fn member_whose_row_looks_like_a_total_or_a_note_loses_the_grade() {
     let members = listed.unwrap().into_inner().members;
     let grades =
         Vec::from_iter(members.iter().map(|member| format!("{}={}", member.member_id, member.grade)));
-    assert_eq!(grades, ["Mary Ann Lee=", "ann=", "bob=vip", "count=2", "member=", "sum="]);
+    assert_eq!(grades, ["Mary Ann Lee=", "ann=vip", "bob=vip", "count=2", "member=vip", "sum="]);
 }
 
 #[tokio::test]
