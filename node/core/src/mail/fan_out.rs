@@ -87,8 +87,8 @@ impl Mail {
                     let place = *places.entry(address).or_insert(copies.len());
                     if place == copies.len() {
                         let key = &found.holder.key;
-                        let addressee = Some(Addressee { hold: key.hold.0, is_account })
-                            .filter(|_| found.own.is_some() || is_account);
+                        let addressee = (found.own.is_some() || is_account)
+                            .then_some(Addressee { hold: key.hold.0, is_account });
                         copies.push(MailCopy {
                             buyer: key.buyer.to_string(),
                             addressee,

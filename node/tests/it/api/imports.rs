@@ -20,9 +20,9 @@ async fn import(server: &Server, members: Value) -> Value {
 async fn list_members(server: &Server) -> Vec<String> {
     let page = call(server, "Members/ListMembers", json!({})).await;
     let describe = |member: &Value| {
-        ["member_id", "grade", "birth_date"].map(|field| member[field].as_str().unwrap()).join("/")
+        ["member_id", "grade", "birth_date"].map(|field| member[field].as_str().expect("text")).join("/")
     };
-    page["members"].as_array().unwrap().iter().map(describe).collect()
+    page["members"].as_array().expect("a list").iter().map(describe).collect()
 }
 
 /// The session of the owner of a mailbox.
@@ -37,12 +37,15 @@ async fn run_ctl(server: &Server, line: &str) -> (i32, String) {
     let mut command = workspace_program("earlybirdctl");
     command.args(["--endpoint", &format!("http://{}", server.grpc())]).args(line.split_whitespace());
     let output = command.output().await.expect("it runs");
-    (output.status.code().unwrap(), String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
+    (
+        output.status.code().expect("an exit code"),
+        String::from_utf8([output.stdout, output.stderr].concat()).expect("UTF-8"),
+    )
 }
 
 async fn import_file(server: &Server, list: &str, flags: &str) -> (i32, String) {
     let file = server.file("members.csv");
-    std::fs::write(&file, list).unwrap();
+    std::fs::write(&file, list).expect("it is written");
     run_ctl(server, &format!("members import {} {flags}", file.display())).await
 }
 

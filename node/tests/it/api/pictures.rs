@@ -13,7 +13,9 @@ const MIB: usize = 1 << 20;
 fn pack_zeros(count: usize) -> Vec<u8> {
     let pack = |count, flush| {
         let mut block = Vec::with_capacity(MIB);
-        Compress::new(Compression::best(), false).compress_vec(&vec![0; count], &mut block, flush).unwrap();
+        Compress::new(Compression::best(), false)
+            .compress_vec(&vec![0; count], &mut block, flush)
+            .expect("it fits");
         block
     };
     let checksum = (((count % 65_521) as u32) << 16) | 1;

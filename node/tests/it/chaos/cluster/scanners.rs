@@ -53,7 +53,7 @@ async fn every_node_knows_the_scanner_and_the_keys() {
 
 fn with_token<T>(token: &str, message: T) -> Request<T> {
     let mut request = Request::new(message);
-    request.metadata_mut().insert("authorization", format!("Bearer {token}").parse().unwrap());
+    request.metadata_mut().insert("authorization", format!("Bearer {token}").parse().expect("a header"));
     request
 }
 
@@ -66,18 +66,18 @@ pub(super) async fn assert_scanners_end_with_their_key(cluster: &Cluster) {
         roles: vec!["admin".into()],
         ..Default::default()
     };
-    let key = keys.create_api_key(with_token(&admin, request)).await.unwrap().into_inner();
+    let key = keys.create_api_key(with_token(&admin, request)).await.expect("a key").into_inner();
     let performances = PERFORMANCES.map(|id| format!("performances/{id}"));
     for performance in performances.clone() {
         let scanner = Some(v1::Scanner { display_name: "North".into(), ..Default::default() });
         let request = v1::CreateScannerRequest { performance, scanner, ttl: None, request_id: request_id() };
-        door.create_scanner(with_token(&key.secret, request)).await.unwrap();
+        door.create_scanner(with_token(&key.secret, request)).await.expect("a scanner");
     }
     let created_access = v1::CreatedAccessChoice::EndCreatedAccess.into();
     let request = v1::RevokeApiKeyRequest { name: key.name, created_access, validate_only: false };
-    keys.revoke_api_key(with_token(&admin, request)).await.unwrap();
+    keys.revoke_api_key(with_token(&admin, request)).await.expect("it is revoked");
     for performance in performances {
         let status = door.get_door_status(with_token(&admin, v1::GetDoorStatusRequest { performance })).await;
-        assert!(status.unwrap().into_inner().scanners[0].revoked);
+        assert!(status.expect("a status").into_inner().scanners[0].revoked);
     }
 }
