@@ -9055,7 +9055,7 @@ pub mod payment_difference {
         /// The buyer disputes the payment, and `provider_code` has the status of the dispute. The order cannot be refunded. The difference goes
         /// if you win. If you lose, `RefundOrder.paid_by_provider` books the loss and frees the seats.
         Disputed = 13,
-        /// A refund waits until the seller's balance at the provider covers it. The amount is `theirs_minor` less `ours_minor`.
+        /// A refund waits for the seller's balance at the provider. The amount is `theirs_minor` less `ours_minor`.
         RefundAwaitsFunds = 14,
     }
     impl Kind {
