@@ -41,7 +41,28 @@ pub struct DoorCounts {
     pub people_inside: u32,
 }
 
+/// The code of a sold seat. It is valid, or becomes valid again if the seat's pending refund fails.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SeatCode<'s> {
+    pub seat: SeatIndex,
+    /// The payer of the order, or the recipient of a transfer.
+    pub holder: &'s BuyerId,
+    pub issued_at: Timestamp,
+}
+
 impl State {
+    /// The codes of an order's seats. A cancelled performance has none.
+    pub fn list_codes(&self, id: OrderId) -> impl Iterator<Item = SeatCode<'_>> {
+        let order = self.orders.find(id).filter(|_| self.cancelled_at.is_none());
+        order.into_iter().flat_map(move |order| {
+            order.seats_left.iter().map(move |&seat| SeatCode {
+                seat,
+                holder: self.recipient_of(id, seat).unwrap_or(&self.buyers.get(order.buyer).name),
+                issued_at: self.issue_time_in(order, seat),
+            })
+        })
+    }
+
     /// The valid ticket of a seat. None unless the seat is sold, and none during its refund or after a cancellation.
     #[must_use]
     pub fn ticket(&self, seat: SeatIndex) -> Option<TicketView<'_>> {

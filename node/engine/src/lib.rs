@@ -75,7 +75,7 @@ pub use commands::LONG_HOLD_MAX;
 pub use commands::*;
 pub use door::*;
 pub use door_extension::{DoorExtensions, ScanExtension, ScannerExtension};
-pub use door_views::{DoorCounts, TicketView};
+pub use door_views::{DoorCounts, SeatCode, TicketView};
 pub use event::*;
 pub use evolve::evolve;
 pub use extension::{

@@ -379,6 +379,7 @@ fn decide_events(
         }
         Action::ChangeTerms { terms, .. } => change_terms::decide(state, now, terms),
         Action::ReissueTicket { seat } => reissue_ticket::decide(state, now, *seat),
+        Action::ReplaceCode { order, seat } => reissue_ticket::replace_code(state, now, *order, *seat),
         Action::CheckIn(batch) => check_in::decide(state, now, batch),
         Action::UndoCheckIn { scanner, scan } => undo_check_in::decide(state, now, *scanner, *scan),
         Action::CreateScanner(scanner) => scanners::create(state, now, scanner),
@@ -646,6 +647,8 @@ pub enum Action {
     },
     /// Void the code of a seat's ticket, and issue a new one.
     ReissueTicket { seat: SeatIndex },
+    /// The node's wish: the same for a code that was mailed to a wrong address, also while its seat is being refunded.
+    ReplaceCode { order: OrderId, seat: SeatIndex },
     /// Decide and record scans. Their ids make a retry harmless, so the command needs no request.
     CheckIn(Box<ScanBatch>),
     /// Undo the last entry or exit of a ticket.
@@ -720,6 +723,7 @@ impl Action {
             | Action::ChangeTerms { .. }
             | Action::ReleaseAllotment { .. }
             | Action::ReissueTicket { .. }
+            | Action::ReplaceCode { .. }
             | Action::CheckIn(_)
             | Action::UndoCheckIn { .. }
             | Action::CreateScanner(_)

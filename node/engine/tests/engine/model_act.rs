@@ -93,6 +93,7 @@ impl Model {
             Action::CorrectChannel(_) => unreachable!("the simulation has its model"),
             Action::LoseFees { .. } => unreachable!("the histories have no disputes"),
             Action::ReissueTicket { .. }
+            | Action::ReplaceCode { .. }
             | Action::CheckIn(_)
             | Action::UndoCheckIn { .. }
             | Action::CreateScanner(_)

@@ -93,6 +93,11 @@ impl Api {
         request: v1::PutReceiverRequest,
     ) -> Result<v1::Receiver, Problem> {
         self.require_unrevoked(caller).await?;
+        if caller.expires_at().is_some() {
+            let message =
+                "a receiver never expires, so it needs a key or an account that does not expire either";
+            return Err(Problem::new(Reason::PermissionDenied, message));
+        }
         let wanted = request.receiver.unwrap_or_default();
         let id = read_id("receiver.name", &wanted.name)?;
         let is_type = |kind: &i32| Type::try_from(*kind).is_ok_and(|kind| kind != Type::Unspecified);

@@ -40,6 +40,8 @@ async fn what_an_expiring_key_creates_expires_no_later() {
 
     let longer = json!({"apiKeyId": "day", "roles": ["admin"], "expireTime": in_hours(24)});
     assert_eq!(office.refusal_of(hour, "ApiKeys/CreateApiKey", longer).await, "INVALID_FIELD");
+    let receiver = json!({"receiver": {"name": "receivers/tap", "url": "http://127.0.0.1/"}});
+    assert_eq!(office.refusal_of(hour, "Webhooks/PutReceiver", receiver).await, "PERMISSION_DENIED");
     let ann = office.hire(hour, json!({"email": "ann@example.com", "role": "admin"})).await;
     assert_eq!(office.call(hour, "Staff/ListStaff", json!({})).await["accounts"][0]["expireTime"], *end);
     for (token, id) in [(hour, "child"), (&*ann, "grandchild")] {

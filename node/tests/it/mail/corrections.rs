@@ -38,6 +38,19 @@ async fn new_address_voids_the_mailed_codes_unless_staff_keep_them() {
 }
 
 #[tokio::test]
+async fn code_of_the_wrong_address_stays_void_when_a_pending_refund_fails() {
+    let Some(theatre) = Theatre::open().await else { return };
+    let stray = theatre.sell_to_wrong_address().await;
+    let refund =
+        theatre.call("Orders/RefundOrder", json!({"name": ORDER})).await["refunds"][0]["number"].clone();
+    theatre.run_ctl(&format!("contacts|correct|carmen/1|--email|{ANN}")).await;
+    theatre.call("Orders/SettleRefund", json!({"name": ORDER, "refund": refund, "outcome": "REFUSED"})).await;
+    assert_eq!(theatre.read_verdict(&stray).await, "VOID");
+    assert_eq!(theatre.read_verdict(&theatre.read_codes("ann").await[0]).await, "VALID");
+    theatre.assert_clean().await;
+}
+
+#[tokio::test]
 async fn removed_address_loses_its_codes_and_gets_no_mail() {
     let Some(theatre) = Theatre::open().await else { return };
     let stray = theatre.sell_to_wrong_address().await;

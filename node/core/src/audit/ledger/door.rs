@@ -185,10 +185,13 @@ impl Ledger {
         self.transfers.without_new_code.retain(|other| *other != seat);
         let is_later =
             |old: &SoldTicket| old.order == order && issued_at > old.issued_at && issued_at >= self.at;
-        if findings.require(Rule::Tickets, self.valid_ticket(seat).is_some_and(is_later), || {
+        // A correction of the address also replaces the code of a seat that is being refunded.
+        let sold = self.door.tickets.get(&seat).filter(|_| !self.cancelled);
+        let is_refunding = sold.is_some_and(|old| old.is_refunding);
+        if findings.require(Rule::Tickets, sold.is_some_and(is_later), || {
             format!("seat {seat} is reissued, and has no earlier valid ticket of order {order}")
         }) {
-            let ticket = SoldTicket { order, issued_at, is_refunding: false, passages: Vec::new() };
+            let ticket = SoldTicket { order, issued_at, is_refunding, passages: Vec::new() };
             if let Some(old) = self.door.tickets.insert(seat, ticket) {
                 self.continue_line((seat, old.issued_at), seat, Vec::new());
             }

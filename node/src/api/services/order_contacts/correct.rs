@@ -174,11 +174,10 @@ fn list_reissues(
     row: &OrderContactRow,
     voided_at: Timestamp,
 ) -> Vec<Action> {
-    let seats = state.order(holders.order).into_iter().flat_map(|order| order.lines.sold_seats());
-    let tickets = seats.filter_map(|&seat| state.ticket(seat));
-    tickets
-        .filter(|ticket| *ticket.buyer.0 == *row.key.buyer.as_str() && ticket.issued_at < voided_at)
-        .map(|ticket| Action::ReissueTicket { seat: ticket.seat })
+    state
+        .list_codes(holders.order)
+        .filter(|code| *code.holder.0 == *row.key.buyer.as_str() && code.issued_at < voided_at)
+        .map(|code| Action::ReplaceCode { order: holders.order, seat: code.seat })
         .collect()
 }
 
