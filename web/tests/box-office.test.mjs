@@ -350,14 +350,14 @@ test("a past date is asked about, its sale corrected to card, and a used ticket 
   await house.api.checkIns.checkIn({ performance, scans });
 
   await page.goto(`${house.url}/#/${performance}/box-office?order=1`);
-  await row("Stalls A 1 Checked in");
+  await row("Stalls, row A, seat 1 Checked in");
   await press(page, "Paid by card instead");
   await press(page, "Correct the payment");
   await button("Paid in cash instead").waitFor();
   assert.equal((await listOrders())[0].channel, CARD);
 
   await press(page, "Refund order");
-  await shows("Already checked in: Stalls A 1.");
+  await shows("Already checked in: Stalls, row A, seat 1.");
   await press(page, "Refund ₩102,000");
   await shows("Refund ₩102,000 on the card terminal.");
   await skipToNextPoll();

@@ -118,7 +118,7 @@ test("tickets are found by buyer id, order, reference or seat", async () => {
   ]) {
     assert.deepEqual(await find(typed), seats, typed);
   }
-  await shows(/^<i>Mina<\/i> Park · \w{4}-1 · R-100/);
+  await shows(/^<i>Mina<\/i> Park · \w{4}-1-\w{4} · R-100/);
   assert.deepEqual(page.faults, []);
 });
 
@@ -270,7 +270,7 @@ test("the door list has a byte order mark, no codes and no formulas", async () =
   const rows = Papa.parse(bytes.subarray(3).toString(), { skipEmptyLines: true }).data;
   assert.deepEqual(rows[0].slice(9), ["Name", "Booking reference"]);
   assert.equal(rows[1][9], "<i>Mina</i> Park");
-  assert.match(rows[1][10], /^\w{4}-1$/);
+  assert.match(rows[1][10], /^\w{4}-1-\w{4}$/);
   assert.deepEqual(rows.map(row => row.slice(0, 9)), [
     ["Block", "Row", "Seat", "Entry number", "Ticket type", "Buyer", "Order", "Reference", "Status"],
     ["Stalls", "A", "1", "", "", "<b>Kim</b>", "1", "R-100", "Not arrived"],

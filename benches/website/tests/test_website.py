@@ -1,6 +1,7 @@
 """Small on-sales through the proxies that `init --live` sets up."""
 
 import http.client
+import ipaddress
 import os
 import signal
 import socket
@@ -17,6 +18,7 @@ from servers import Setup, open_website, wait_until
 
 SETUP = Setup(Path(os.environ["PROGRAMS"]), Path(os.environ["PROGRAMS"]))
 SMALL = "--seats 30 --buyers 120 --tries 5 --vip-share 0.1 --think-time 500ms --burst 0s"
+VISITORS = ipaddress.ip_network("198.18.0.0/15").hosts()
 
 
 def freeze(server):
@@ -30,7 +32,9 @@ class WebsiteTest(unittest.TestCase):
     def send(self, port, path, body=None, **headers):
         connection = http.client.HTTPConnection("127.0.0.1", port, timeout=50)
         self.addCleanup(connection.close)
-        connection.request("POST" if body else "GET", path, body, {"Host": f"tickets.{DOMAIN}", **headers})
+        # A shop takes this test for its proxy, and gives each address one budget of guests.
+        visitor = {"Host": f"tickets.{DOMAIN}", "X-Forwarded-For": str(next(VISITORS))}
+        connection.request("POST" if body else "GET", path, body, visitor | headers)
         return connection
 
     def test_sale_survives_a_shop_a_node_and_the_mail_server(self):
