@@ -19,7 +19,7 @@ const KNOWN_MAX: usize = 1_024;
 /// A longer name is no organiser's, and must not become the key of a cache.
 const ORGANISER_BYTES_MAX: usize = 64;
 
-/// What a route needs of the seller's profile.
+/// The part of the seller's profile that a route needs.
 #[derive(Clone, Copy)]
 pub(crate) enum SellerNeed {
     Nothing,

@@ -7,7 +7,7 @@ use earlybird_text::contacts::email_key;
 
 use super::Members;
 
-/// What an import says about one field of a member.
+/// The instruction of an import for one field of a member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FieldChange<T> {
     Keep,

@@ -37,7 +37,7 @@ struct Grant {
     is_house_admin: bool,
 }
 
-/// What a key or an account has created, and still works.
+/// The access that a key or an account has created, and that still works.
 #[derive(Default)]
 struct CreatedAccess {
     subjects: BTreeSet<String>,

@@ -1,4 +1,4 @@
-//! What becomes of the access that a key or an account has created.
+//! Expiry and revocation of the access that a key or an account has created.
 
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};

@@ -14,7 +14,7 @@ use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::services::show_scope::extend_scopes;
 
-/// What one show and its codes gain.
+/// The additions to one show and its codes.
 struct ShowGain {
     change: ShowChange,
     extension: Option<ScopeExtension>,
