@@ -39,7 +39,7 @@ pub(crate) use self::counter::{
     AllotmentsCommand, ChannelTerms, CounterCommand, CounterSeats, ExchangeTerms, GiftTerms, SaleTerms,
 };
 pub(crate) use self::door::{AtDoor, DoorCommand, PairingTerms, ScanChoice, ScanFilter, TicketChoice};
-pub(crate) use self::keys::KeysCommand;
+pub(crate) use self::keys::{CreatedChoice, KeysCommand};
 pub(crate) use self::mail::MailCommand;
 pub(crate) use self::postpone::PostponeTerms;
 pub(crate) use self::report::{ReportKey, ReportTerms};

@@ -94,7 +94,7 @@ mod tests {
             r#""currency_code":$,"#,
             r#""expire_time":"2027-01-15T08:00:00.005Z","former_start_time":"2027-01-15T08:00:00.005Z","#,
             r#""hold":$,"hold_over":true,"hold_shift":"1800000000.005s","#,
-            r#""holds_wait":true,"id":$,"old_seats":[3],"order":$,"performance":$,"reason":$,"#,
+            r#""holds_wait":true,"id":$,"incomplete":true,"old_seats":[3],"order":$,"performance":$,"reason":$,"#,
             r#""refund":18446744073709551615,"#,
             r#""scan":{"by_hand":true,"conflict":"DOUBLE_ENTRY","direction":"ENTRY","entry_number":3,"entry_scanner":3,"#,
             r#""entry_time":"2027-01-15T08:00:00.005Z","id":$,"offline_verdict":"VALID","#,

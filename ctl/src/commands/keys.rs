@@ -6,7 +6,7 @@ use earlybird_proto::v1::{
     CreateApiKeyRequest, CreatedAccessChoice, ListApiKeysRequest, RemainingAccess, RevokeApiKeyRequest,
 };
 
-use crate::cli::{KeysCommand, Manner};
+use crate::cli::{CreatedChoice, KeysCommand, Manner};
 use crate::confirm::{ask, can_ask, confirm};
 use crate::connect::Node;
 use crate::failure::Failure;
@@ -42,12 +42,7 @@ pub(super) async fn keys(on: &Node, manner: Manner, command: KeysCommand) -> Res
             let question = format!("Revoke the key {} for good?", id_of(&name));
             let mut request = RevokeApiKeyRequest { name, validate_only: true, ..Default::default() };
             let access = on.call(request.clone()).await?.remaining_access;
-            request.set_created_access(choose_about(
-                access,
-                manner,
-                (created.end_created, created.keep_created),
-            )?);
-            confirm(manner, &question)?;
+            request.set_created_access(confirm_revocation(&question, access, manner, &created)?);
             let mut key = on.call_patiently(RevokeApiKeyRequest { validate_only: false, ..request }).await?;
             print_outcome(key.ended_access.take(), key.remaining_access.take());
             vec![key]
@@ -56,19 +51,29 @@ pub(super) async fn keys(on: &Node, manner: Manner, command: KeysCommand) -> Res
     manner.output.print(&Listing::<KeyRow>::of(keys, "no keys"))
 }
 
-/// Takes the choice about created access from the flags, or else asks for it. `--yes` is no answer.
-pub(super) fn choose_about(
+pub(super) fn confirm_revocation(
+    question: &str,
     access: Option<RemainingAccess>,
     manner: Manner,
-    (ends, keeps): (bool, bool),
+    flags: &CreatedChoice,
+) -> Result<CreatedAccessChoice, Failure> {
+    let choice = choose_about(access, manner, flags)?;
+    confirm(manner, question).map(|()| choice)
+}
+
+/// Takes the choice about created access from the flags, or else asks for it. `--yes` is no answer.
+fn choose_about(
+    access: Option<RemainingAccess>,
+    manner: Manner,
+    flags: &CreatedChoice,
 ) -> Result<CreatedAccessChoice, Failure> {
     let listed = describe_access(access);
     if let Some(listed) = listed.as_ref().filter(|_| !manner.yes) {
         eprintln!("It has created access that still works: {listed}.");
     }
     match listed {
-        _ if ends => Ok(CreatedAccessChoice::EndCreatedAccess),
-        _ if keeps => Ok(CreatedAccessChoice::KeepCreatedAccess),
+        _ if flags.end_created => Ok(CreatedAccessChoice::EndCreatedAccess),
+        _ if flags.keep_created => Ok(CreatedAccessChoice::KeepCreatedAccess),
         None => Ok(CreatedAccessChoice::Unspecified),
         Some(listed) if manner.yes => Err(Failure::usage(format!(
             "it has created access that still works: {listed}. Pass --end-created or --keep-created"

@@ -64,16 +64,21 @@ pub(super) async fn refund(on: &Node, manner: Manner, terms: RefundTerms) -> Res
             )
         }
     };
-    manner.output.print(&RefundSummary::made(&settle_at_counter(on, order, number).await?, number, &seats))
+    let order = settle_at_counter(on, order, number).await?;
+    manner.output.print(&RefundSummary::made(&order, number, &quote, &seats))
 }
 
 fn explain_refusal(status: Status) -> Failure {
-    match status.get_details_error_info() {
-        Some(info) if info.reason == Reason::AmountMismatch.as_str_name() => Failure::failed(
-            "nothing was refunded, because the sum has changed; repeat the command to see the new sum",
-        ),
-        _ => status.into(),
+    if !has_reason(&status, Reason::AmountMismatch) {
+        return status.into();
     }
+    Failure::failed(
+        "nothing was refunded, because the sum has changed; repeat the command to see the new sum",
+    )
+}
+
+fn has_reason(status: &Status, reason: Reason) -> bool {
+    status.get_details_error_info().is_some_and(|info| info.reason == reason.as_str_name())
 }
 
 /// The refunds that wait for the counter to hand the money back. A resale, a cancellation or an interrupted command leaves one.
@@ -102,11 +107,15 @@ async fn settle_at_counter(on: &Node, order: Order, number: u64) -> Result<Order
         refund: number,
         outcome: MoneyOutcome::Moved.into(),
         reason: String::new(),
+        confirmation_id: Uuid::new_v4().to_string(),
     };
-    let settled = call_until_known(on, &request).await;
-    Ok(settled.inspect_err(|_| {
-        eprintln!("The refund has begun. While the order is REFUNDING, the same command completes it.")
-    })?)
+    call_until_known(on, &request).await.map_err(|status| {
+        if has_reason(&status, Reason::OrderState) {
+            return Failure::failed("somebody else has settled this refund meanwhile; do not pay it back");
+        }
+        eprintln!("The refund has begun. While the order is REFUNDING, the same command completes it.");
+        status.into()
+    })
 }
 
 fn write_request(terms: &RefundTerms, order: &Order, seats: &[Seat]) -> Result<RefundOrderRequest, Failure> {
@@ -119,7 +128,7 @@ fn write_request(terms: &RefundTerms, order: &Order, seats: &[Seat]) -> Result<R
     let fee = terms.fee.as_ref().map(|fee| parse_amount(fee, &order.currency_code)).transpose();
     let refund_account = terms.bank.clone().map(|bank_code| RefundAccount {
         bank_code,
-        account_number: terms.account.clone().unwrap_or_default(),
+        account_number: terms.account.as_deref().unwrap_or_default().replace([' ', '-'], ""),
         holder_name: terms.holder.clone().unwrap_or_default(),
     });
     Ok(RefundOrderRequest {

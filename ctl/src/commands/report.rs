@@ -42,6 +42,7 @@ pub(super) async fn report(on: &Node, output: Output, terms: ReportTerms) -> Res
         }
         write!(stdout(), "{csv}").map_err(Failure::failed)?;
         // Beside the table, which is written into a file.
+        report.write_owed().lines().for_each(|line| eprintln!("{line}"));
         report.verdict().iter().for_each(|line| eprintln!("{line}"));
     } else {
         output.print(&report)?

@@ -17,7 +17,13 @@ pub(super) async fn cash_up(on: &Node, output: Output, period: Period, is_csv: b
     let answer =
         on.call_patiently(GetCashUpRequest { from_time, to_time, time_zone, ..Default::default() }).await?;
     let sheet = CashUpSheet::new(&answer);
-    if is_csv { print_csv(&sheet.lines) } else { output.print(&sheet) }?;
+    if is_csv {
+        print_csv(&sheet.lines)?;
+        // Owed money belongs to no day, so it has no line in the file.
+        sheet.write_owed().lines().for_each(|line| eprintln!("{line}"));
+    } else {
+        output.print(&sheet)?;
+    }
     require_whole(&answer.damaged_orders)
 }
 

@@ -2,9 +2,9 @@
 
 use earlybird_proto::v1::{InviteStaffRequest, ListStaffRequest, RemoveStaffRequest};
 
-use super::keys::{choose_about, print_outcome};
+use super::keys::{confirm_revocation, print_outcome};
 use crate::cli::{Manner, StaffCommand};
-use crate::confirm::{can_ask, confirm};
+use crate::confirm::can_ask;
 use crate::connect::Node;
 use crate::failure::Failure;
 use crate::names::id_of;
@@ -35,12 +35,7 @@ pub(super) async fn staff(on: &Node, manner: Manner, command: StaffCommand) -> R
             let question = format!("Remove {}?", id_of(&name));
             let mut request = RemoveStaffRequest { name, validate_only: true, ..Default::default() };
             let access = on.call(request.clone()).await?.remaining_access;
-            request.set_created_access(choose_about(
-                access,
-                manner,
-                (created.end_created, created.keep_created),
-            )?);
-            confirm(manner, &question)?;
+            request.set_created_access(confirm_revocation(&question, access, manner, &created)?);
             let mut account =
                 on.call_patiently(RemoveStaffRequest { validate_only: false, ..request }).await?;
             print_outcome(account.ended_access.take(), account.remaining_access.take());

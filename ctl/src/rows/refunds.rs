@@ -48,7 +48,7 @@ impl RefundSummary {
     }
 
     /// A refund of the order, with the fees that the node has booked as lost right after it.
-    pub(crate) fn made(order: &Order, number: u64, seats: &[Seat]) -> Self {
+    pub(crate) fn made(order: &Order, number: u64, quote: &QuoteRefundResponse, seats: &[Seat]) -> Self {
         let mut refunds = order.refunds.iter().skip_while(|refund| refund.number != number);
         let refund = refunds.next().cloned().unwrap_or_default();
         let lost = refunds.next().filter(|next| next.fee_minor < 0);
@@ -85,6 +85,7 @@ impl RefundSummary {
             paid_minor: refund.amount_minor + refund.fee_minor,
             fee_minor: refund.fee_minor,
             amount_minor: refund.amount_minor,
+            entered_seats: quote.entered_seats.clone(),
             ..Default::default()
         };
         Self { state: state.as_str_name(), outcome, ..Self::quoted(order, &amounts, seats) }

@@ -4,7 +4,7 @@ use earlybird_proto::v1;
 use earlybird_tables::{escape_controls, quote_csv_text};
 use serde::Serialize;
 
-use super::report_owed::{ALL, OwedLine};
+use super::report_owed::{OwedLine, tabulate_owed};
 use super::report_taxes::{TaxLine, has_no_recorded_tax, write_tax_csv};
 use super::units::Units;
 use crate::cli::ReportKey;
@@ -263,14 +263,8 @@ impl Report {
         self.channels.iter().cloned().chain(totals).collect()
     }
 
-    /// The money that is owed, with a total for each currency.
-    fn list_owed(&self) -> Vec<OwedLine> {
-        let total = |line: &Line| {
-            let (performance, currency_code) = (ALL.to_owned(), line.currency_code.clone());
-            Some(v1::OwedSum { performance, channel: 0, currency_code, owed_minor: line.owed_minor? })
-        };
-        let parts = self.owed.iter().map(|line| v1::OwedSum::clone(line));
-        parts.chain(self.totals.iter().filter_map(total)).map(Into::into).collect()
+    pub(crate) fn write_owed(&self) -> String {
+        tabulate_owed(&self.owed)
     }
 
     /// With what it was compared, and whether that agrees: a line for each.
@@ -411,7 +405,7 @@ impl Shown for Report {
         }
         let taxes = [&self.taxes[..], &self.tax_totals].concat();
         text.extend((!has_no_recorded_tax(&taxes)).then(|| format!("\n{}", table(&taxes, ""))));
-        text.extend((!self.owed.is_empty()).then(|| format!("\n{}", table(&self.list_owed(), ""))));
+        text.extend((!self.owed.is_empty()).then(|| format!("\n{}", self.write_owed())));
         text.extend(self.verdict());
         text.join("\n")
     }

@@ -5,7 +5,7 @@ use earlybird_text::money::format_amount;
 use jiff::tz::TimeZone;
 use serde::Serialize;
 
-use super::report_owed::{ALL, OwedLine};
+use super::report_owed::{OwedLine, tabulate_owed};
 use super::report_taxes::{TaxLine, has_no_recorded_tax};
 use super::times::{write_local, write_utc};
 use crate::names::{short, short_channel};
@@ -94,14 +94,14 @@ impl CashUpSheet {
         Self {
             lines: answer.lines.iter().map(read).collect(),
             totals,
-            owed: answer
-                .owed
-                .iter()
-                .map(|sum| v1::OwedSum { performance: ALL.into(), ..sum.clone() }.into())
-                .collect(),
+            owed: answer.owed.iter().cloned().map(Into::into).collect(),
             taxes: if has_no_recorded_tax(&taxes) { Vec::new() } else { taxes },
             tax_totals: TaxLine::list_totals(answer.tax_totals.clone()),
         }
+    }
+
+    pub(crate) fn write_owed(&self) -> String {
+        tabulate_owed(&self.owed)
     }
 }
 
@@ -135,7 +135,7 @@ impl Shown for CashUpSheet {
     fn text(&self) -> String {
         let takings = table(&[&self.lines[..], &self.totals].concat(), "nothing was sold or given back");
         let taxes = [&self.taxes[..], &self.tax_totals].concat();
-        let tables = [takings, table(&self.owed, ""), table(&taxes, "")];
+        let tables = [takings, self.write_owed(), table(&taxes, "")];
         tables.into_iter().filter(|table| !table.is_empty()).collect::<Vec<_>>().join("\n\n")
     }
 }
@@ -175,7 +175,7 @@ pub(crate) struct SettlementRow {
     unit_price_minor: Option<i64>,
     #[serde(flatten)]
     sums: SheetSums,
-    /// The part of the kept money that buyers are owed.
+    /// The money that buyers are owed now.
     owed_minor: i64,
 }
 
@@ -273,7 +273,7 @@ impl Row for SettlementRow {
         " refunds",
         " refund fees",
         " kept",
-        " of that owed",
+        " owed",
     ];
 
     fn cells(&self) -> Vec<String> {

@@ -4580,6 +4580,10 @@ pub struct SettleRefundRequest {
     /// Why not; at most 200 characters. The refund has it as `failure`.
     #[prost(string, tag = "4")]
     pub reason: ::prost::alloc::string::String,
+    /// A UUID for this confirmation, the same in each retry. With it, a refund that somebody else has settled gives
+    /// `ORDER_STATE`, so two tills cannot both hand the money back.
+    #[prost(string, tag = "5")]
+    pub confirmation_id: ::prost::alloc::string::String,
 }
 /// A ticket type that was chosen for a seat.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8677,7 +8681,8 @@ pub struct Report {
     #[prost(string, tag = "11")]
     pub time_zone: ::prost::alloc::string::String,
 }
-/// The sum of `Order.owed_minor` for one performance and sales channel.
+/// The sum of `Order.owed_minor` for one performance and sales channel. It also has the open differences of the kind
+/// `BANK_REFUND_FAILED`, whose money the lines count as refunded.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct OwedSum {
     /// `performances/{performance}`.
@@ -13178,8 +13183,8 @@ pub struct RemainingAccess {
     #[prost(string, repeated, tag = "4")]
     pub receivers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
-/// What becomes of the keys, staff accounts, scanners and webhook receivers that a revoked key or a removed account has
-/// created.
+/// Whether a revocation also ends the keys, staff accounts, scanners and webhook receivers that the revoked key or the
+/// removed account has created.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum CreatedAccessChoice {
@@ -14902,6 +14907,7 @@ pub mod contacts_client {
         }
         /// Creates or changes a contact. A contact whose fields are all empty is deleted. This never changes who can sign in as the buyer. The
         /// permissions are those of `Orders.ListOrders` for this buyer. If staff change the address, the former one is told.
+        /// If mail is on, the coming orders with that address are then corrected as by `OrderContacts.CorrectOrderContact`.
         pub async fn update_contact(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateContactRequest>,
@@ -15046,7 +15052,8 @@ pub struct CorrectOrderContactRequest {
     /// The new details. Without `update_mask`, an empty field keeps its value.
     #[prost(message, optional, tag = "3")]
     pub contact: ::core::option::Option<ContactDetails>,
-    /// Issues new codes even if the address stays. This, or a replaced or removed address, also cancels open transfers.
+    /// Issues new codes even if the address stays. This, or a replaced or removed address, also cancels open transfers
+    /// and listings for resale.
     #[prost(bool, tag = "4")]
     pub reissue_tickets: bool,
     /// Set for a correction by the buyer, which needs `OrderAccess.may_correct`.

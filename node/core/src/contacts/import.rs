@@ -9,7 +9,7 @@ use earlybird_persistence::{AddressRow, BuyerId, ContactRow, StoreError, UnixMil
 use earlybird_text::buyers::is_drawn_id;
 use earlybird_text::contacts::email_key;
 
-use super::{Contacts, fill_gaps};
+use super::{BuyerContacts, Contacts, fill_gaps};
 
 /// The house's contact of a member, as a list states it.
 pub struct ListedContact {
@@ -35,6 +35,21 @@ pub struct ContactImport {
     pub refusals: HashMap<BuyerId, AddressRefusal>,
 }
 
+/// A buyer's contact before and after its address is replaced.
+pub struct AddressChange {
+    pub former: ContactRow,
+    pub new: ContactRow,
+}
+
+/// The writes that an import would make.
+struct ImportPlan {
+    changed: Vec<ContactRow>,
+    /// The member that each address is to sign in as.
+    addresses: BTreeMap<String, BuyerId>,
+    replaced: Vec<AddressChange>,
+    refusals: HashMap<BuyerId, AddressRefusal>,
+}
+
 /// A list's wish that an address signs in as a member.
 struct AddressClaim {
     member: BuyerId,
@@ -57,17 +72,49 @@ impl Contacts {
     /// The store does not answer. The call may be repeated.
     pub async fn import(
         &self,
-        listed: Vec<ListedContact>,
+        listed: &[ListedContact],
         now: UnixMillis,
     ) -> Result<ContactImport, StoreError> {
         let _changing = self.lock_changes().await;
-        let members = Vec::from_iter(listed.iter().map(|row| row.contact.buyer.clone()));
-        let (stored, claims) = (self.of_buyers(&members).await?, list_claims(&listed));
+        let ImportPlan { changed, addresses, replaced, refusals } =
+            self.plan_import(listed, &self.read_stored(listed).await?).await?;
+        if !addresses.is_empty() {
+            self.store.put_addresses(&Vec::from_iter(addresses), now.0).await?;
+        }
+        if !changed.is_empty() {
+            self.store.put_contacts(&changed).await?;
+        }
+        let former = replaced.into_iter().map(|change| change.former).collect();
+        Ok(ContactImport { written: changed.len() as u64, former, refusals })
+    }
+
+    /// The addresses that [`Self::import`] would replace.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn preview_import(&self, listed: &[ListedContact]) -> Result<Vec<AddressChange>, StoreError> {
+        let stored = self.read_stored(listed).await?;
+        if listed.iter().all(|row| find_replacement(&stored, &row.contact).is_none()) {
+            return Ok(Vec::new());
+        }
+        Ok(self.plan_import(listed, &stored).await?.replaced)
+    }
+
+    async fn read_stored(&self, listed: &[ListedContact]) -> Result<BuyerContacts, StoreError> {
+        self.of_buyers(&Vec::from_iter(listed.iter().map(|row| row.contact.buyer.clone()))).await
+    }
+
+    async fn plan_import(
+        &self,
+        listed: &[ListedContact],
+        stored: &BuyerContacts,
+    ) -> Result<ImportPlan, StoreError> {
+        let claims = list_claims(listed);
         let sign_ins = self.read_sign_ins(&claims).await?;
         let refusals = refuse_claims(&claims, &sign_ins);
 
         let mut merged = BTreeMap::new();
-        for ListedContact { mut contact, .. } in listed {
+        for mut contact in listed.iter().map(|row| row.contact.clone()) {
             // A member who cannot sign in, such as a child, still gets mail at a shared address.
             if refusals.contains_key(&contact.buyer) && sign_ins.of_members.contains_key(&contact.buyer) {
                 contact.email.clear();
@@ -84,17 +131,8 @@ impl Contacts {
 
         let granted = claims.into_iter().filter(|claim| !refusals.contains_key(&claim.member));
         let addresses = BTreeMap::from_iter(granted.map(|claim| (claim.key, claim.member)));
-        if !addresses.is_empty() {
-            self.store.put_addresses(&Vec::from_iter(addresses), now.0).await?;
-        }
-        if !changed.is_empty() {
-            self.store.put_contacts(&changed).await?;
-        }
-        let find_former = |row: &ContactRow| {
-            stored.get(&row.buyer, "").filter(|old| email_key(&old.email) != email_key(&row.email)).cloned()
-        };
-        let former = changed.iter().filter_map(find_former).collect();
-        Ok(ContactImport { written: changed.len() as u64, former, refusals })
+        let replaced = changed.iter().filter_map(|new| find_replacement(stored, new)).collect();
+        Ok(ImportPlan { changed, addresses, replaced, refusals })
     }
 
     async fn read_sign_ins(&self, claims: &[AddressClaim]) -> Result<SignIns, StoreError> {
@@ -114,6 +152,20 @@ impl Contacts {
             holders: claimed.into_iter().map(|row| (row.email_key, row.buyer)).collect(),
         })
     }
+}
+
+impl AddressChange {
+    /// None unless both contacts have an address, and the two differ.
+    #[must_use]
+    pub fn between(former: &ContactRow, new: &ContactRow) -> Option<Self> {
+        let has_both = !former.email.is_empty() && !new.email.is_empty();
+        (has_both && email_key(&former.email) != email_key(&new.email))
+            .then(|| Self { former: former.clone(), new: new.clone() })
+    }
+}
+
+fn find_replacement(stored: &BuyerContacts, new: &ContactRow) -> Option<AddressChange> {
+    AddressChange::between(stored.get(&new.buyer, "")?, new)
 }
 
 /// One claim for each member with an address, in the order of the list.

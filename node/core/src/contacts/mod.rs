@@ -24,7 +24,7 @@ pub use access::{Visitor, derive_order_key};
 pub use accounts::BuyerAccount;
 pub use guests::{Guest, GuestPerson};
 pub use holder::{ContactReader, HolderContact, TicketHolder};
-pub use import::{AddressRefusal, ContactImport, ListedContact};
+pub use import::{AddressChange, AddressRefusal, ContactImport, ListedContact};
 pub(crate) use indexing::keep_indexing;
 pub use search::{ContactFilter, ContactPage, FoundContact};
 pub use share::{PayerShare, ShareClaim};

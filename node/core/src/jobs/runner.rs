@@ -178,7 +178,10 @@ impl Jobs {
                     return None;
                 }
                 Err(StepError::Retry(why)) => {
-                    tracing::warn!(job = %held.job.id, why, "a step of a job failed; it is tried again");
+                    // A cancellation waits for weeks with one cause, until its last customer has collected the cash.
+                    if held.error.as_deref() != Some(&*why) {
+                        tracing::warn!(job = %held.job.id, why, "a step of a job failed; it is tried again");
+                    }
                     // Release the slot, so that a job which fails for hours does not keep others waiting.
                     let is_first = held.error.replace(why.into()).is_none();
                     let pause = if is_first { RETRY_AFTER } else { renew_after(&self.config) };

@@ -109,7 +109,7 @@ async fn node_on_one_thread_expires_a_hold_takes_a_snapshot_and_recovers() {
     };
 
     let (first, node, shard) = start(1_000).await;
-    held(shard.submit_and_wait(hold(1, "ann", 5), None).await);
+    let expired = held(shard.submit_and_wait(hold(1, "ann", 5), None).await);
     let is_free = || shard.read_state(|state| state.seat_status(SeatIndex(5))) == Some(SeatStatus::Free);
     until("the hold expires", is_free).await;
     let last = shard.read_state(|state| state.sequence().0);
@@ -122,8 +122,9 @@ async fn node_on_one_thread_expires_a_hold_takes_a_snapshot_and_recovers() {
     // The second run replays the journal and takes a snapshot. The third run starts from that snapshot.
     for _ in 0..2 {
         let (machine, node, shard) = start(1).await;
-        let recovered = shard.read_state(|state| (state.holds_accepted(), state.seat_status(SeatIndex(5))));
-        assert_eq!(recovered, (1, Some(SeatStatus::Free)));
+        let recovered =
+            shard.read_state(|state| (state.next_hold() > expired, state.seat_status(SeatIndex(5))));
+        assert_eq!(recovered, (true, Some(SeatStatus::Free)));
         until_snapshot(&node, &shard, last).await;
         let report = node.audit_performance(&shard.performance().id).await.unwrap();
         assert!(report.clean, "{report:?}");

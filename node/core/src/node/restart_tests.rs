@@ -45,7 +45,8 @@ async fn numbers_of_holds_that_may_be_lost_are_not_given_again() {
         let lane = LaneConfig { outbox_entries_max: 1_000, ..LaneConfig::default() };
         let (node, shard) = house.start(&Config { lane, ..Config::default() }).await;
         let HoldId(second) = held(shard.submit_and_wait(hold(2, "ben", 2), None).await);
-        assert_eq!(second - first > 1_000, hold_ack_memory, "{first}, then {second}");
+        let lost_max = if hold_ack_memory { 1_000 } else { 0 };
+        assert!(second > first + lost_max, "{first}, then {second}");
         node.drain().await;
         drop((node, shard));
         let (node, shard) = house.start(&Config::default()).await;

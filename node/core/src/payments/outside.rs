@@ -11,7 +11,7 @@
 //! more changes nothing, however late it comes.
 
 use earlybird_engine::{Action, Command, OrderId, OrderStateName, Receipt, RefundId, RefundState, Rejection};
-use earlybird_engine::{HoldId, State};
+use earlybird_engine::{HoldId, RequestStamp, State};
 use earlybird_persistence::PerformanceId;
 
 use super::journal::{JournalOutcome, OutOfReach};
@@ -76,7 +76,7 @@ impl Payments {
     }
 
     /// Writes to the journal whether a refund was paid back, or why it will not be. What the house owes all the same is kept for people until
-    /// it is paid.
+    /// it is paid. With a `stamp`, only that request can repeat the outcome.
     ///
     /// # Errors
     /// As [`Payments::settle_outside_payment`].
@@ -85,6 +85,7 @@ impl Payments {
         shard: &Shard,
         refund: RefundId,
         by: &str,
+        stamp: Option<RequestStamp>,
         outcome: &Result<(), Box<str>>,
     ) -> Result<(), Failure> {
         let performance = &shard.performance().id;
@@ -99,7 +100,7 @@ impl Payments {
                 Action::FailRefund { refund, reason: reason.clone() }
             }
         };
-        match self.write_to_journal(performance, said_by(by, action)).await {
+        match self.write_to_journal(performance, Command { request: stamp, ..said_by(by, action) }).await {
             JournalOutcome::Written => {}
             JournalOutcome::OutOfReach(why) => return Err(out_of_reach(why)),
             JournalOutcome::Rejected(rejection) => {
@@ -107,7 +108,7 @@ impl Payments {
                 let look =
                     |state: &State| Some(matches!(state.refund(refund)?.state, RefundState::Completed));
                 let is_paid = self.read_state(performance, look).await.map_err(out_of_reach)?;
-                if is_paid != Some(outcome.is_ok()) {
+                if stamp.is_some() || is_paid != Some(outcome.is_ok()) {
                     return Err(Failure::Rejected(rejection));
                 }
             }

@@ -14,18 +14,21 @@ pub(super) fn sum_owed_in_row(row: &OrderRow) -> i128 {
 }
 
 /// Divides the same sum among the seats of an order, in their order. `paid` has what was paid for each of them.
-pub(super) fn split_owed(row: &OrderRow, paid: &[i64]) -> Vec<i128> {
+/// `failed_minor` is the sum that did not reach the buyer's bank, and goes to the seats of the last completed refund.
+pub(super) fn split_owed(row: &OrderRow, paid: &[i64], failed_minor: i64) -> Vec<i128> {
     let debts = list_seat_debts(&row.details, row.seats.iter().map(|seat| seat.0));
     let mut owed: Vec<i128> = debts.map(i128::from).collect();
     owed.resize(row.seats.len(), 0);
-    for refund in list_owed_refunds(&row.details) {
+    let pending = list_owed_refunds(&row.details).map(|refund| (refund, refund.amount_minor));
+    let completed = row.details.refunds.iter().rfind(|refund| refund.state == "COMPLETED");
+    for (refund, amount_minor) in pending.chain(completed.map(|refund| (refund, failed_minor))) {
         // A refund of late money names no seats.
         let has_seat = |line: &usize| refund.seats.is_empty() || refund.seats.contains(&row.seats[*line].0);
         let lines: Vec<usize> = (0..owed.len()).filter(has_seat).collect();
         let is_unpriced = lines.iter().all(|&line| paid[line] <= 0);
         let weigh = |line: usize| if is_unpriced { 1 } else { i128::from(paid[line].max(0)) };
         let mut weight_left: i128 = lines.iter().map(|&line| weigh(line)).sum();
-        let mut amount_left = i128::from(refund.amount_minor);
+        let mut amount_left = i128::from(amount_minor);
         for line in lines {
             let share = (amount_left * weigh(line)).checked_div(weight_left).unwrap_or(0);
             owed[line] += share;

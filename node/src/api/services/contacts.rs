@@ -1,6 +1,6 @@
 //! The `Contacts` service.
 
-use earlybird_core::contacts::{ContactFilter, ContactPage, FoundContact, TicketHolder};
+use earlybird_core::contacts::{AddressChange, ContactFilter, ContactPage, FoundContact, TicketHolder};
 use earlybird_core::runtime::time::to_store;
 use earlybird_persistence::{BuyerId, ContactPlace, ContactRow};
 use earlybird_proto::v1;
@@ -13,10 +13,12 @@ use super::buyer_export::wire_erasure_request;
 use super::contact_fields::{
     CONTACT_FIELDS, check_buyer, name_order_contact, require_email, set_fields, wire_contact,
 };
+use super::order_contacts::follow_buyer::PendingReissues;
 use crate::api::Api;
 use crate::api::admin_log::note::LogNote;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
+use crate::api::forwarding::Origin;
 use crate::api::wire::page::Listing;
 use crate::api::wire::validate;
 
@@ -29,6 +31,7 @@ impl Api {
         caller: &Caller,
         request: Request<v1::UpdateContactRequest>,
     ) -> Result<v1::Contact, Problem> {
+        let origin = Origin::of_request(&request, &self.node.cluster);
         let (note, request) = (LogNote::of_request(&request), request.into_inner());
         caller.may_read_orders(request.contact.as_ref().map_or("", |contact| &contact.buyer_id))?;
         let v1::Contact { buyer_id, organiser, name, email, phone, language, .. } =
@@ -56,10 +59,15 @@ impl Api {
             [own, Some(&row)].map(|contact| contact.filter(|contact| !contact.email.is_empty()).or(house));
         let is_readdressed = old.map(|old| email_key(&old.email)) != new.map(|new| email_key(&new.email));
         note.write(format!("address_changed: {is_readdressed}, buyer_id: {}", row.buyer));
+        let mut reissues = PendingReissues::default();
         if is_readdressed && caller.is_staff() {
+            if let Some(change) = old.and_then(|old| AddressChange::between(old, &row)) {
+                self.correct_orders_of_buyer(&origin, &change, &mut reissues).await?;
+            }
             self.node.mail.tell_former_addresses(Vec::from_iter(old.cloned())).await?;
         }
         self.node.contacts.put(&row).await?;
+        self.finish_reissues(&origin, reissues).await?;
         Ok(wire_contact(row))
     }
 

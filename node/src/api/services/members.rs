@@ -15,12 +15,14 @@ use earlybird_text::contacts::email_key;
 use earlybird_text::names::{Matching, comparison_key, is_invisible};
 use futures::stream::BoxStream;
 use jiff::civil::Date;
-use tonic::{Status, Streaming};
+use tonic::{Request, Status, Streaming};
 
 use super::contact_fields::set_fields;
+use super::order_contacts::follow_buyer::PendingReissues;
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
+use crate::api::forwarding::Origin;
 use crate::api::stream_end::StreamEnd;
 use crate::api::wire::page::Listing;
 use crate::api::wire::time::wire_time;
@@ -32,7 +34,7 @@ const FAULTS_TOLD_MAX: usize = 100;
 
 struct Import {
     api: Arc<Api>,
-    caller: Caller,
+    origin: Origin,
     messages: Streaming<v1::ImportMembersRequest>,
     /// The totals so far, and the faults of the present message.
     progress: v1::ImportMembersResponse,
@@ -84,9 +86,14 @@ impl Import {
             changes.push(change);
         }
         if !contacts.is_empty() {
+            let mut reissues = PendingReissues::default();
+            for change in node.contacts.preview_import(&contacts).await? {
+                self.api.correct_orders_of_buyer(&self.origin, &change, &mut reissues).await?;
+            }
             let ContactImport { written, former, refusals } =
-                node.contacts.import(contacts, to_store(now)).await?;
+                node.contacts.import(&contacts, to_store(now)).await?;
             self.progress.contacts_written += written;
+            self.api.finish_reissues(&self.origin, reissues).await?;
             node.mail.tell_former_addresses(former).await?;
             for (row, id) in address_rows {
                 let fault =
@@ -94,7 +101,7 @@ impl Import {
                 self.progress.contact_faults.extend(fault);
             }
         }
-        let cause = self.caller.name_as_cause(None);
+        let cause = self.origin.caller.name_as_cause(None);
         self.progress.written += node.members.import(&changes, to_store(now), cause).await?;
         metrics::counter!("earlybird_members_imported_total").increment(changes.len() as u64);
         Ok(())
@@ -257,13 +264,13 @@ impl Api {
     pub(super) async fn import_members(
         self: &Arc<Self>,
         caller: &Caller,
-        request: Streaming<v1::ImportMembersRequest>,
+        request: Request<Streaming<v1::ImportMembersRequest>>,
     ) -> Result<BoxStream<'static, Result<v1::ImportMembersResponse, Status>>, Problem> {
         let import = Import {
             end: self.end_of_stream(caller),
             api: Arc::clone(self),
-            caller: caller.clone(),
-            messages: request,
+            origin: Origin::of_request(&request, &self.node.cluster),
+            messages: request.into_inner(),
             progress: v1::ImportMembersResponse::default(),
         };
         // The client's reads drive the import: while it does not read replies, no messages are read either.

@@ -4,10 +4,11 @@ use std::sync::Arc;
 
 use earlybird_core::sale::reply::{Failure, Unavailable};
 use earlybird_core::sale::shard::Shard;
-use earlybird_engine::{OrderId, RefundId, State};
+use earlybird_engine::{OrderId, RefundId, RequestStamp, State};
 use earlybird_proto::v1;
 use tokio::time::{Instant, timeout_at};
 use tonic::Request;
+use xxhash_rust::xxh3::xxh3_64;
 
 use crate::api::Api;
 use crate::api::auth::{Caller, Role};
@@ -46,6 +47,7 @@ impl Api {
         let (id, order) = names::order("name", &request.name)?;
         caller.may_see(id)?;
         let is_paid = has_moved(request.outcome(), &request.reason)?;
+        let stamp = stamp_confirmation(&request)?;
         let outcome = if is_paid { Ok(()) } else { Err(request.reason.into()) };
         let shard = self.find_shard(id).await?;
         let find_refund = |state: &State| {
@@ -54,7 +56,7 @@ impl Api {
         };
         let refund = self.read_outside_order(&shard, order, find_refund).await?;
         let by = caller.name_in_journal(None);
-        let settling = self.node.payments.settle_outside_refund(&shard, refund, by, &outcome);
+        let settling = self.node.payments.settle_outside_refund(&shard, refund, by, stamp, &outcome);
         self.finish_settling(&shard, order, expires_at, settling).await
     }
 
@@ -92,6 +94,16 @@ impl Api {
         settled.map_err(|failure| Problem::from_failure(failure, &shard.performance().name))?;
         self.order_now(shard, order).await.map_err(Problem::after_execution)
     }
+}
+
+fn stamp_confirmation(request: &v1::SettleRefundRequest) -> Result<Option<RequestStamp>, Problem> {
+    if request.confirmation_id.is_empty() {
+        return Ok(None);
+    }
+    let id = validate::request_id(&request.confirmation_id)
+        .map_err(|_| Problem::invalid_field("confirmation_id", "must be a UUID, and not the zero UUID"))?;
+    let body = format!("{} {} {}", request.name, request.refund, request.outcome);
+    Ok(Some(RequestStamp { id, fingerprint: xxh3_64(body.as_bytes()) }))
 }
 
 /// Whether the money has moved, as the caller says.

@@ -35,6 +35,7 @@ struct Grant {
     created_by: String,
     is_live: bool,
     is_house_admin: bool,
+    expires: bool,
 }
 
 /// The access that a key or an account has created, and that still works.
@@ -120,12 +121,14 @@ impl Api {
             created_by: key.created_by.clone(),
             is_live: key.is_live(now),
             is_house_admin: is_house_admin(&key.id, &key.roles),
+            expires: key.expires_at.is_some(),
         });
         let of_staff = staff.iter().map(|account| Grant {
             subject: format!("{STAFF_PREFIX}{}", account.id),
             created_by: account.created_by.clone(),
             is_live: account.is_live(now),
             is_house_admin: is_house_admin(&account.id, &account.role),
+            expires: account.expires_at.is_some(),
         });
         Ok(of_keys.chain(of_staff).collect())
     }
@@ -178,9 +181,12 @@ fn require_other_administrator(
     let administrators = grants.iter().filter(|grant| grant.is_live && grant.is_house_admin);
     let (ending, staying): (Vec<&Grant>, Vec<&Grant>) =
         administrators.partition(|grant| is_ending(&grant.subject));
-    if is_stored && !ending.is_empty() && staying.is_empty() {
-        let what =
-            "this would end the last administrator; first create another key or account with the role admin";
+    // An administrator who expires cannot create one who lasts, and so is no successor to such a one.
+    let needs_lasting = ending.iter().any(|grant| !grant.expires);
+    let has_successor = staying.iter().any(|grant| !needs_lasting || !grant.expires);
+    if is_stored && !ending.is_empty() && !has_successor {
+        let what = "this would end the last administrator; first create another key or account with the role admin \
+            that does not expire";
         return Err(Problem::invalid_field("name", what));
     }
     Ok(())

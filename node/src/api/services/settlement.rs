@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use earlybird_core::catalog::{
     ListedSale, PerformanceChanges, PerformanceSpec, SaleFacts, list_current_among,
 };
-use earlybird_core::payments::reconciliation::report::write_settlement_sheet;
+use earlybird_core::payments::reconciliation::report::{FailedRefunds, write_settlement_sheet};
 use earlybird_core::runtime::time::{from_calendar, to_calendar};
 use earlybird_engine::Timestamp;
 use earlybird_persistence::{PerformanceId, VenueId};
@@ -48,7 +48,8 @@ impl Api {
             })
             .await?;
         let date = self.describe_date(&info.id, &info.venue, &info.spec, &changes).await?;
-        self.settle_date(date, &facts.summarize(&info.layout)).await
+        let failed = FailedRefunds::read(&*self.node.store).await?;
+        self.settle_date(date, &facts.summarize(&info.layout), &failed).await
     }
 
     pub(super) async fn get_settlement_sheet(
@@ -75,10 +76,11 @@ impl Api {
 
         let ids: Vec<PerformanceId> = found.iter().map(|date| date.id.clone()).collect();
         let (sales, mut dates) = (self.node.shows.summarize_sales(&ids).await?, Vec::new());
+        let failed = FailedRefunds::read(&*self.node.store).await?;
         for date in found {
             let damaged = || Problem::new(Reason::Internal, format!("performances/{} is damaged", date.id));
             let sale = sales.get(&date.id).ok_or_else(damaged)?;
-            dates.push(self.settle_date(date, sale).await?);
+            dates.push(self.settle_date(date, sale, &failed).await?);
         }
         Ok(v1::SettlementSheet { totals: sum_dates(&dates), dates })
     }
@@ -141,8 +143,13 @@ impl Api {
         Ok(SettledDate { id: id.clone(), start, settlement })
     }
 
-    async fn settle_date(&self, date: SettledDate, sale: &ListedSale) -> Result<v1::Settlement, Problem> {
-        let sheet = write_settlement_sheet(&*self.node.store, &date.id).await?;
+    async fn settle_date(
+        &self,
+        date: SettledDate,
+        sale: &ListedSale,
+        failed: &FailedRefunds,
+    ) -> Result<v1::Settlement, Problem> {
+        let sheet = write_settlement_sheet(&*self.node.store, &date.id, failed).await?;
         let lines = sheet.lines.into_iter().map(|(group, line)| v1::SettlementLine {
             category: group.category.into(),
             ticket_type: group.ticket_type.into(),

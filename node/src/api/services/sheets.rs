@@ -4,7 +4,9 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use earlybird_core::payments::reconciliation::report::{CategorySums, TaxLine, TaxSums, cash_up};
+use earlybird_core::payments::reconciliation::report::{
+    CategorySums, FailedRefunds, TaxLine, TaxSums, cash_up,
+};
 use earlybird_core::runtime::time::from_calendar;
 use earlybird_engine::{Millis, OrderId, Timestamp};
 use earlybird_persistence::PerformanceId;
@@ -41,8 +43,9 @@ impl Api {
             return Err(Problem::invalid_field("to_time", "must be after from_time, by at most 366 days"));
         }
 
+        let failed = FailedRefunds::read(&*self.node.store).await?;
         let mut sheet =
-            cash_up(&*self.node.store, from.0..to.0, &zone, |id| caller.sees(id.as_str())).await?;
+            cash_up(&*self.node.store, from.0..to.0, &zone, &failed, |id| caller.sees(id.as_str())).await?;
         let staff = self.node.store.staff(true).await?;
         let mut lines = Vec::new();
         for (line, sums) in &sheet.lines {

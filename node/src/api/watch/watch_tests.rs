@@ -274,7 +274,7 @@ async fn the_time_that_is_left_of_an_offer_is_that_of_the_performance() {
     const AHEAD: Millis = Millis(120_000);
     let house = House::new();
     let (api, node, shard) = start(&house).await;
-    let ann = hold(1, "ann", 7);
+    let (ann, of_ann) = (hold(1, "ann", 7), shard.read_state(|state| state.next_hold()));
     let decided = shard.read_state(|state| decide(state, shard.now().plus(AHEAD), &ann));
     let Ok(Decision::Commit(entry)) = decided else { panic!("seat 7 is free: {decided:?}") };
     let row = JournalRow {
@@ -292,7 +292,7 @@ async fn the_time_that_is_left_of_an_offer_is_that_of_the_performance() {
 
     let join = Action::JoinWaitlist { buyer: BuyerId::from("ben"), grade: None, seat: SeatIndex(7) };
     shard.submit_and_wait(command(2, join), None).await.expect("the seat is taken");
-    let release = Action::ReleaseHold { buyer: BuyerId::from("ann"), hold: HoldId(1) };
+    let release = Action::ReleaseHold { buyer: BuyerId::from("ann"), hold: of_ann };
     shard.submit_and_wait(command(3, release), None).await.expect("it lives");
     let mut stream = watch_offers(&api, &shard, KnownOffers::default()).await;
     let Some(OfferNews::Offer(offer)) = next(&mut stream).await.news else {

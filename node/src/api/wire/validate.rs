@@ -407,7 +407,9 @@ pub fn period(
 pub fn refund_account(wire: v1::RefundAccount) -> Result<RefundAccount, Problem> {
     let v1::RefundAccount { bank_code, account_number, holder_name } = wire;
     let Some(bank) = find_bank(&bank_code) else {
-        let known = Vec::from_iter(BANKS.iter().map(|bank| format!("{} ({})", bank.english, bank.code)));
+        let known = Vec::from_iter(
+            BANKS.iter().map(|bank| format!("{} ({}, {})", bank.english, bank.korean, bank.code)),
+        );
         let what =
             format!("must be the code, or the English or Korean name, of one of: {}", known.join(", "));
         return Err(Problem::invalid_field("refund_account.bank_code", what));

@@ -92,6 +92,29 @@ async fn reconciliation_lists_a_failed_transfer_until_its_repetition_completes()
 }
 
 #[tokio::test]
+async fn failed_transfer_is_owed_until_its_repetition_completes() {
+    let (shop, order) = paid_without_webhooks().await;
+    refund_to_bank(&shop, &order, &[0]).await.unwrap();
+    let mut payments = PaymentsClient::new(shop.house.server.channel());
+    let mut counter = v1::box_office_client::BoxOfficeClient::new(shop.house.server.channel());
+    for (status, owed_minor) in [(RefundStatus::Failed, STALLS_MINOR), (RefundStatus::Completed, 0)] {
+        set_transfer(&shop, status);
+        reconcile(&shop, true).await;
+        let request = v1::GetReportRequest { compare: true, ..Default::default() };
+        let report = payments.get_report(request).await.unwrap().into_inner();
+        assert_eq!(report.totals[0].owed_minor, Some(owed_minor));
+        assert_eq!(report.comparison.unwrap().differing, u64::from(owed_minor > 0));
+
+        let request = v1::GetSettlementRequest { performance: NAME.into() };
+        assert_eq!(payments.get_settlement(request).await.unwrap().into_inner().owed_minor, owed_minor);
+        let [first_day, last_day, time_zone] = ["2020-01-01", "2020-01-01", "UTC"].map(String::from);
+        let request = v1::GetCashUpRequest { first_day, last_day, time_zone, ..Default::default() };
+        let owed = counter.get_cash_up(request).await.unwrap().into_inner().owed;
+        assert_eq!(owed.iter().map(|sum| sum.owed_minor).sum::<i64>(), owed_minor);
+    }
+}
+
+#[tokio::test]
 async fn erasure_waits_until_a_failed_transfer_is_settled() {
     let (shop, order) = paid_without_webhooks().await;
     refund_to_bank(&shop, &order, &[]).await.unwrap();

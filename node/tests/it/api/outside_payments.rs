@@ -59,7 +59,7 @@ async fn settle_refund(
     outcome: v1::MoneyOutcome,
 ) -> Result<v1::Order, Status> {
     let (name, outcome, reason) = (order.name.clone(), outcome.into(), "no such account".into());
-    let request = v1::SettleRefundRequest { name, refund, outcome, reason };
+    let request = v1::SettleRefundRequest { name, refund, outcome, reason, ..Default::default() };
     house.orders.clone().settle_refund(request).await.map(Response::into_inner)
 }
 

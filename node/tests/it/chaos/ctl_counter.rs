@@ -328,7 +328,8 @@ async fn the_commands_of_the_counter_pages_work() {
     let commands = pages::commands(&text).await;
     assert!(commands.len() > 12, "{commands:?}");
     for command in commands {
-        counter.json(&command[1..].join(" ")).await;
+        told(&counter.endpoint, &Vec::from_iter(command[1..].iter().map(String::as_str).chain(["--yes"])))
+            .await;
     }
 }
 

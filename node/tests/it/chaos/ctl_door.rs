@@ -234,10 +234,12 @@ async fn door_list_has_each_valid_ticket_as_text() {
     let csv = String::from_utf8(run(&door.endpoint, &["door", "list", "carmen"]).await.stdout).expect("text");
     let expected = [
         "\u{feff}seat,ticket type,order,buyer,reference,presence,name,booking reference",
-        r#""Stalls, row B, seat 1","","carmen/1","ann","","not entered","","JZDD-1""#,
-        r#""Floor, entry 1","","carmen/2","'=1+1","'@김","inside","","JZDD-2""#,
+        r#""Stalls, row B, seat 1","","carmen/1","ann","","not entered","","JZDD-1"#,
+        r#""Floor, entry 1","","carmen/2","'=1+1","'@김","inside","","JZDD-2"#,
     ];
-    assert_eq!(Vec::from_iter(csv.lines()), expected);
+    // The last part of a booking reference is random.
+    let lines = csv.lines().map(|line| line.rsplit_once('-').map_or(line, |(start, _)| start));
+    assert_eq!(Vec::from_iter(lines), expected);
     assert_eq!(door.column("tickets list carmen --buyer ann", "code").await, json!([""]));
 }
 

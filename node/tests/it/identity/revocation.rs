@@ -101,5 +101,11 @@ async fn revocation_never_ends_the_last_administrator() {
     // The successor, and what it has created, do not end with the key that made it.
     assert_eq!(office.call(&second, method, revoke("first")).await["endedAccess"], json!({}));
     assert_eq!(office.refusal_of(&second, method, revoke("second")).await, "INVALID_FIELD");
+
+    let expire_time = (Timestamp::now() + SignedDuration::from_hours(1)).to_string();
+    let hour = json!({"apiKeyId": "hour", "roles": ["admin"], "expireTime": expire_time});
+    let hour = create_key(&office.server, &second, hour).await;
+    let keeping = json!({"name": "apiKeys/second", "createdAccess": "KEEP_CREATED_ACCESS"});
+    assert_eq!(office.refusal_of(&hour, method, keeping).await, "INVALID_FIELD");
     office.call(&second, "Staff/GetCaller", json!({})).await;
 }

@@ -122,7 +122,7 @@ async fn mail_is_listed_previewed_resent_and_tested() {
 #[tokio::test]
 async fn member_list_has_contacts_and_a_request_for_erasure_is_confirmed() {
     let Some(theatre) = Theatre::open_unreachable(&[]).await else { return };
-    let list = "\u{feff}회원번호;등급;성명;E-Mail;휴대폰\r\nann;vip;김민지;ann@example.com;010-1234-5678\r\nbob;;Bob;none;\r\n";
+    let list = "\u{feff}회원번호;등급;성명;E-Mail;휴대폰\r\nann;vip;김민지;ann@example.com;010-1234-5678\r\nbob;;Bob;;\r\n";
     std::fs::write(theatre.server.file("members.csv"), list).expect("a file");
     theatre.assert_prints("members|import|members.csv", &["2 written"]).await;
     theatre.assert_prints("contacts|search", &["김민지", ANN, "010-1234-5678", "Bob"]).await;

@@ -38,6 +38,50 @@ async fn new_address_voids_the_mailed_codes_unless_staff_keep_them() {
 }
 
 #[tokio::test]
+async fn import_that_replaces_an_address_voids_the_codes_that_it_has_got() {
+    let Some(theatre) = Theatre::open().await else { return };
+    let import = async |email: &str| {
+        std::fs::write(theatre.server.file("members.csv"), format!("member_id,email\nann,{email}\n"))
+            .unwrap();
+        theatre.run_ctl("members|import|members.csv").await;
+    };
+    import(STRANGER).await;
+    theatre.run_ctl("sell|carmen|--seat|A/1|--cash|--buyer|ann").await;
+    theatre.create_performance("blue--").await;
+    theatre.run_ctl("comp|blue--carmen|--seat|A/1|--buyer|ann|--note|press").await;
+    let of_blue = json!({"performance": "performances/blue--carmen", "buyer_id": "ann"});
+    let read_blue = async || theatre.call("Tickets/ListTickets", of_blue.clone()).await["tickets"][0].clone();
+    // The second address is mistyped too.
+    for (former, email) in [(STRANGER, "an@example.com"), ("an@example.com", ANN)] {
+        for _ in ["sold", "complimentary"] {
+            assert!(theatre.inbox.take(former, "Your booking").await.read_file(".pdf").is_some());
+        }
+        let (stray, blue) = (theatre.read_codes("ann").await[0].clone(), read_blue().await);
+        import(email).await;
+        assert_eq!(theatre.read_verdict(&stray).await, "VOID");
+        assert_ne!(read_blue().await["code"], blue["code"]);
+    }
+    theatre.inbox.take(ANN, "Your booking").await;
+    let order = json!({"name": "performances/blue--carmen/orders/1"});
+    assert_eq!(theatre.call("OrderContacts/GetOrderContact", order).await["details"]["email"], ANN);
+    let code = theatre.read_codes("ann").await[0].clone();
+    import(ANN).await;
+    assert_eq!(theatre.read_verdict(&code).await, "VALID");
+    theatre.assert_clean().await;
+}
+
+#[tokio::test]
+async fn new_address_ends_a_listing_for_resale() {
+    let Some(theatre) = Theatre::open_market().await else { return };
+    theatre.sell_to_wrong_address().await;
+    theatre.list(&json!(ORDER), &[0]).await;
+    theatre.run_ctl(&format!("contacts|correct|carmen/1|--email|{ANN}")).await;
+    assert_eq!(theatre.call("Orders/GetOrder", json!({"name": ORDER})).await["resales"], json!([]));
+    assert_eq!(theatre.read_verdict(&theatre.read_codes("ann").await[0]).await, "VALID");
+    theatre.assert_clean().await;
+}
+
+#[tokio::test]
 async fn code_of_the_wrong_address_stays_void_when_a_pending_refund_fails() {
     let Some(theatre) = Theatre::open().await else { return };
     let stray = theatre.sell_to_wrong_address().await;

@@ -180,13 +180,12 @@ async fn withheld_tickets_follow_when_they_are_revealed() {
 #[tokio::test]
 async fn turning_mail_on_sends_nothing_for_the_past() {
     let Some(mut theatre) = Theatre::open().await else { return };
-    for (url, email, seat) in [(String::new(), ANN, 0), (format!("smtp://{}", theatre.inbox.address), BOB, 1)]
-    {
+    for (is_on, email, seat) in [(false, ANN, 0), (true, BOB, 1)] {
         theatre.server.kill9().await;
-        theatre.server.set_variable("EARLYBIRD_MAIL__SMTP_URL", &url);
+        theatre.server.set_variable("EARLYBIRD_MAIL__ENABLED", &is_on.to_string());
         theatre.server.restart().await;
         theatre.buy_as(email, seat).await;
-        if url.is_empty() {
+        if !is_on {
             assert_eq!(theatre.refusal_of("SignIn/BeginSignIn", json!({"email": ANN})).await, "MAIL_OFF");
         }
     }

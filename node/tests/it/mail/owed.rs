@@ -109,13 +109,30 @@ async fn sheets_show_the_cash_of_a_cancelled_date_as_owed_in_its_corrected_chann
 
     let settlement = theatre.call("Payments/GetSettlement", json!({"performance": CARMEN})).await;
     assert_eq!([&settlement["owed_minor"], &settlement["lines"][0]["owed_minor"]], ["100000", "100000"]);
-    theatre.assert_prints("settlement|carmen|--csv", &["kept,of that owed", ",100000,100000\n"]).await;
+    theatre.assert_prints("settlement|carmen|--csv", &["kept,owed", ",100000,100000\n"]).await;
     // The money waits also on a day without sales.
     let day = json!({"first_day": "2020-01-01", "last_day": "2020-01-01", "time_zone": "UTC"});
     let owed = &theatre.call("BoxOffice/GetCashUp", day).await["owed"][0];
     assert_eq!([&owed["channel"], &owed["owed_minor"]], ["BOX_OFFICE_CARD", "100000"]);
-    theatre.assert_prints("cash-up|--time-zone|UTC", &["card", "owed to buyers"]).await;
+    let table = ["owed to buyers", "│ all         ┆ card    ┆ KRW", "│ all         ┆ all     ┆ KRW"];
+    theatre.assert_prints("cash-up|--time-zone|UTC", &table).await;
     theatre.assert_prints("history|carmen/1", &["channel corrected to card", "wrong button"]).await;
+    theatre.assert_clean().await;
+}
+
+#[tokio::test]
+async fn only_one_till_can_confirm_a_refund() {
+    let Some(theatre) = Theatre::open_market().await else { return };
+    theatre.run_ctl("sell|carmen|--seat|A/1|--cash").await;
+    let order = json!("performances/carmen/orders/1");
+    theatre.call("Admin/CancelPerformance", json!({"name": CARMEN, "reason": "The tenor is ill."})).await;
+    theatre.wait_for_money(&order, "50000", "0").await;
+    let confirm = |id: &str| json!({"name": order, "refund": 1, "outcome": "MOVED", "confirmation_id": id});
+    let [first, second] = [1, 2].map(|till| uuid::Uuid::from_u128(till).to_string());
+    for retry in [&*first, &*first, ""] {
+        assert_eq!(theatre.call("Orders/SettleRefund", confirm(retry)).await["state"], "REFUNDED");
+    }
+    assert_eq!(theatre.refusal_of("Orders/SettleRefund", confirm(&second)).await, "ORDER_STATE");
     theatre.assert_clean().await;
 }
 

@@ -6637,6 +6637,7 @@ pub mod contacts_server {
     pub trait Contacts: std::marker::Send + std::marker::Sync + 'static {
         /// Creates or changes a contact. A contact whose fields are all empty is deleted. This never changes who can sign in as the buyer. The
         /// permissions are those of `Orders.ListOrders` for this buyer. If staff change the address, the former one is told.
+        /// If mail is on, the coming orders with that address are then corrected as by `OrderContacts.CorrectOrderContact`.
         fn update_contact(
             &self,
             request: tonic::Request<crate::v1::UpdateContactRequest>,

@@ -220,6 +220,7 @@ impl Client {
             refund,
             outcome: outcome.into(),
             reason: reason.into(),
+            confirmation_id: String::new(),
         })
         .await
     }

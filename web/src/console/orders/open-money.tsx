@@ -13,6 +13,7 @@ import {
 } from "../../../api/earlybird/v1/orders_pb.js";
 import { caller } from "../api/caller";
 import { api } from "../api/client";
+import { readProblem } from "../api/problem";
 import type { ShowingDate } from "../api/queries";
 import { day, money } from "../text/format";
 import { Action } from "../ui/action";
@@ -34,16 +35,21 @@ interface HandBackProps extends Props {
 
 function HandBack({ order, date, refund, onLate }: HandBackProps): JSX.Element {
   const ask = order.channel === SalesChannel.BOX_OFFICE_CASH ? words.handBackCash : words.handBackCard;
-  // The node accepts a second confirmation silently. A review is not repeated after a lost reply, so it tells the two apart.
-  const review = async (): Promise<Refund | undefined> =>
+  const findCompleted = async (): Promise<Refund | undefined> =>
     (await api.orders.getOrder({ name: order.name })).refunds.find(
       ({ number, state }) => number === refund.number && state === Refund_State.COMPLETED,
     );
   const settle =
     (outcome: MoneyOutcome, reason: string) =>
-    async (_: string, completed?: Refund): Promise<void> => {
-      onLate(completed);
-      if (!completed) await api.orders.settleRefund({ name: order.name, refund: refund.number, outcome, reason });
+    async (confirmationId: string): Promise<void> => {
+      onLate();
+      try {
+        await api.orders.settleRefund({ name: order.name, refund: refund.number, outcome, reason, confirmationId });
+      } catch (error) {
+        const completed = readProblem(error).reason === "ORDER_STATE" && (await findCompleted());
+        if (!completed) throw error;
+        onLate(completed);
+      }
     };
   return (
     <div class="asked">
@@ -52,10 +58,10 @@ function HandBack({ order, date, refund, onLate }: HandBackProps): JSX.Element {
         {refund.reason !== Refund_Reason.RESALE && words.seatsStaySold}
       </p>
       <div class="acts">
-        <Action kind="main" label={words.handedBack} review={review} run={settle(MoneyOutcome.MOVED, "")} />
+        <Action kind="main" label={words.handedBack} run={settle(MoneyOutcome.MOVED, "")} />
         {/* The money of a cancelled date stays owed. */}
         {!date.performance.cancellation && (
-          <Action label={words.cancelRefund} review={review} run={settle(MoneyOutcome.REFUSED, NOTE)} />
+          <Action label={words.cancelRefund} run={settle(MoneyOutcome.REFUSED, NOTE)} />
         )}
       </div>
     </div>

@@ -219,7 +219,7 @@ async fn what_buyers_hear_of_their_own_is_durable() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_request_that_waits_is_not_rejected_at_its_second_attempt() {
     let (node, shard) = House::new().start(&Config::default()).await;
-    held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
+    let of_ann = held(shard.submit_and_wait(hold(1, "ann", 1), None).await);
     held(shard.submit_and_wait(hold(5, "dan", 2), None).await);
     // Nobody decides what waits at this one.
     let clock = ShardClock::not_before(Timestamp(0), Arc::new(Clock::unsynchronised()));
@@ -251,7 +251,7 @@ async fn a_request_that_waits_is_not_rejected_at_its_second_attempt() {
         }]),
         None
     );
-    let release = command(4, Action::ReleaseHold { buyer: "ann".into(), hold: earlybird_engine::HoldId(1) });
+    let release = command(4, Action::ReleaseHold { buyer: "ann".into(), hold: of_ann });
     assert_eq!(rejects(&[&release.action]), Some([false, true]));
     let (reply, _released) = oneshot::channel();
     busy.submit_command(QueuedCommand::new(release, None, ReplyTo::Unary(reply)));

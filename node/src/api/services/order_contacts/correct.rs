@@ -5,7 +5,9 @@ use earlybird_core::contacts::fill_gaps;
 use earlybird_core::mail::BY_CORRECTION;
 use earlybird_core::runtime::time::to_store;
 use earlybird_core::sale::reply::Failure;
-use earlybird_engine::{Action, Command, State, Timestamp, TransferRequest, TransferStep, caller_name};
+use earlybird_engine::{
+    Action, Command, Seats, State, Timestamp, TransferRequest, TransferStep, caller_name,
+};
 use earlybird_persistence::{ContactRow, OrderContactRow};
 use earlybird_proto::v1::{self, mail_message::Kind};
 use prost::Message as _;
@@ -157,13 +159,15 @@ fn find_last_voiding(row: &OrderContactRow) -> Option<Timestamp> {
     row.corrections.lines().find_map(|line| line.split_once(VOIDED_AT)?.1.parse().ok()).map(Timestamp)
 }
 
-/// A holder of the stray link may have made these transfers.
+/// A holder of the stray link may have made these transfers and listings.
 fn list_cancellations(state: &State, holders: &OrderHolders) -> Vec<Action> {
     let steps = state
         .open_transfers(holders.shard.now(), holders.order)
         .map(|open| TransferStep::Cancel { secret: open.secret.as_str().into() });
+    let order = holders.order;
     steps
-        .map(|step| Action::Transfer(Box::new(TransferRequest { buyer: None, order: holders.order, step })))
+        .map(|step| Action::Transfer(Box::new(TransferRequest { buyer: None, order, step })))
+        .chain([Action::WithdrawFromResale { buyer: None, order, seats: Seats::new() }])
         .collect()
 }
 
@@ -189,7 +193,7 @@ async fn submit_all(
     let (shard, by) = (&holders.shard, caller_name(BY_CORRECTION, caller.subject().unwrap_or("caller")));
     for action in shard.read_state(list) {
         match shard.submit_and_wait(Command { by: by.clone(), ..action.into() }, None).await {
-            // The ticket or the transfer has ended meanwhile.
+            // The ticket or the transfer has ended meanwhile, or nothing is listed.
             Ok(_) | Err(Failure::Rejected(_)) => {}
             Err(failure) => return Err(Problem::from_failure(failure, &shard.performance().name)),
         }

@@ -4,6 +4,7 @@ mod correct;
 pub(super) mod counter;
 mod duplicates;
 mod find;
+pub(super) mod follow_buyer;
 mod list;
 mod open;
 mod set;

@@ -299,6 +299,7 @@ impl Client {
             refund,
             outcome: outcome.into(),
             reason: reason.into(),
+            confirmation_id: String::new(),
         };
         self.demand_such(settle(v1::MoneyOutcome::Refused, "closed"), |order| order.state() == State::Paid)
             .await?;

@@ -53,7 +53,8 @@ impl Client {
                 let owed_minor = PRICE_MINOR + fee_minor - kept_fee_minor.unwrap_or(0);
                 let settlement = v1::GetSettlementRequest { performance: performance.clone() };
                 self.demand_soon(settlement, |told| told.owed_minor == owed_minor).await?;
-                self.demand(message!(SettleRefundRequest { name: order.name, refund, outcome })).await?;
+                let (name, confirmation_id) = (order.name, self.dice.uuid());
+                self.demand(message!(SettleRefundRequest { name, refund, outcome, confirmation_id })).await?;
             }
             for sums in [by_channel.entry(channel).or_default(), &mut total] {
                 let back_minor = kept_fee_minor.map_or(0, |kept| PRICE_MINOR + fee_minor - kept);

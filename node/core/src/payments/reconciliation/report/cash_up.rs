@@ -12,6 +12,7 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
 use super::changed_orders::{PAGE_ORDERS, visit_orders};
+use super::failed_refunds::FailedRefunds;
 use super::sums::{CategorySums, is_for, visit_seats};
 use super::taxes::{TaxLine, TaxSums, add_taxes};
 use crate::payments::owed::sum_owed_in_row;
@@ -62,6 +63,7 @@ pub async fn cash_up(
     store: &dyn FeedStore,
     period: Range<u64>,
     zone: &TimeZone,
+    failed: &FailedRefunds,
     is_included: impl Fn(&PerformanceId) -> bool,
 ) -> Result<CashUp, StoreError> {
     let (mut sheet, mut counters) = (CashUp::default(), BTreeMap::<PerformanceId, CounterDeals>::new());
@@ -71,7 +73,7 @@ pub async fn cash_up(
         }
         // `add_pending_refunds` reads the others.
         if order.state != REFUNDING {
-            sheet.add_owed(order);
+            sheet.add_owed(order, sum_owed_in_row(order));
         }
         add_taxes(&mut sheet.taxes, order, &period);
         visit_seats(order, &period, |moved| {
@@ -99,6 +101,11 @@ pub async fn cash_up(
     };
     sheet.damaged = visit_orders(store, None, period.clone(), add).await?;
     sheet.damaged.retain(|(performance, _)| is_included(performance));
+    for (performance, order) in failed.list_orders().filter(|(performance, _)| is_included(performance)) {
+        if let Some(order) = store.order(performance, *order).await? {
+            sheet.add_owed(&order, failed.find_owed(&order).into());
+        }
+    }
     sheet.add_pending_refunds(store, is_included).await?;
     for (performance, deals) in counters {
         let mut cashiers = find_cashiers(store, &performance, &deals).await?;
@@ -111,8 +118,8 @@ pub async fn cash_up(
 }
 
 impl CashUp {
-    fn add_owed(&mut self, order: &OrderRow) {
-        if let owed_minor @ 1.. = sum_owed_in_row(order) {
+    fn add_owed(&mut self, order: &OrderRow, owed_minor: i128) {
+        if owed_minor > 0 {
             let key = (order.currency.as_ref().into(), order.details.channel.clone());
             *self.owed.entry(key).or_default() += owed_minor;
         }
@@ -129,7 +136,9 @@ impl CashUp {
             let page = store.list_orders(&filter, after.as_ref(), PAGE_ORDERS).await?;
             for listed in page.orders {
                 match listed {
-                    Ok(order) if is_included(&order.performance) => self.add_owed(&order),
+                    Ok(order) if is_included(&order.performance) => {
+                        self.add_owed(&order, sum_owed_in_row(&order))
+                    }
                     Err(DamagedOrder { place, .. }) if is_included(&place.performance) => {
                         self.damaged.push((place.performance, OrderId(place.order.0)));
                     }

@@ -13,6 +13,7 @@
 
 mod cash_up;
 pub(super) mod changed_orders;
+mod failed_refunds;
 mod groups;
 mod record;
 mod settlement_sheet;
@@ -29,6 +30,7 @@ use futures::{StreamExt as _, stream};
 
 pub use self::cash_up::{CashUp, CashUpLine, cash_up};
 use self::changed_orders::visit_orders;
+pub use self::failed_refunds::FailedRefunds;
 pub use self::groups::{CalendarUnit, Grouping, Groups};
 pub use self::settlement_sheet::{SettlementSheet, TicketGroup, write_settlement_sheet};
 pub use self::sums::{CategorySums, kept_by_reports};
@@ -83,7 +85,7 @@ impl Report {
     }
 
     /// Adds an order as far as its money moved within the period. Returns what that adds to the money that is kept.
-    fn add_order(&mut self, order: &OrderRow, period: &Range<u64>) -> i128 {
+    fn add_order(&mut self, order: &OrderRow, period: &Range<u64>, failed: &FailedRefunds) -> i128 {
         let mut kept_minor = 0;
         sums::visit_seats(order, period, |moved| {
             let line = moved.line(order);
@@ -92,7 +94,7 @@ impl Report {
             self.lines.entry(line).or_default().add(&moved.sums);
         });
         taxes::add_taxes(&mut self.taxes, order, period);
-        if let owed_minor @ 1.. = sum_owed_in_row(order)
+        if let owed_minor @ 1.. = sum_owed_in_row(order) + i128::from(failed.find_owed(order))
             && order.updated_at.0 >= period.start
         {
             let line = ReportLine {
@@ -137,6 +139,8 @@ struct Balance {
     is_within: bool,
     /// Whether the provider lists something about it that cannot be read.
     is_unknown: bool,
+    /// Whether a refund did not reach the buyer's bank, which the provider's transactions may not show.
+    has_failed_refund: bool,
 }
 
 impl Reconciliation {
@@ -156,13 +160,17 @@ impl Reconciliation {
         let mut report = Report::new(grouping);
         let mut balances: HashMap<PaymentName, Balance> = HashMap::new();
         let (mut first_ms, mut outside_orders) = (wide.end, 0);
+        let failed = FailedRefunds::read(&*self.payments.store).await?;
         // 1. Go through the orders that have changed since.
         let mut add = |order: &OrderRow| {
-            let kept_minor = report.add_order(order, &within);
+            let kept_minor = report.add_order(order, &within, &failed);
             // The provider's books have nothing of what others have taken.
             if compares && order.details.settle_by_ms.is_none() {
                 let moved_ms = add_movements(&mut balances, order, kept_minor, &within, &wide);
                 first_ms = first_ms.min(moved_ms.unwrap_or(wide.end));
+                if failed.find_owed(order) > 0 {
+                    balances.entry(payment_name(order)).or_default().has_failed_refund = true;
+                }
             } else if compares {
                 let has_moved = |moved: &Movement| moved.amount_minor != 0 && within.contains(&moved.at_ms);
                 outside_orders += u64::from(sums::list_movements(order).iter().any(has_moved));
@@ -279,7 +287,9 @@ impl Reconciliation {
         let within: Vec<_> = within.collect();
         let has_other_sum = |balance: &Balance| u64::from(balance.excess_minor != 0);
         let mut books = Books { payments: within.len() as u64, ..Books::default() };
-        let differs = |balance: &Balance| balance.ours_minor != balance.theirs_minor || balance.is_unknown;
+        let differs = |balance: &Balance| {
+            balance.ours_minor != balance.theirs_minor || balance.is_unknown || balance.has_failed_refund
+        };
         let (differing, agreeing): (BTreeMap<_, _>, BTreeMap<_, _>) =
             within.into_iter().partition(|(_, balance)| differs(balance));
         books.other_sums = agreeing.values().map(has_other_sum).sum();

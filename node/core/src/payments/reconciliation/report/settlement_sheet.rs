@@ -6,6 +6,7 @@ use earlybird_engine::{OrderId, SalesChannel};
 use earlybird_persistence::{ChargeDetails, OrderRow, OrderStore, PerformanceId, StoreError};
 
 use super::changed_orders::visit_orders;
+use super::failed_refunds::FailedRefunds;
 use super::sums::{CategorySums, SeatMovement, charges_of, paid_for, sold_category, visit_seats};
 use super::taxes::{TaxLine, TaxSums, add_taxes};
 use crate::payments::owed::{split_owed, sum_owed_in_row};
@@ -21,7 +22,7 @@ pub struct SettlementSheet {
 #[derive(Default)]
 pub struct TicketSums {
     pub sums: CategorySums,
-    /// The money that their buyers are owed now. `sums` count it as kept.
+    /// The money that their buyers are owed now.
     pub owed_minor: i128,
 }
 
@@ -50,6 +51,7 @@ impl TicketGroup {
 pub async fn write_settlement_sheet(
     store: &dyn OrderStore,
     performance: &PerformanceId,
+    failed: &FailedRefunds,
 ) -> Result<SettlementSheet, StoreError> {
     let (mut sheet, always) = (SettlementSheet::default(), 0..u64::MAX);
     let add = |order: &OrderRow| {
@@ -58,9 +60,10 @@ pub async fn write_settlement_sheet(
             sheet.lines.entry(TicketGroup::of(order, moved.charge)).or_default().sums.add(&moved.sums);
         };
         visit_seats(order, &always, add_seat);
-        if sum_owed_in_row(order) > 0 {
+        let failed_minor = failed.find_owed(order);
+        if sum_owed_in_row(order) > 0 || failed_minor > 0 {
             let charges = charges_of(order);
-            let owed = split_owed(order, &Vec::from_iter(charges.iter().map(paid_for)));
+            let owed = split_owed(order, &Vec::from_iter(charges.iter().map(paid_for)), failed_minor);
             for (charge, owed_minor) in charges.iter().zip(owed) {
                 sheet.lines.entry(TicketGroup::of(order, charge)).or_default().owed_minor += owed_minor;
             }

@@ -1,0 +1,128 @@
+//! Corrects the orders that have a buyer's address, when staff or an import replace it. The former address may be a
+//! stranger's, who then has the codes.
+//!
+//! Most orders get the new address before the buyer's contact does, so a retry finds those that are left. That would
+//! show the address to the order's organiser. So tickets whose organiser cannot see the former address keep using the
+//! buyer's contact, and are reissued after it has changed.
+
+use std::collections::BTreeSet;
+
+use earlybird_core::catalog::list_current_among;
+use earlybird_core::contacts::{AddressChange, ContactReader, HolderContact, TicketHolder};
+use earlybird_persistence::{ContactRow, OrderFilter, OrderId, OrderRow, PAGE_ROWS_MAX, StoreError};
+use earlybird_proto::names::organiser_of;
+use earlybird_proto::v1::{self, order_contacts_client::OrderContactsClient};
+use earlybird_text::contacts::email_key;
+use tonic::{Extensions, Request};
+use uuid::Uuid;
+use xxhash_rust::xxh3::xxh3_128;
+
+use crate::api::Api;
+use crate::api::auth::Caller;
+use crate::api::errors::Problem;
+use crate::api::forwarding::Origin;
+use crate::api::owner::PerformanceOwner;
+use crate::api::wire::names;
+
+const STATES_WITH_SEATS: [&str; 3] = ["AWAITING_DEPOSIT", "PAID", "REFUNDING"];
+
+/// The corrections that must wait until the buyer's contact has the new address.
+#[derive(Default)]
+pub(in crate::api::services) struct PendingReissues(Vec<v1::CorrectOrderContactRequest>);
+
+impl Api {
+    pub(in crate::api::services) async fn correct_orders_of_buyer(
+        &self,
+        origin: &Origin,
+        AddressChange { former, new }: &AddressChange,
+        pending: &mut PendingReissues,
+    ) -> Result<(), Problem> {
+        // Without mail, no code has gone to the former address, and nothing would deliver the new ones.
+        if self.node.mail.require_on().is_err() {
+            return Ok(());
+        }
+        let orders = self.list_coming_orders(&origin.caller, new).await?;
+        let holders = Vec::from_iter(orders.iter().map(|row| TicketHolder::of_row(row, new.buyer.as_str())));
+        let is_former = |contact: &ContactRow| email_key(&contact.email) == email_key(&former.email);
+        for (order, found) in orders.iter().zip(self.node.contacts.of_holders(&holders).await?) {
+            let name = format!("{}/orders/{}", names::of_performance(&order.performance), order.order.0);
+            let cause = format!("{name} {} {} {}", former.updated_at, former.email, new.email);
+            let request_id = Uuid::from_u128(xxh3_128(cause.as_bytes())).to_string();
+            let is_retry = found.own.as_ref().is_some_and(|row| row.corrections.starts_with(&request_id));
+            let follows_buyer = is_former(&found.contact) && !has_chosen_address(&found);
+            let mut request = v1::CorrectOrderContactRequest { name, request_id, ..Default::default() };
+            if found.holder.received_order.is_some() {
+                request.recipient_id = new.buyer.to_string();
+            }
+            let is_shown =
+                request.recipient_id.is_empty() && is_former(found.show_to(ContactReader::Organiser));
+            if is_retry || follows_buyer && is_shown {
+                request.contact = Some(v1::ContactDetails { email: new.email.clone(), ..Default::default() });
+                self.correct_at_owner(origin, request).await?;
+            } else if follows_buyer {
+                pending.0.push(v1::CorrectOrderContactRequest { reissue_tickets: true, ..request });
+            }
+        }
+        Ok(())
+    }
+
+    pub(in crate::api::services) async fn finish_reissues(
+        &self,
+        origin: &Origin,
+        pending: PendingReissues,
+    ) -> Result<(), Problem> {
+        for request in pending.0 {
+            self.correct_at_owner(origin, request).await.map_err(Problem::after_execution)?;
+        }
+        Ok(())
+    }
+
+    /// The buyer's own orders, and those with tickets that the buyer has received. An organiser's contact applies only
+    /// to that organiser's performances.
+    async fn list_coming_orders(&self, caller: &Caller, of: &ContactRow) -> Result<Vec<OrderRow>, Problem> {
+        let store = &*self.node.store;
+        let filter = OrderFilter {
+            buyer: Some(of.buyer.clone()),
+            states: STATES_WITH_SEATS.to_vec(),
+            ..OrderFilter::default()
+        };
+        let mut orders = Vec::new();
+        for order in store.list_orders(&filter, None, PAGE_ROWS_MAX).await?.orders {
+            orders.push(order.map_err(StoreError::from)?);
+        }
+        for tickets in self.list_claims(caller, &of.buyer).await?.received_tickets {
+            let (id, order) = names::order("order", &tickets.order)?;
+            orders.extend(store.order(&id.into(), OrderId(order.0)).await?);
+        }
+        let mut dates = BTreeSet::from_iter(orders.iter().map(|order| order.performance.clone()));
+        dates.retain(|date| of.organiser.is_empty() || organiser_of(date.as_str()) == Some(&of.organiser));
+        let coming =
+            list_current_among(store, Some(&dates), self.node.clock.now(), None, dates.len()).await?;
+        orders.retain(|order| coming.iter().any(|(date, _)| date.id == order.performance));
+        Ok(orders)
+    }
+
+    async fn correct_at_owner(
+        &self,
+        origin: &Origin,
+        message: v1::CorrectOrderContactRequest,
+    ) -> Result<(), Problem> {
+        let owner = self.find_owner(names::order("name", &message.name)?.0, origin.may_forward, None).await?;
+        let PerformanceOwner::Peer(peer) = owner else {
+            return self.correct_order_contact(&origin.caller, message).await.map(drop);
+        };
+        let channel = self.node.cluster.peer_channel(&peer.address).map_err(|_| Problem::between_owners())?;
+        let mut client = OrderContactsClient::new(channel);
+        let request = Request::from_parts(origin.peer_metadata(), Extensions::new(), message);
+        match tokio::time::timeout(self.config.request_timeout, client.correct_order_contact(request)).await {
+            Ok(Ok(_)) => Ok(()),
+            _ => Err(Problem::owner_lost()),
+        }
+    }
+}
+
+/// Whether a payer in the shop, or the recipient of a transfer, has chosen where the tickets go.
+fn has_chosen_address(found: &HolderContact) -> bool {
+    let Some(row) = &found.own else { return false };
+    row.payer.is_some() || row.received_order.is_some() && !row.contact.email.is_empty()
+}
