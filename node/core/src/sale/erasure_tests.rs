@@ -380,9 +380,12 @@ async fn a_buyer_who_is_owed_money_keeps_the_name() {
     let paid = payments.settle_outside_payment(&shard, OrderId(1), "", &Ok(Receipt::default())).await;
     paid.expect("the money goes back");
     let refuse = Err("closed card".into());
-    payments.settle_outside_refund(&shard, RefundId(1), "", &refuse).await.expect("it is noted");
+    payments.settle_outside_refund(&shard, RefundId(1), "", None, &refuse).await.expect("it is noted");
     assert_eq!(erase(&node, 1).await.state, JobState::Failed);
-    payments.settle_outside_refund(&shard, RefundId(1), "", &Ok(())).await.expect("it went back after all");
+    payments
+        .settle_outside_refund(&shard, RefundId(1), "", None, &Ok(()))
+        .await
+        .expect("it went back after all");
     assert_eq!(erase(&node, 2).await.state, JobState::Succeeded);
     node.drain().await;
 }

@@ -49,12 +49,12 @@ async fn import_that_replaces_an_address_voids_the_codes_that_it_has_got() {
     theatre.run_ctl("sell|carmen|--seat|A/1|--cash|--buyer|ann").await;
     theatre.create_performance("blue--").await;
     theatre.run_ctl("comp|blue--carmen|--seat|A/1|--buyer|ann|--note|press").await;
-    let of_blue = json!({"performance": "performances/blue--carmen", "buyer_id": "ann"});
+    let of_blue = json!({"parent": "performances/blue--carmen", "buyer_id": "ann"});
     let read_blue = async || theatre.call("Tickets/ListTickets", of_blue.clone()).await["tickets"][0].clone();
     // The second address is mistyped too.
     for (former, email) in [(STRANGER, "an@example.com"), ("an@example.com", ANN)] {
         for _ in ["sold", "complimentary"] {
-            assert!(theatre.inbox.take(former, "Your booking").await.read_file(".pdf").is_some());
+            assert!(theatre.inbox.take(former, "Carmen").await.read_file(".pdf").is_some());
         }
         let (stray, blue) = (theatre.read_codes("ann").await[0].clone(), read_blue().await);
         import(email).await;
