@@ -35,7 +35,7 @@ pub struct AddressRow {
     pub generation: u64,
     /// Whether it counts apart from the other addresses of its mailbox.
     pub is_separate: bool,
-    /// Whether the buyer has changed to this address, and not got it from a member list.
+    /// Whether the buyer or an administrator has changed to this address, which is thus not from a member list.
     pub is_chosen: bool,
 }
 
@@ -92,6 +92,9 @@ pub trait SignInStore: Debug + Send + Sync {
     -> Result<Vec<AddressRow>, StoreError>;
 
     async fn set_separate(&self, email_key: &str, is_separate: bool) -> Result<(), StoreError>;
+
+    /// Sets [`AddressRow::is_chosen`].
+    async fn set_chosen(&self, email_key: &str) -> Result<(), StoreError>;
 
     /// Records the first account of a mailbox, unless it has one.
     async fn claim_mailbox(&self, mailbox_hash: &str, buyer: &BuyerId) -> Result<(), StoreError>;

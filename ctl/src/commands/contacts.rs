@@ -32,7 +32,8 @@ pub(super) async fn contacts(on: &Node, manner: Manner, command: ContactsCommand
             })?;
             if fields.email.is_some() {
                 eprintln!(
-                    "An order with its own contact keeps its address. `earlybirdctl contacts correct ORDER` changes that."
+                    "If this has replaced an address, the coming orders with that address get new tickets by mail.\n\
+                    An order from the shop keeps its address. `earlybirdctl contacts correct ORDER` changes that."
                 );
             }
             output.print(&Listing::new(vec![ContactRow::from(stored)], ""))

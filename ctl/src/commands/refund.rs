@@ -1,6 +1,7 @@
 //! `refund`: quotes a refund, asks for confirmation and makes it.
 
 use earlybird_proto::Reason;
+use earlybird_proto::v1::order::State as OrderState;
 use earlybird_proto::v1::refund::State;
 use earlybird_proto::v1::{
     GetOrderRequest, MoneyOutcome, Order, QuoteRefundRequest, QuoteRefundResponse, Refund, RefundAccount,
@@ -27,6 +28,9 @@ use crate::seat_names::{list_labels, write_label};
 pub(super) async fn refund(on: &Node, manner: Manner, terms: RefundTerms) -> Result<(), Failure> {
     let venue = read_performance(on, performance_of_order(&terms.order)).await?.venue;
     let order = on.call(GetOrderRequest { name: terms.order.clone(), with_actions: false }).await?;
+    if order.state() == OrderState::Refunded && order.channel() != SalesChannel::Online {
+        return Err(Failure::failed("the order is refunded already; do not pay it back again"));
+    }
     let seats = read_seats(on, venue).await?;
     let mut request = write_request(&terms, &order, &seats)?;
     let quote = read_quote(on, &order, &request).await?;

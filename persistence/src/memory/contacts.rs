@@ -339,6 +339,13 @@ impl SignInStore for MemoryStore {
         .await
     }
 
+    async fn set_chosen(&self, email_key: &str) -> Result<(), StoreError> {
+        self.change("set_chosen", |tables| {
+            tables.contacts.addresses.entry(email_key.to_owned()).and_modify(|row| row.is_chosen = true);
+        })
+        .await
+    }
+
     async fn claim_mailbox(&self, mailbox_hash: &str, buyer: &BuyerId) -> Result<(), StoreError> {
         self.change("claim_mailbox", |tables| {
             tables.contacts.mailboxes.entry(mailbox_hash.to_owned()).or_insert_with(|| buyer.clone());

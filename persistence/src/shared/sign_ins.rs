@@ -156,6 +156,11 @@ with_own_statements!(
             run!(self.workers, query.execute).map(drop)
         }
 
+        async fn set_chosen(&self, email_key: &str) -> Result<(), StoreError> {
+            let query = sqlx::query("UPDATE sign_in_address SET is_chosen = 1 WHERE email_key = $1").bind(email_key);
+            run!(self.workers, query.execute).map(drop)
+        }
+
         async fn claim_mailbox(&self, mailbox_hash: &str, buyer: &BuyerId) -> Result<(), StoreError> {
             let sql = "INSERT INTO mailbox (mailbox_hash, buyer_id) VALUES ($1, $2) ON CONFLICT DO NOTHING";
             let query = sqlx::query(sql).bind(mailbox_hash).bind(buyer.as_str());

@@ -14905,9 +14905,12 @@ pub mod contacts_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Creates or changes a contact. A contact whose fields are all empty is deleted. This never changes who can sign in as the buyer. The
-        /// permissions are those of `Orders.ListOrders` for this buyer. If staff change the address, the former one is told.
-        /// If mail is on, the coming orders with that address are then corrected as by `OrderContacts.CorrectOrderContact`.
+        /// Creates or changes a contact. A contact whose fields are all empty is deleted. The permissions are those of
+        /// `Orders.ListOrders` for this buyer. If staff change the address, the former one is told. If mail is on, the coming
+        /// orders with that address are then corrected as by `OrderContacts.CorrectOrderContact`.
+        ///
+        /// The sign-in changes only if an administrator of the house replaces the address that a listed member signs in with.
+        /// A cashier who would replace an address from a list gets `PERMISSION_DENIED`.
         pub async fn update_contact(
             &mut self,
             request: impl tonic::IntoRequest<super::UpdateContactRequest>,

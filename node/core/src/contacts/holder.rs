@@ -9,6 +9,7 @@ use earlybird_persistence::{
 };
 use earlybird_proto::names::organiser_of;
 use earlybird_text::buyers::{is_guest_id, is_random_id};
+use earlybird_text::contacts::email_key;
 
 use super::{BuyerContacts, Contacts, fill_gaps};
 
@@ -105,6 +106,21 @@ impl HolderContact {
     #[must_use]
     pub fn is_address_removed(&self) -> bool {
         self.own.as_ref().is_some_and(has_removed_address)
+    }
+
+    /// The account that paid, if the order has another address. A member's contact is the house's word on where the
+    /// member's mail goes, but that of any other account may have been overwritten by a gift.
+    #[must_use]
+    pub fn find_copy_receiver(&self) -> Option<&ContactRow> {
+        // Nobody has signed in for this order, so the account's address may be the wrong one that was corrected.
+        let is_doubtful =
+            self.own.as_ref().is_some_and(|row| row.payer.is_none() && !row.corrections.is_empty());
+        self.account.as_ref().filter(|account| {
+            (is_random_id(account.buyer.as_str()) || self.has_own_address() && !is_doubtful)
+                && !self.is_address_removed()
+                && self.holder.received_order.is_none()
+                && has_other_address(account, &self.contact)
+        })
     }
 
     /// The own row, or a blank one to fill in.
@@ -214,6 +230,10 @@ fn resolve(
         restore_cleared_fields(&mut for_organiser, own);
     }
     HolderContact { holder: holder.clone(), own: own.cloned(), contact, for_organiser, account, is_anonymous }
+}
+
+pub(crate) fn has_other_address(account: &ContactRow, person: &ContactRow) -> bool {
+    !account.email.is_empty() && email_key(&account.email) != email_key(&person.email)
 }
 
 fn has_removed_address(row: &OrderContactRow) -> bool {

@@ -21,7 +21,7 @@ pub struct ListedContact {
 /// Why a listed address does not sign in as its member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AddressRefusal {
-    /// The member has verified another address in the shop.
+    /// The member has verified another address in the shop, or an administrator has corrected it.
     MemberHasChosen,
     /// The address signs in as another member.
     Taken,
@@ -39,6 +39,13 @@ pub struct ContactImport {
 pub struct AddressChange {
     pub former: ContactRow,
     pub new: ContactRow,
+}
+
+pub struct ListedSignIn {
+    /// As [`AddressRow::is_chosen`].
+    pub is_chosen: bool,
+    /// Whether the new address signs in as another member.
+    pub is_new_address_taken: bool,
 }
 
 /// The writes that an import would make.
@@ -98,6 +105,35 @@ impl Contacts {
             return Ok(Vec::new());
         }
         Ok(self.plan_import(listed, &stored).await?.replaced)
+    }
+
+    /// The sign-in of a listed member, if it has one of the two addresses. A retry finds the new one.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn find_listed_sign_in(
+        &self,
+        change: &AddressChange,
+    ) -> Result<Option<ListedSignIn>, StoreError> {
+        let (member, key) = (&change.new.buyer, email_key(&change.new.email));
+        let claim = AddressClaim { member: member.clone(), key: key.clone(), overrides: false };
+        let sign_ins = self.read_sign_ins(&[claim]).await?;
+        let own = sign_ins.of_members.get(member).filter(|_| !is_drawn_id(member.as_str()));
+        let own = own.filter(|own| own.email_key == key || own.email_key == email_key(&change.former.email));
+        Ok(own.map(|own| ListedSignIn {
+            is_chosen: own.is_chosen,
+            is_new_address_taken: sign_ins.holders.get(&key).is_some_and(|holder| holder != member),
+        }))
+    }
+
+    /// Lets the address sign in as its member, as an import does. No later list takes it back.
+    ///
+    /// # Errors
+    /// The store does not answer. The call may be repeated.
+    pub async fn correct_sign_in(&self, member: &ContactRow, now: UnixMillis) -> Result<(), StoreError> {
+        let key = email_key(&member.email);
+        self.store.put_addresses(&[(key.clone(), member.buyer.clone())], now.0).await?;
+        self.store.set_chosen(&key).await
     }
 
     async fn read_stored(&self, listed: &[ListedContact]) -> Result<BuyerContacts, StoreError> {

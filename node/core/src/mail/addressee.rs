@@ -1,17 +1,15 @@
 //! Finds the person whom a message is for, and copies mail about money for the account that paid.
 
 use earlybird_engine::{HoldId, OrderId, SalesChannel};
-use earlybird_persistence::{ContactRow, MailRow, PerformanceId};
+use earlybird_persistence::{MailRow, PerformanceId};
 use earlybird_proto::names;
 use earlybird_proto::v1::mail_message::Kind;
-use earlybird_text::buyers::is_random_id;
-use earlybird_text::contacts::email_key;
 
 use super::Mail;
 use super::error::MailError;
 use super::letter::{Letter, LetterLink, MASK};
 use super::row::{Addressee, MailDetails, kind_of, new_row};
-use crate::contacts::{ContactReader, HolderContact, TicketHolder, derive_order_key};
+use crate::contacts::{ContactReader, HolderContact, TicketHolder, derive_order_key, has_other_address};
 
 impl Mail {
     /// Fills in the name, the address, the language and the link. Returns the contact that has them.
@@ -32,8 +30,8 @@ impl Mail {
             // The account's address may be the removed one.
             letter.email.clear();
         }
-        letter.account_copy = (addressee.is_none() && self.find_other_account(&found).is_some())
-            .then_some(found.holder.key.hold.0);
+        letter.account_copy =
+            (addressee.is_none() && found.find_copy_receiver().is_some()).then_some(found.holder.key.hold.0);
         let contacts = &self.parts.contacts;
         match details {
             MailDetails::Hold(hold) => {
@@ -109,20 +107,4 @@ impl Mail {
         let copy = new_row(&cause, letter.kind, &row.performance, &details, self.parts.clock.now());
         Ok(self.queue(vec![MailRow { buyer: row.buyer.clone(), order: row.order, ..copy }]).await?)
     }
-
-    /// The account that paid, if the order has another address. A member's contact is the house's word on where the member's mail goes,
-    /// but that of any other account may have been overwritten by a gift.
-    pub(super) fn find_other_account<'f>(&self, found: &'f HolderContact) -> Option<&'f ContactRow> {
-        found.account.as_ref().filter(|account| {
-            let may_be_gift = is_random_id(account.buyer.as_str());
-            (found.has_own_address() || may_be_gift)
-                && !found.is_address_removed()
-                && found.holder.received_order.is_none()
-                && has_other_address(account, &found.contact)
-        })
-    }
-}
-
-fn has_other_address(account: &ContactRow, person: &ContactRow) -> bool {
-    !account.email.is_empty() && email_key(&account.email) != email_key(&person.email)
 }

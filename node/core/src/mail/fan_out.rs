@@ -75,7 +75,7 @@ impl Mail {
             for found in self.parts.contacts.of_holders(holders).await? {
                 let of_holder = shard.read_state(|state| find_order(state, &found.holder));
                 let order = of_holder.filter(|_| kind == Kind::Postponed);
-                let account = self.find_other_account(&found).filter(|_| kind != Kind::Announcement);
+                let account = found.find_copy_receiver().filter(|_| kind != Kind::Announcement);
                 for (person, is_account) in
                     [(&found.contact, false)].into_iter().chain(account.map(|account| (account, true)))
                 {

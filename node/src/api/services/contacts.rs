@@ -62,13 +62,34 @@ impl Api {
         let mut reissues = PendingReissues::default();
         if is_readdressed && caller.is_staff() {
             if let Some(change) = old.and_then(|old| AddressChange::between(old, &row)) {
+                let moves_sign_in = organiser.is_empty() && self.moves_sign_in(caller, &change).await?;
                 self.correct_orders_of_buyer(&origin, &change, &mut reissues).await?;
+                if moves_sign_in {
+                    self.node.contacts.correct_sign_in(&row, row.updated_at).await?;
+                }
             }
             self.node.mail.tell_former_addresses(Vec::from_iter(old.cloned())).await?;
         }
         self.node.contacts.put(&row).await?;
         self.finish_reissues(&origin, reissues).await?;
         Ok(wire_contact(row))
+    }
+
+    /// A mistyped address of a member list signs in as the member, and so opens each new ticket too. Only an
+    /// administrator can move a sign-in, because that takes over the account.
+    async fn moves_sign_in(&self, caller: &Caller, change: &AddressChange) -> Result<bool, Problem> {
+        let Some(sign_in) = self.node.contacts.find_listed_sign_in(change).await? else { return Ok(false) };
+        match caller.require_admin() {
+            Ok(()) if sign_in.is_new_address_taken => {
+                Err(Problem::invalid_field("contact.email", "signs in as another member"))
+            }
+            Ok(()) => Ok(true),
+            Err(_) if sign_in.is_chosen => Ok(false),
+            Err(_) => Err(Problem::new(
+                Reason::PermissionDenied,
+                "the address is from the member list and signs in as the member, so an administrator must change it",
+            )),
+        }
     }
 
     pub(super) async fn get_contact(

@@ -190,7 +190,9 @@ fn take_first_faults(faults: &mut Vec<v1::MemberFault>) -> Vec<v1::MemberFault> 
 
 fn describe_refusal(refusal: AddressRefusal) -> &'static str {
     match refusal {
-        AddressRefusal::MemberHasChosen => "the member has verified another address, which stays",
+        AddressRefusal::MemberHasChosen => {
+            "the member has verified another address, or an administrator has set one, which stays"
+        }
         AddressRefusal::Taken => "signs in as another member, who keeps that sign-in",
     }
 }

@@ -105,7 +105,7 @@ async fn failed_transfer_is_owed_until_its_repetition_completes() {
         assert_eq!(report.totals[0].owed_minor, Some(owed_minor));
         assert_eq!(report.comparison.unwrap().differing, u64::from(owed_minor > 0));
 
-        let request = v1::GetSettlementRequest { performance: NAME.into() };
+        let request = v1::GetSettlementRequest { performance: "performances/tosca".into() };
         assert_eq!(payments.get_settlement(request).await.unwrap().into_inner().owed_minor, owed_minor);
         let [first_day, last_day, time_zone] = ["2020-01-01", "2020-01-01", "UTC"].map(String::from);
         let request = v1::GetCashUpRequest { first_day, last_day, time_zone, ..Default::default() };

@@ -1,7 +1,7 @@
 //! The access of cashiers and organisers to a customer's data.
 
 use earlybird_proto::v1::{self, members_client::MembersClient};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::api_keys::create_key;
 use super::office::Office;
@@ -37,6 +37,56 @@ async fn address_that_a_cashier_changes_is_recorded_and_announced() {
     );
 }
 
+impl Office {
+    async fn import_member(&self, member: v1::Member) {
+        let messages = futures::stream::iter([v1::ImportMembersRequest { members: vec![member] }]);
+        let mut members = MembersClient::new(self.server.channel());
+        let replies = members.import_members(with_token(&self.first_key, messages)).await;
+        let mut replies = replies.expect("a stream").into_inner();
+        while replies.message().await.expect("a reply").is_some() {}
+    }
+
+    async fn sign_in_buyer(&self, email: &str) -> Value {
+        self.call(&self.first_key, "SignIn/BeginSignIn", json!({"email": email})).await;
+        let mail = self.inbox.take(email, "sign-in code").await;
+        let code: String = mail.text.chars().filter(char::is_ascii_digit).take(6).collect();
+        let completion = json!({"email": email, "code": code});
+        self.call(&self.first_key, "SignIn/CompleteSignIn", completion).await["buyerId"].clone()
+    }
+}
+
+#[tokio::test]
+async fn mistyped_address_of_a_member_loses_its_tickets_and_its_sign_in_for_good() {
+    const WRONG: &str = "anne@example.com";
+    const RIGHT: &str = "ann@example.com";
+    let Some(office) = Office::open(Options::default()).await else { return };
+    let (first, performance) = (&office.first_key, office.create_performance("").await);
+    let till = office.hire(first, json!({"email": "kim@example.com", "role": "cashier"})).await;
+    let contact = Some(v1::MemberContact { email: WRONG.into(), ..Default::default() });
+    let listed = v1::Member { member_id: "ann".into(), contact, ..Default::default() };
+    office.import_member(listed.clone()).await;
+    let gift = json!({"performance": performance, "buyerId": "ann", "seats": [0]});
+    office.change(first, "BoxOffice/IssueComplimentary", gift).await;
+    office.inbox.take(WRONG, "Your booking").await;
+    let read_code = async || {
+        office.call(first, "Tickets/ListTickets", json!({"parent": performance})).await["tickets"][0]["code"]
+            .clone()
+    };
+    let stray = read_code().await;
+
+    let update = json!({"contact": {"buyerId": "ann", "email": RIGHT}});
+    assert_eq!(office.refusal_of(&till, "Contacts/UpdateContact", update.clone()).await, "PERMISSION_DENIED");
+    office.call(first, "Contacts/UpdateContact", update).await;
+    office.inbox.take(RIGHT, "Your booking").await;
+    let code = read_code().await;
+    assert_ne!(code, stray);
+
+    office.import_member(listed).await;
+    assert_eq!(read_code().await, code);
+    assert_eq!(office.sign_in_buyer(RIGHT).await, "ann");
+    assert_ne!(office.sign_in_buyer(WRONG).await, "ann");
+}
+
 #[tokio::test]
 async fn organiser_learns_nothing_of_a_member_by_naming_her_number() {
     let Some(office) = Office::open(Options::default()).await else { return };
@@ -49,14 +99,7 @@ async fn organiser_learns_nothing_of_a_member_by_naming_her_number() {
         contact: Some(contact),
         ..Default::default()
     };
-    let import =
-        with_token(first, futures::stream::iter([v1::ImportMembersRequest { members: vec![member] }]));
-    let mut replies = MembersClient::new(office.server.channel())
-        .import_members(import)
-        .await
-        .expect("a stream")
-        .into_inner();
-    while replies.message().await.expect("a reply").is_some() {}
+    office.import_member(member).await;
 
     let blue =
         create_key(&office.server, first, json!({"apiKeyId": "blue--office", "roles": ["admin"]})).await;

@@ -71,6 +71,19 @@ async fn import_that_replaces_an_address_voids_the_codes_that_it_has_got() {
 }
 
 #[tokio::test]
+async fn corrected_order_sends_no_copy_to_the_listed_address_of_its_member() {
+    let Some(theatre) = Theatre::open().await else { return };
+    std::fs::write(theatre.server.file("members.csv"), format!("member_id,email\nann,{STRANGER}\n")).unwrap();
+    theatre.run_ctl("members|import|members.csv").await;
+    theatre.sell_to_wrong_address().await;
+    theatre.run_ctl(&format!("contacts|correct|carmen/1|--email|{ANN}")).await;
+    theatre.inbox.take(ANN, "Your booking").await;
+    theatre.inbox.take(STRANGER, "address has changed").await;
+    theatre.wait_until_idle().await;
+    theatre.inbox.assert_empty();
+}
+
+#[tokio::test]
 async fn new_address_ends_a_listing_for_resale() {
     let Some(theatre) = Theatre::open_market().await else { return };
     theatre.sell_to_wrong_address().await;

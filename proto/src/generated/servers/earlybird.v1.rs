@@ -6635,9 +6635,12 @@ pub mod contacts_server {
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with ContactsServer.
     pub trait Contacts: std::marker::Send + std::marker::Sync + 'static {
-        /// Creates or changes a contact. A contact whose fields are all empty is deleted. This never changes who can sign in as the buyer. The
-        /// permissions are those of `Orders.ListOrders` for this buyer. If staff change the address, the former one is told.
-        /// If mail is on, the coming orders with that address are then corrected as by `OrderContacts.CorrectOrderContact`.
+        /// Creates or changes a contact. A contact whose fields are all empty is deleted. The permissions are those of
+        /// `Orders.ListOrders` for this buyer. If staff change the address, the former one is told. If mail is on, the coming
+        /// orders with that address are then corrected as by `OrderContacts.CorrectOrderContact`.
+        ///
+        /// The sign-in changes only if an administrator of the house replaces the address that a listed member signs in with.
+        /// A cashier who would replace an address from a list gets `PERMISSION_DENIED`.
         fn update_contact(
             &self,
             request: tonic::Request<crate::v1::UpdateContactRequest>,

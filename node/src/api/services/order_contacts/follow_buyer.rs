@@ -1,14 +1,15 @@
 //! Corrects the orders that have a buyer's address, when staff or an import replace it. The former address may be a
 //! stranger's, who then has the codes.
 //!
-//! Most orders get the new address before the buyer's contact does, so a retry finds those that are left. That would
-//! show the address to the order's organiser. So tickets whose organiser cannot see the former address keep using the
-//! buyer's contact, and are reissued after it has changed.
+//! An order with that address in its own contact is corrected before the buyer's contact is stored, so a retry finds
+//! those that are left. Any other order keeps using the buyer's contact, and is reissued afterwards. To give it the
+//! address would show that to its organiser, and open the order to a sign-in with it.
 
 use std::collections::BTreeSet;
 
 use earlybird_core::catalog::list_current_among;
-use earlybird_core::contacts::{AddressChange, ContactReader, HolderContact, TicketHolder};
+use earlybird_core::contacts::{AddressChange, HolderContact, TicketHolder};
+use earlybird_engine::{Millis, Timestamp};
 use earlybird_persistence::{ContactRow, OrderFilter, OrderId, OrderRow, PAGE_ROWS_MAX, StoreError};
 use earlybird_proto::names::organiser_of;
 use earlybird_proto::v1::{self, order_contacts_client::OrderContactsClient};
@@ -19,12 +20,14 @@ use xxhash_rust::xxh3::xxh3_128;
 
 use crate::api::Api;
 use crate::api::auth::Caller;
-use crate::api::errors::Problem;
+use crate::api::errors::{Problem, Reason};
 use crate::api::forwarding::Origin;
 use crate::api::owner::PerformanceOwner;
 use crate::api::wire::names;
 
 const STATES_WITH_SEATS: [&str; 3] = ["AWAITING_DEPOSIT", "PAID", "REFUNDING"];
+/// A date that has started so long ago no longer counts as coming.
+const ENTRY_AFTER_START: Millis = Millis(24 * 3_600_000);
 
 /// The corrections that must wait until the buyer's contact has the new address.
 #[derive(Default)]
@@ -49,32 +52,44 @@ impl Api {
             let cause = format!("{name} {} {} {}", former.updated_at, former.email, new.email);
             let request_id = Uuid::from_u128(xxh3_128(cause.as_bytes())).to_string();
             let is_retry = found.own.as_ref().is_some_and(|row| row.corrections.starts_with(&request_id));
-            let follows_buyer = is_former(&found.contact) && !has_chosen_address(&found);
-            let mut request = v1::CorrectOrderContactRequest { name, request_id, ..Default::default() };
-            if found.holder.received_order.is_some() {
-                request.recipient_id = new.buyer.to_string();
+            let has_own_former = found.own.as_ref().is_some_and(|row| is_former(&row.contact));
+            let has_got_codes =
+                is_former(&found.contact) || found.find_copy_receiver().is_some_and(is_former);
+            let recipient_id = found.holder.received_order.map(|_| new.buyer.to_string()).unwrap_or_default();
+            let request =
+                v1::CorrectOrderContactRequest { name, request_id, recipient_id, ..Default::default() };
+            if has_chosen_address(&found) {
+                continue;
             }
-            let is_shown =
-                request.recipient_id.is_empty() && is_former(found.show_to(ContactReader::Organiser));
-            if is_retry || follows_buyer && is_shown {
-                request.contact = Some(v1::ContactDetails { email: new.email.clone(), ..Default::default() });
-                self.correct_at_owner(origin, request).await?;
-            } else if follows_buyer {
+            if has_own_former || is_retry {
+                let contact = Some(v1::ContactDetails { email: new.email.clone(), ..Default::default() });
+                self.correct_at_owner(origin, v1::CorrectOrderContactRequest { contact, ..request }).await?;
+            } else if has_got_codes {
                 pending.0.push(v1::CorrectOrderContactRequest { reissue_tickets: true, ..request });
             }
         }
         Ok(())
     }
 
+    /// A retry of the call would find no change of address, so a failure names the orders and is final.
     pub(in crate::api::services) async fn finish_reissues(
         &self,
         origin: &Origin,
         pending: PendingReissues,
     ) -> Result<(), Problem> {
+        let mut failed = Vec::new();
         for request in pending.0 {
-            self.correct_at_owner(origin, request).await.map_err(Problem::after_execution)?;
+            let name = request.name.clone();
+            failed.extend(self.correct_at_owner(origin, request).await.is_err().then_some(name));
         }
-        Ok(())
+        if failed.is_empty() {
+            return Ok(());
+        }
+        let orders = failed.join(", ");
+        tracing::error!(orders, "the codes that a former address has got are still valid; reissue them");
+        let message =
+            format!("the address is stored, but the former one may have valid codes; reissue {orders}");
+        Err(Problem::new(Reason::Internal, message))
     }
 
     /// The buyer's own orders, and those with tickets that the buyer has received. An organiser's contact applies only
@@ -96,8 +111,8 @@ impl Api {
         }
         let mut dates = BTreeSet::from_iter(orders.iter().map(|order| order.performance.clone()));
         dates.retain(|date| of.organiser.is_empty() || organiser_of(date.as_str()) == Some(&of.organiser));
-        let coming =
-            list_current_among(store, Some(&dates), self.node.clock.now(), None, dates.len()).await?;
+        let since = Timestamp(self.node.clock.now().0.saturating_sub(ENTRY_AFTER_START.0));
+        let coming = list_current_among(store, Some(&dates), since, None, dates.len()).await?;
         orders.retain(|order| coming.iter().any(|(date, _)| date.id == order.performance));
         Ok(orders)
     }
