@@ -272,7 +272,7 @@ test("a contact and a grade are changed, and the date of birth stays", async () 
   await page.getByText("Grade: gold").waitFor();
   await page.getByText("Saved.").waitFor();
   await press(page, "Edit contact");
-  await page.getByText("Orders and their tickets keep their own name and address").waitFor();
+  await page.getByText("A new address voids the tickets that went to the old one").waitFor();
   await fill(page, { Name: "Jo Parker" });
   await press(page, "Save");
   await showsCustomer(page, "Jo Parker");
