@@ -23,6 +23,7 @@
 //! the same number.
 
 mod access_codes;
+mod account_changes;
 mod admin_changes;
 mod admin_log;
 mod api_keys;
@@ -70,6 +71,7 @@ pub use access_codes::{
     AccessCodeKey, AccessCodeRow, AccessCodeStore, AccessCodeTerms, AccessCodeUse, AccessCodeVerdict,
     AccessCodesOutcome, CodeReservation, FreeCodeOutcome, NewAccessCodes,
 };
+pub use account_changes::{AccountChange, AccountChangeStore, AccountSubject};
 pub use admin_changes::{AdminChangeStore, ChangeOutcome, ChangeRequest, VenueChangesRow};
 pub use admin_log::{AdminCallRow, AdminLogStore};
 pub use api_keys::{ApiKeyRow, ApiKeyStore, PairingRow};
@@ -99,8 +101,8 @@ pub use cluster::{
 pub use commits::{CommitPlace, CommitStore, CommittedRow, PEOPLE, PersonChange};
 pub use contacts::{ContactRow, ContactStore};
 pub use coupons::{
-    CampaignRow, CouponRow, CouponState, CouponStore, HoldToken, ISSUE_MAX, IssueBatch, IssueOutcome,
-    IssueWish, NewCampaign,
+    CampaignRow, CouponLimits, CouponOffer, CouponRow, CouponState, CouponStore, HoldToken, ISSUE_MAX,
+    IssueBatch, IssueOutcome, IssueWish, MailboxLimit, NewCampaign,
 };
 pub use differences::{DifferenceClosure, DifferenceCursor, DifferenceRow, DifferenceStore};
 pub use erasures::{Erasure, ErasureStore, NamingRow, NamingRows};
@@ -120,7 +122,10 @@ pub use members::{BirthDate, MEMBERS_MAX, MemberFilter, MemberRow, MemberStore, 
 #[cfg(feature = "memory")]
 pub use memory::{DatabaseCopy, Delivery, LateWrite, MemoryDatabase, StoreCall, StoreLink};
 pub use open::{check_postgres_address, inspect_store, open, open_and_upgrade, open_with, upgrade_store};
-pub use order_contacts::{OrderContactFilter, OrderContactKey, OrderContactRow, OrderContactStore, Payer};
+pub use order_contacts::{
+    AccountDetails, HolderRows, OrderContactFilter, OrderContactKey, OrderContactRow, OrderContactStore,
+    Payer,
+};
 pub use orders::details::{
     ChargeDetails, ExchangeDetails, ExchangedSeat, OrderDetails, RefundDetails, ResaleDetails, TaxDetails,
 };

@@ -78,6 +78,7 @@ pub trait SignInStore: Debug + Send + Sync {
     async fn rows_of_addresses(&self, email_keys: &[String]) -> Result<Vec<AddressRow>, StoreError>;
 
     /// Gives the rows of a buyer a generation, and perhaps another address. Returns false, and changes nothing, if that address is taken.
+    /// The requests for codes of a replaced address are deleted.
     async fn update_account(
         &self,
         buyer: &BuyerId,
@@ -100,4 +101,10 @@ pub trait SignInStore: Debug + Send + Sync {
     async fn claim_mailbox(&self, mailbox_hash: &str, buyer: &BuyerId) -> Result<(), StoreError>;
 
     async fn first_of_mailbox(&self, mailbox_hash: &str) -> Result<Option<BuyerId>, StoreError>;
+
+    /// Stores a guest id on an account, unless an account has it.
+    async fn add_guest(&self, buyer: &BuyerId, guest: &BuyerId, at: UnixMillis) -> Result<(), StoreError>;
+
+    /// Up to `limit` guest ids of an account, the latest first. `buyers` are its one or two ids.
+    async fn guests_of(&self, buyers: &[BuyerId], limit: usize) -> Result<Vec<BuyerId>, StoreError>;
 }

@@ -5,6 +5,7 @@
 use async_trait::async_trait;
 
 use crate::access_codes::AccessCodeStore;
+use crate::account_changes::AccountChangeStore;
 use crate::admin_changes::AdminChangeStore;
 use crate::admin_log::AdminLogStore;
 use crate::api_keys::ApiKeyStore;
@@ -72,6 +73,7 @@ combine!(SaleStore: JournalStore + ErasureStore, "For loading performances and w
 pub trait Store:
     AdminLogStore
     + AccessCodeStore
+    + AccountChangeStore
     + ApiKeyStore
     + ContactBookStore
     + HallClaimStore

@@ -18,6 +18,11 @@ async function storeAddress(seatMap) {
   for (;;) {
     const answer = await fetch(`/waitlist/${seatMap.getAttribute("performance")}`, { method: "POST", body });
     if (answer.status === 204) return true;
+    if (answer.status === 205) {
+      // A second person at this browser has got a buyer id of their own, and needs a map for it.
+      location.search = "?failure=SECOND_GUEST";
+      return false;
+    }
     if (!answer.ok || answer.redirected) throw new Error("the address was not stored");
     const email = await askForAddress(await answer.text());
     if (email === null) return false;

@@ -27,7 +27,7 @@ macro_rules! embed {
 
 pub(crate) const BUILT_IN_FILES: &[(&str, &[u8])] = embed! {
     "../public/": "shop.css", "deposit.js", "exchange.js", "print.js", "queue.js", "retry.js";
-    "../public/": "seats.js", "turn.js", "waitlist.js";
+    "../public/": "seats.js", "sign-in.js", "turn.js", "waitlist.js";
     "../public/": "posters/first-light.svg", "posters/neon-tide.svg", "posters/paper-orchard.svg";
     "../../web/dist/checkout/": "pay.js", "pay-form.js", "payment.js", "stripe.js";
     "../../web/dist/demo/": "icon.svg";

@@ -60,7 +60,7 @@ impl Form {
         form_urlencoded::Serializer::new(String::new()).extend_pairs(others).finish()
     }
 
-    fn values<'f>(&'f self, name: &'f str) -> impl Iterator<Item = &'f str> {
+    pub(crate) fn values<'f>(&'f self, name: &'f str) -> impl Iterator<Item = &'f str> {
         self.0.iter().filter(move |(key, _)| key == name).map(|(_, value)| value.as_str())
     }
 }

@@ -5,9 +5,10 @@ use futures::future::BoxFuture;
 use crate::answer::Answer;
 use crate::assets::BUILT_IN_FILES;
 use crate::node::Outcome;
+use crate::pages::purchase::{checkout, disown, entrance, payment, progress, seats, update, waitlist};
 use crate::pages::{
-    account, ballots, brand, checkout, contact, correction, entrance, event, exchanges, feed, listing,
-    orders, payment, payment_progress, refunds, resale, seats, share, sign_in, tickets, transfers, waitlist,
+    account, ballots, brand, correction, event, exchanges, feed, listing, orders, refunds, resale, sign_in,
+    tickets, transfers,
 };
 use crate::sellers::SellerNeed;
 use crate::visit::Visit;
@@ -37,6 +38,13 @@ impl Route {
     /// Whether the page leads to the sign-out, so that its failure must offer another way to leave the browser.
     pub(crate) fn offers_leaving(&self) -> bool {
         self.path == "/orders" || self.audience == Audience::SignedIn
+    }
+
+    /// Whether the page's own call checks the session, so that the shop need not ask first.
+    pub(crate) fn checks_session(&self) -> bool {
+        let page = self.path.split('/').nth(1).unwrap_or_default();
+        self.path == "/performances/{performance}"
+            || ["queue", "turn", "session", "pay", "choice", "contact", "paid"].contains(&page)
     }
 
     pub(crate) fn need_of_seller(&self) -> SellerNeed {
@@ -79,15 +87,15 @@ pub(crate) const ROUTES: &[Route] = define_routes! {
     POST "/code/performances/{performance}" Booking seats::enter_code,
     POST "/waitlist/performances/{performance}" Booking waitlist::store_address,
     GET "/pay/performances/{performance}/holds/{hold}" Booking checkout::show_checkout,
-    POST "/choice/performances/{performance}/holds/{hold}" Booking checkout::choose,
-    POST "/contact/performances/{performance}/holds/{hold}" Booking contact::send_contact,
-    GET "/disown/performances/{performance}/holds/{hold}" SignedIn share::ask_to_disown,
-    POST "/disown/performances/{performance}/holds/{hold}" SignedIn share::disown_orders,
+    POST "/choice/performances/{performance}/holds/{hold}" Booking update::choose,
+    POST "/contact/performances/{performance}/holds/{hold}" Booking update::send_contact,
+    GET "/disown/performances/{performance}/holds/{hold}" SignedIn disown::ask_to_disown,
+    POST "/disown/performances/{performance}/holds/{hold}" SignedIn disown::disown_orders,
     POST "/pay/performances/{performance}/holds/{hold}" Anybody payment::pay,
     GET "/paid/performances/{performance}/holds/{hold}" Anybody payment::pay,
-    GET "/returned/performances/{performance}/holds/{hold}" Anybody payment_progress::return_from_bank,
-    GET "/payment/performances/{performance}/holds/{hold}" Anybody payment_progress::show_payment,
-    POST "/cancel-payment/performances/{performance}/orders/{order}" Anybody payment_progress::cancel_payment,
+    GET "/returned/performances/{performance}/holds/{hold}" Anybody progress::return_from_bank,
+    GET "/payment/performances/{performance}/holds/{hold}" Anybody progress::show_payment,
+    POST "/cancel-payment/performances/{performance}/orders/{order}" Anybody progress::cancel_payment,
     GET "/payment-keys" Public payment::send_keys,
     GET "/orders" Anybody orders::show_orders,
     GET "/performances/{performance}/orders/{order}" Anybody orders::show_order,

@@ -33,10 +33,11 @@ use crate::content_policy::write_policy;
 use crate::file_check::{FileFindings, check_files};
 use crate::form::{Form, add_query};
 use crate::node::{Outcome, ShopError};
-use crate::pages::entrance::explain_refusal;
+use crate::pages::purchase::entrance::explain_refusal;
 use crate::pages::retry::show_retry;
 use crate::priorities::Priority;
 use crate::routes::{Audience, ROUTES, Route};
+use crate::session::ACCOUNT_CHANGED;
 use crate::settings::{Settings, SignInRule, Simulator};
 use crate::shop::Shop;
 use crate::status::route_status;
@@ -239,8 +240,22 @@ async fn admit(visit: &mut Visit, route: &Route) -> Outcome<Answer> {
     if !matches!(route.audience, Audience::Public | Audience::Leaving) {
         visit.query = if route.is_post { String::new() } else { visit.form.without_language() };
         visit.typed = visit.recall_typed(route.is_post);
-        visit.identify_user().await?;
+        visit.identify_user(route.checks_session()).await?;
     }
+    match handle_visit(visit, route).await {
+        // The node has found the cookie outdated, before the page has changed anything.
+        Err(error)
+            if visit.account.is_some()
+                && (error.reason == Reason::SessionEnded || error.reason == ACCOUNT_CHANGED) =>
+        {
+            visit.identify_user(false).await?;
+            handle_visit(visit, route).await
+        }
+        outcome => outcome,
+    }
+}
+
+async fn handle_visit(visit: &Visit, route: &Route) -> Outcome<Answer> {
     match (route.audience, visit.shop.settings.sign_in, &visit.account) {
         (Audience::SigningIn | Audience::SignedIn, SignInRule::Off, _) => Err(ShopError::not_found()),
         (Audience::SignedIn, _, None) | (Audience::Booking, SignInRule::Required, None) => {

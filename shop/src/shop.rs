@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::ensure;
 use earlybird_proto::names::organiser_of;
-use earlybird_proto::v1::{self, CheckSessionResponse};
+use earlybird_proto::v1;
 use earlybird_templates::Texts;
 
 use crate::answer::Answer;
@@ -51,7 +51,6 @@ pub(crate) struct Shop {
     pub(crate) public_pages: Cache<Answer>,
     pub(crate) search_rows: Cache<minijinja::Value>,
     pub(crate) pictures: quick_cache::sync::Cache<String, Answer>,
-    pub(crate) sessions: Cache<CheckSessionResponse>,
     pub(crate) cache_age_max: Duration,
 }
 
@@ -93,7 +92,6 @@ impl Shop {
             public_pages: Cache::default(),
             search_rows: Cache::default(),
             pictures: quick_cache::sync::Cache::new(PICTURES_MAX),
-            sessions: Cache::default(),
             cache_age_max,
             node,
             settings,

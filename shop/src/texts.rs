@@ -56,6 +56,7 @@ pub(crate) const BUILT_IN_TEXTS: BuiltInTexts = BuiltInTexts {
         "refund.html",
         "resale.html",
         "retry.html",
+        "return.html",
         "seats.html",
         "show.html",
         "sign-in.html",

@@ -12,8 +12,20 @@ const COOKIE: &str = "typed";
 const KEPT_S: u64 = 300;
 /// Proxies allow 4 KiB for all headers of a response.
 const BYTES_MAX: usize = 1_800;
-const FIELDS: [&str; 10] =
-    ["buyerName", "email", "phone", "terms", "promo", "code", "seat", "bank", "account", "holder"];
+const FIELDS: [&str; 12] = [
+    "buyerName",
+    "email",
+    "phone",
+    "recipientName",
+    "recipientEmail",
+    "terms",
+    "promo",
+    "code",
+    "seat",
+    "bank",
+    "account",
+    "holder",
+];
 
 impl Visit {
     /// The hold, order or performance of the path, or else the path itself.

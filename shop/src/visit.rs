@@ -12,7 +12,7 @@ use http::header::{ACCEPT_LANGUAGE, CACHE_CONTROL};
 use http::{HeaderMap, StatusCode};
 use minijinja::value::Serde;
 use minijinja::{Value, context};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::answer::Answer;
 use crate::cookies::{Cookies, YEAR_S, draw_secret, hash};
@@ -34,6 +34,35 @@ pub(crate) struct Account {
     /// Set for a duplicate: the address of its mailbox's first account, or an empty text.
     #[serde(skip)]
     pub(crate) first_email: Option<String>,
+    /// The guest ids that sign-ins have brought along.
+    #[serde(skip)]
+    pub(crate) guests: Vec<String>,
+    #[serde(skip)]
+    pub(crate) token: String,
+    /// Set while the facts are those of the cookie, which the node has not confirmed for this page.
+    #[serde(skip)]
+    pub(crate) unchecked: Option<AccountFacts>,
+}
+
+/// What the node has said about an account.
+#[derive(Clone, PartialEq, Deserialize, Serialize)]
+pub(crate) struct AccountFacts {
+    pub(crate) buyer: String,
+    pub(crate) former: String,
+    /// Set for a duplicate.
+    pub(crate) first: Option<String>,
+    pub(crate) guests: Vec<String>,
+}
+
+impl AccountFacts {
+    pub(crate) fn read(account: &v1::CheckSessionResponse) -> Self {
+        Self {
+            buyer: account.buyer_id.clone(),
+            former: account.former_buyer_id.clone(),
+            first: account.duplicate.then(|| account.first_email.clone()),
+            guests: account.guest_ids.clone(),
+        }
+    }
 }
 
 pub(crate) struct Visit {
@@ -51,6 +80,8 @@ pub(crate) struct Visit {
     /// The buyer id of this browser. It says nothing of `guest_secret`.
     pub(crate) guest: String,
     pub(crate) guest_secret: String,
+    /// The ids of this browser from before a second person got a new one.
+    pub(crate) former_guests: Vec<String>,
     /// The secrets and keys of the links that this browser has followed.
     pub(crate) links: Vec<String>,
     /// The query of a page's link to itself in another language.
@@ -84,6 +115,7 @@ impl Visit {
             links: Vec::new(),
             guest,
             guest_secret,
+            former_guests: Vec::new(),
             query: String::new(),
         }
     }
@@ -115,11 +147,13 @@ impl Visit {
         self.account.as_ref().map_or(&self.guest, |account| &account.buyer)
     }
 
-    /// The buyer, its id from before a member import, and the guest that this browser was before a sign-in.
+    /// All ids of the account and of this browser.
     pub(crate) fn buyers(&self) -> Vec<&str> {
-        let of_account =
-            self.account.iter().flat_map(|account| [&account.buyer].into_iter().chain(&account.former));
-        of_account.chain([&self.guest]).map(String::as_str).collect()
+        let of_account = self
+            .account
+            .iter()
+            .flat_map(|account| [&account.buyer].into_iter().chain(&account.former).chain(&account.guests));
+        of_account.chain([&self.guest]).chain(&self.former_guests).map(String::as_str).collect()
     }
 
     /// The id that a page may show for a buyer. Behind a link or an address, the visitor's own id stands in for it.
@@ -134,10 +168,13 @@ impl Visit {
     /// The field `visitor` of a request.
     pub(crate) fn describe_visitor(&self) -> Option<v1::Visitor> {
         Some(v1::Visitor {
-            account_id: self.account.as_ref().map(|account| account.buyer.clone()).unwrap_or_default(),
-            verified_email: self.verified_email().unwrap_or_default().to_owned(),
+            session_token: self.account.as_ref().map(|account| account.token.clone()).unwrap_or_default(),
             guest_id: self.guest.clone(),
+            former_guest_ids: self.former_guests.clone(),
             link_secrets: self.links.clone(),
+            can_sign_in_by_mail: self.shop.settings.sign_in != SignInRule::Off
+                && self.shop.settings.mailed_codes,
+            ..Default::default()
         })
     }
 

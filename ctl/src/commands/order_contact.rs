@@ -86,6 +86,7 @@ pub(super) async fn correct_contact(
         update_mask: Some(FieldMask { paths }),
         reissue_tickets,
         keep_codes,
+        for_payer: false,
         visitor: None,
         request_id: Uuid::new_v4().to_string(),
     };

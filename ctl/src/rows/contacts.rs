@@ -21,6 +21,7 @@ impl JsonFields for Contact {
             ("update_time", json!(write_utc(self.update_time))),
         ];
         fields.extend((!self.order_contact.is_empty()).then(|| ("order_contact", json!(self.order_contact))));
+        fields.extend(self.gift_recipient.then(|| ("gift_recipient", json!(true))));
         fields
     }
 }
@@ -29,7 +30,12 @@ impl Row for ContactRow {
     const HEADER: &'static [&'static str] = &["buyer", "name", "address", "phone", "language", "organiser"];
 
     fn cells(&self) -> Vec<String> {
-        [&self.buyer_id, &self.name, &self.email, &self.phone, &self.language, &self.organiser]
+        let buyer = if self.gift_recipient {
+            format!("(gift from {})", self.buyer_id)
+        } else {
+            self.buyer_id.clone()
+        };
+        [&buyer, &self.name, &self.email, &self.phone, &self.language, &self.organiser]
             .map(String::clone)
             .into()
     }

@@ -5,6 +5,7 @@
 #![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests may read the machine's clocks"))]
 
 pub mod access_codes;
+pub mod account_changes;
 pub mod audit;
 pub mod ballots;
 pub mod catalog;

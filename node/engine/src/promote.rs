@@ -470,7 +470,7 @@ impl<'s> Promotion<'s> {
         }
     }
 
-    /// Whether `hold_again_after` keeps a waiter from a standing place, by an earlier entry or by this one.
+    /// Whether `hold_again_after` or their own listing keeps a waiter from a standing place, by an earlier entry or by this one.
     fn is_barred(&self, slot: BuyerSlot, seat: SeatIndex) -> bool {
         self.state.layout.standing_area_of(seat).is_some() && self.must_leave_to_others(slot, seat)
     }
@@ -479,6 +479,9 @@ impl<'s> Promotion<'s> {
     fn must_leave_to_others(&self, slot: BuyerSlot, seat: SeatIndex) -> bool {
         let State { seats, buyers, holds, orders, track_records, .. } = self.state;
         let Some(limits) = &self.bars else { return false };
+        if self.is_seller(slot, seat) {
+            return true;
+        }
         let is_buyers_hold = |hold| holds.find(hold).is_some_and(|hold| !hold.is_box_office());
         let is_buyers_doing = || match &self.events[0] {
             Event::Released { hold } | Event::Expired { hold } => is_buyers_hold(*hold),
@@ -493,6 +496,15 @@ impl<'s> Promotion<'s> {
         (gives_back && limits.hold_again_after_ms > Millis(0) && is_buyers_doing())
             || record
                 .is_some_and(|record| record.barred_seats(self.now, limits).any(|(other, _)| other == seat))
+    }
+
+    /// Whether the buyer lists the seat for resale now, or has listed it before.
+    fn is_seller(&self, slot: BuyerSlot, seat: SeatIndex) -> bool {
+        let order = match &self.events[0] {
+            Event::Listed(listing) if listing.seats.contains(&seat.0) => Some(listing.order_id()),
+            _ => self.state.seller_of(seat),
+        };
+        order.and_then(|order| self.state.orders.find(order)).is_some_and(|order| order.buyer == slot)
     }
 
     /// Whether the buyer gives the seat back now, or did so a moment ago, and so leaves it to others.

@@ -122,7 +122,7 @@ pub(crate) fn write_ticket_pages(language: &Language, letter: &Letter) -> Result
         let facts = [
             writer.row("seat_note", line.seat.note.clone())?,
             writer.row("ticket", ticket)?,
-            writer.row("price", price)?,
+            writer.row("price", if letter.hides_prices { String::new() } else { price })?,
             writer.row("booking_reference", reference.clone())?,
             writer.row("name", letter.name.clone())?,
         ];
@@ -308,6 +308,9 @@ impl<'l> LetterWriter<'l> {
             rows.push(self.describe_line(line)?);
             rows.extend(self.row_if_any("seat_note", &line.seat.note)?);
         }
+        if self.letter.hides_prices {
+            return Ok(rows);
+        }
         rows.push(self.row("total", self.money(*total_minor)?)?);
         for (label, minor) in [("booking_fees", *booking_fees_minor), ("discount", *discount_minor)] {
             if minor != 0 {
@@ -356,7 +359,11 @@ impl<'l> LetterWriter<'l> {
             name: "line",
             ticket: join(&[&line.category, &remarks]),
             label: if remarks.is_empty() { seat } else { format!("{seat} ({remarks})") },
-            value: self.money(line.paid_minor)?,
+            value: if self.letter.hides_prices {
+                line.category.clone()
+            } else {
+                self.money(line.paid_minor)?
+            },
             place: self.split_seat(&line.seat)?,
         })
     }

@@ -266,7 +266,7 @@ impl Api {
     }
 
     /// None for a buyer who is not a member.
-    async fn look_up_member_grade(&self, buyer: &str) -> Result<Option<Grade>, Problem> {
+    pub(super) async fn look_up_member_grade(&self, buyer: &str) -> Result<Option<Grade>, Problem> {
         self.node.members.look_up_grade(buyer).await.map_err(|busy| match busy {
             GradesBusy::Overloaded => Problem::overloaded("too many grades are being looked up"),
             GradesBusy::Unavailable => Unavailable::Store.into(),

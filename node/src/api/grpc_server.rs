@@ -87,7 +87,9 @@ impl GrpcServer {
         draining: CancellationToken,
     ) -> Self {
         let (reporter, health_service) = tonic_health::server::health_reporter();
-        let services = Services::new(Arc::clone(&node), config.grpc.clone(), draining);
+        let browsers = BrowsersService::new(Arc::clone(&node), sessions, config.browsers.clone());
+        let viewers = Arc::clone(&browsers.viewers);
+        let services = Services::new(Arc::clone(&node), config.grpc.clone(), browsers.clone(), draining);
         let max = config.grpc.max_message_bytes;
         let router = Arc::new(Router::new(Arc::clone(&node.cluster), max + FRAME_BYTES));
         let recorder = Arc::new(Recorder::new(node.store.clone(), Arc::clone(&node.clock)));
@@ -96,14 +98,6 @@ impl GrpcServer {
             Arc::clone(&node.directory),
             node.waiting_rooms.clone(),
         );
-        let viewers =
-            Arc::new(Viewers::new(config.browsers.seat_map_streams_max, config.browsers.session_ttl));
-        let browsers = BrowsersService {
-            viewers: Arc::clone(&viewers),
-            node: Arc::clone(&node),
-            sessions,
-            config: config.browsers.clone(),
-        };
         let catalog = CatalogService::new(node);
         let shows = ShowsServer::new(catalog.clone());
         let catalog = CatalogServer::new(catalog);

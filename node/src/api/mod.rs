@@ -38,6 +38,7 @@ mod response;
 pub(crate) mod running;
 pub mod services;
 mod session;
+mod share;
 mod stream_end;
 mod viewers;
 mod watch;
@@ -52,6 +53,7 @@ use tokio_util::sync::CancellationToken;
 
 use audits::Audits;
 use metrics::Meters;
+use services::browsers::BrowsersService;
 use services::catalog::ApplyShowJob;
 #[cfg(any(test, feature = "fuzzing"))]
 pub use session::fuzz::check_session_message;
@@ -64,6 +66,7 @@ pub struct Api {
     draining: CancellationToken,
     meters: Meters,
     audits: Audits,
+    browsers: BrowsersService,
 }
 
 /// One handle that implements every service but `Catalog`.
@@ -74,9 +77,14 @@ impl Services {
     /// The services of `node`. Cancel `draining` when the node begins to shut down: watches then end with `DRAINING`, and
     /// sessions after the replies to all commands that they had read.
     #[must_use]
-    pub fn new(node: Arc<Node>, config: GrpcConfig, draining: CancellationToken) -> Self {
+    pub(crate) fn new(
+        node: Arc<Node>,
+        config: GrpcConfig,
+        browsers: BrowsersService,
+        draining: CancellationToken,
+    ) -> Self {
         let meters = Meters::new(commands::MUTATIONS.iter().map(|&(kind, label, _)| (kind, label)));
-        let api = Arc::new(Api { node, config, draining, meters, audits: Audits::default() });
+        let api = Arc::new(Api { node, config, draining, meters, audits: Audits::default(), browsers });
         api.node.jobs.add_kind(Arc::new(ApplyShowJob(Arc::downgrade(&api))));
         Self(api)
     }

@@ -11,8 +11,10 @@
 
 use std::sync::Arc;
 
-use earlybird_core::sale::shard::Shard;
+use earlybird_core::payments::{ChosenCoupon, GrantedShare};
+use earlybird_core::sale::shard::{Shard, ShareClaim};
 use earlybird_engine::Action;
+use earlybird_persistence::BuyerId;
 use tokio::time::Instant;
 use tonic::{Request, Status};
 
@@ -24,8 +26,17 @@ use super::errors::{Problem, Reason};
 use super::grade::{GradeLookup, GradeQuery};
 use super::request::CheckedRequest;
 use super::response::FOREIGN_ANSWER;
+use super::share::ShareLookup;
 use super::wire::deadline;
 use super::wire::fingerprint::Fingerprinter;
+
+/// The payer of a hold, whose mailbox has passed its check.
+#[derive(Default)]
+pub(super) struct CheckedPayer {
+    pub(super) share: GrantedShare,
+    /// As [`ChosenCoupon::owners`].
+    pub(super) coupon_owners: Option<Vec<BuyerId>>,
+}
 
 impl Api {
     /// Runs a unary call that changes a performance.
@@ -40,18 +51,33 @@ impl Api {
         let caller = Caller::of_request(&request);
         let mut checked = request.into_inner().check_fields(&mut Fingerprinter::default())?;
         checked.authorise_caller(&caller)?;
+        Ok(self.run_checked::<M>(checked, None, arrived, expires_at).await?)
+    }
+
+    /// Runs a request that is checked and authorised. A payment without `payer` has its mailbox checked here.
+    pub(super) async fn run_checked<M: Mutation>(
+        &self,
+        mut checked: CheckedRequest,
+        payer: Option<Box<CheckedPayer>>,
+        arrived: Instant,
+        expires_at: Instant,
+    ) -> Result<M::Reply, Problem> {
+        let claim = payer.as_ref().and_then(|payer| payer.share.claim.clone());
         let mut reservation = None;
         let prepared = self.prepare_mutation(&mut checked, &mut reservation, expires_at).await;
         let shard = prepared.as_ref().ok().cloned();
         let finished = match prepared {
-            Ok(shard) => match self.decide_mutation(shard, checked, expires_at).await {
+            Ok(shard) => match self.decide_mutation(shard, checked, payer, expires_at).await {
                 Ok(decided) => match <M::Reply as WriteReply<M>>::write_reply(self, decided) {
                     Some(reply) => reply.await.map_err(Problem::after_execution),
                     None => Err(Problem::new(Reason::Internal, FOREIGN_ANSWER)),
                 },
                 Err(problem) => Err(problem),
             },
-            Err(problem) => Err(problem),
+            Err(problem) => {
+                claim.iter().for_each(ShareClaim::end);
+                Err(problem)
+            }
         };
         // The buyer's next request may go to another node, and must find the code's tickets free.
         if let Some(given_back) = reservation.and_then(|pending| self.settle_reservation(&pending)) {
@@ -64,7 +90,7 @@ impl Api {
             shard.figures().count_commands(outcome, 1);
             shard.figures().count_answer(time);
         }
-        Ok(finished?)
+        finished
     }
 
     /// Gives a payment its provider and account. Refuses it on a node without a payment provider.
@@ -112,7 +138,30 @@ impl Api {
     async fn decide_mutation(
         &self,
         shard: Arc<Shard>,
+        checked: CheckedRequest,
+        mut payer: Option<Box<CheckedPayer>>,
+        expires_at: Instant,
+    ) -> Result<DecidedMutation, Problem> {
+        if payer.is_none()
+            && let Some(lookup) = ShareLookup::of_request(&checked, &shard)
+        {
+            let share = Box::pin(self.claim_share_for_payment(&lookup, expires_at)).await?;
+            payer = Some(Box::new(CheckedPayer { share, coupon_owners: None }));
+        }
+        let claim = payer.as_ref().and_then(|payer| payer.share.claim.clone());
+        let decided = self.submit_mutation(shard, checked, payer, expires_at).await;
+        // Without an answer the actor may still decide, so the claim is left to lapse.
+        if let Some(claim) = claim.filter(|_| decided.as_ref().err().is_none_or(Problem::is_refusal)) {
+            claim.end();
+        }
+        decided
+    }
+
+    async fn submit_mutation(
+        &self,
+        shard: Arc<Shard>,
         mut checked: CheckedRequest,
+        payer: Option<Box<CheckedPayer>>,
         expires_at: Instant,
     ) -> Result<DecidedMutation, Problem> {
         // 1. Resolve the names of category and zone, which makes the engine's command.
@@ -139,7 +188,10 @@ impl Api {
             Box::pin(self.prepare_handover(&shard, &mut command, expires_at)).await?;
         }
         let outcome = match (coupon, account) {
-            (Some(coupon), _) => {
+            (Some(id), _) => {
+                let (owners, mailbox) =
+                    payer.map(|payer| (payer.coupon_owners, payer.share.coupon_limit)).unwrap_or_default();
+                let coupon = ChosenCoupon { id, owners, mailbox };
                 Box::pin(payments.pay_with_coupon(&shard, command, coupon, expires_at)).await?
             }
             (None, Some(account)) => {

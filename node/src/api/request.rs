@@ -154,6 +154,11 @@ impl CheckedRequest {
         Ok(())
     }
 
+    /// Lets the request go on without its access code. The fingerprint keeps it.
+    pub(super) fn drop_access_code(&mut self) {
+        self.store_input.take_if(|input| matches!(**input, StoreInput::AccessCode(_)));
+    }
+
     /// The comparison key of the request's access code.
     pub(super) fn access_code(&self) -> Option<&str> {
         match self.store_input.as_deref()? {

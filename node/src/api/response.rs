@@ -82,6 +82,7 @@ pub(crate) fn wire_transfer(performance: &str, transfer: &earlybird_engine::Tran
             String::new()
         },
         expire_time: is_offer.then(|| wire_time(Timestamp(transfer.deadline_ms))),
+        undeliverable_email: String::new(),
     }
 }
 

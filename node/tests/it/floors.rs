@@ -20,7 +20,7 @@ const CORE_LAYERS: Layers = &[
     &["audit", "changes", "cluster", "coupons", "shows"],
     &["sale"],
     &["access_codes", "catalog", "contacts", "jobs", "members", "tickets"],
-    &["config", "runtime"],
+    &["account_changes", "config", "runtime"],
 ];
 
 const PERSISTENCE_LAYERS: Layers = &[
@@ -33,6 +33,7 @@ const PERSISTENCE_LAYERS: Layers = &[
     &["commits", "seals", "search"],
     &["journal", "order_contacts"],
     &[
+        "account_changes",
         "admin_log",
         "api_keys",
         "ballots",

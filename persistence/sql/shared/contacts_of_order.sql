@@ -9,7 +9,9 @@ COALESCE((
             AND details ->> 'channel' IS NULL
     ))
 ), '') || COALESCE((
-    SELECT string_agg(name || '{separator}' || email || '{separator}' || phone || '{separator}', '') FROM order_contact own
+    SELECT string_agg(name || '{separator}' || email || '{separator}' || phone || '{separator}' || CASE is_gift
+        WHEN 1 THEN payer_name || '{separator}' || payer_email || '{separator}' || payer_phone || '{separator}' ELSE ''
+    END, '') FROM order_contact own
     WHERE own.performance_id = orders.performance_id AND own.hold_id = orders.hold_id
         AND COALESCE(received_order_id, orders.order_id) = orders.order_id
 ), '') AS contacts,

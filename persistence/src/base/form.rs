@@ -135,7 +135,8 @@ macro_rules! additions {
             "staff_access",
             "cleared_fields",
             "member_imports",
-            "reference_suffixes"
+            "reference_suffixes",
+            "checkouts"
         )
     };
     ($dialect:literal: $($name:literal),*) => {

@@ -114,6 +114,41 @@ pub struct CouponRow {
     pub order: Option<(PerformanceId, OrderId)>,
 }
 
+/// A member's coupon with what a checkout needs of its campaign.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct CouponOffer {
+    pub coupon: CouponRow,
+    /// That of the campaign.
+    pub display_name: Box<str>,
+    /// Those of the campaign.
+    pub terms: Bytes,
+}
+
+/// The limits that a reservation checks under its campaign's lock.
+#[derive(Clone, Copy, Default, Debug)]
+pub struct CouponLimits<'l> {
+    /// The most coupons of the campaign that are reserved or used.
+    pub orders_max: Option<u32>,
+    pub mailbox: Option<&'l MailboxLimit>,
+}
+
+/// The most coupons of a campaign that one mailbox has reserved or used.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct MailboxLimit {
+    pub max: u32,
+    /// The ids of the mailbox's accounts.
+    pub accounts: Vec<BuyerId>,
+    pub mailbox_key: Option<String>,
+    /// The coupons of [`CouponStore::coupons_near_mailbox`] that the caller has found not to count. Any other counts.
+    pub exempt: Vec<CouponId>,
+}
+
+impl MailboxLimit {
+    pub(crate) fn is_reached_by(&self, near: &[CouponRow]) -> bool {
+        near.iter().filter(|coupon| !self.exempt.contains(&coupon.id)).count() >= self.max.max(1) as usize
+    }
+}
+
 /// A coupon that is wished for.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct IssueWish {
@@ -278,15 +313,45 @@ pub trait CouponStore: Debug + Send + Sync {
     /// [`StoreError::Unavailable`].
     async fn count_coupon_orders(&self, campaign: &CampaignId) -> Result<u64, StoreError>;
 
-    /// Like [`CouponStore::reserve_coupon`], but none also if `orders_max` other coupons of the campaign are reserved or used. It
-    /// counts them while it holds the campaign's lock.
+    /// Up to `limit` campaigns that have neither ended by `now`, nor a promo code, nor birthday coupons, by id, those
+    /// after the given one (exclusive).
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
+    async fn open_campaigns(
+        &self,
+        now: UnixMillis,
+        after: Option<&CampaignId>,
+        limit: usize,
+    ) -> Result<Vec<CampaignRow>, StoreError>;
+
+    /// Up to `limit` coupons of these members: the unused ones first, and then the newest first.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
+    async fn coupon_offers(&self, members: &[BuyerId], limit: usize) -> Result<Vec<CouponOffer>, StoreError>;
+
+    /// The reserved and used coupons of a campaign that may count for a mailbox, by id: those of its accounts, and of
+    /// the buyers and payers of the rows of [`OrderContactFilter::Mailbox`](crate::OrderContactFilter::Mailbox).
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`], [`StoreError::Corrupt`].
+    async fn coupons_near_mailbox(
+        &self,
+        campaign: &CampaignId,
+        accounts: &[BuyerId],
+        mailbox_key: Option<&str>,
+    ) -> Result<Vec<CouponRow>, StoreError>;
+
+    /// Like [`CouponStore::reserve_coupon`], but none also if other coupons have reached a limit. It counts them while
+    /// it holds the campaign's lock.
     ///
     /// # Errors
     /// [`StoreError::Unavailable`]; it may be repeated. [`StoreError::Corrupt`].
     async fn reserve_limited_coupon(
         &self,
         coupon: &CouponRow,
-        orders_max: u32,
+        limits: CouponLimits<'_>,
         token: &HoldToken,
         now: UnixMillis,
     ) -> Result<Option<CouponRow>, StoreError>;

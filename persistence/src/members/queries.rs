@@ -3,6 +3,7 @@
 
 use std::collections::HashMap;
 
+use crate::account_changes::AccountSubject;
 use crate::base::error::StoreError;
 use crate::base::ids::BuyerId;
 use crate::members::{MEMBERS_MAX, MemberRow};
@@ -30,14 +31,37 @@ pub(crate) fn check_count(count: usize) -> Result<(), StoreError> {
     Ok(())
 }
 
+macro_rules! define_commit {
+    ($connection:ty, $database:ty) => {
+        /// Commits a statement that changes members. If it changes any, the session tokens of `subject` are outdated.
+        pub(crate) async fn commit_members<'q>(
+            connection: &mut $connection,
+            query: sqlx::query::Query<'q, $database, impl sqlx::IntoArguments<$database> + 'q>,
+            by: &str,
+            subject: AccountSubject,
+        ) -> Result<u64, StoreError> {
+            let mut transaction = sqlx::Connection::begin(connection).await?;
+            let changed = execute_with_cause(&mut transaction, query, by).await?;
+            if changed > 0 {
+                add_account_changes(&mut transaction, &[subject]).await?;
+            }
+            transaction.commit().await?;
+            Ok(changed)
+        }
+    };
+}
+
 pub(crate) mod postgres {
     use sqlx::postgres::{PgArguments, Postgres};
     use sqlx::query::Query;
 
     use super::*;
+    use crate::account_changes::queries::postgres::add_account_changes;
     use crate::base::columns::saturating;
     use crate::base::error::Cause;
-    pub(crate) use crate::commits::queries::postgres::commit_with_cause;
+    use crate::commits::queries::postgres::execute_with_cause;
+
+    define_commit!(sqlx::PgConnection, Postgres);
 
     pub(crate) async fn put_members(
         connection: &mut sqlx::PgConnection,
@@ -48,14 +72,14 @@ pub(crate) mod postgres {
         // `ON CONFLICT` looks each row up and confirms it in the write-ahead log. A first import needs neither.
         if are_all_new(connection, &rows).await? {
             let add = bind_columns(include_str!("../../sql/postgres/add_members.sql"), &rows);
-            match commit_with_cause(connection, add, by).await {
+            match commit_members(connection, add, by, AccountSubject::EVERYBODY).await {
                 // Another import has added one of them since. Nothing was written.
                 Err(error) if is_unique_violation(&error) => {}
                 added => return added,
             }
         }
         let put = bind_columns(include_str!("../../sql/postgres/put_members.sql"), &rows);
-        commit_with_cause(connection, put, by).await
+        commit_members(connection, put, by, AccountSubject::EVERYBODY).await
     }
 
     async fn are_all_new(
@@ -91,7 +115,10 @@ pub(crate) mod postgres {
 
 pub(crate) mod sqlite {
     use super::*;
-    pub(crate) use crate::commits::queries::sqlite::commit_with_cause;
+    use crate::account_changes::queries::sqlite::add_account_changes;
+    use crate::commits::queries::sqlite::execute_with_cause;
+
+    define_commit!(sqlx::SqliteConnection, sqlx::Sqlite);
 
     pub(crate) async fn put_members(
         connection: &mut sqlx::SqliteConnection,
@@ -104,6 +131,6 @@ pub(crate) mod sqlite {
         });
         let json = serde_json::to_string(&rows.collect::<Vec<_>>()).expect("JSON has texts and numbers");
         let put = sqlx::query(include_str!("../../sql/sqlite/put_members.sql")).bind(json);
-        commit_with_cause(connection, put, by).await
+        commit_members(connection, put, by, AccountSubject::EVERYBODY).await
     }
 }

@@ -7,6 +7,7 @@ use earlybird_text::buyers::{is_drawn_id, is_guest_id, is_random_id};
 use earlybird_text::contacts::{email_key, mailbox_key};
 use earlybird_text::search::BuyerSearch;
 
+use crate::account_changes::AccountSubject;
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, PerformanceId, UnixMillis};
 use crate::booking_prefixes::{BookingPrefix, BookingPrefixStore};
@@ -30,10 +31,24 @@ pub(super) struct ContactTables {
     addresses: BTreeMap<String, AddressRow>,
     mailboxes: BTreeMap<String, BuyerId>,
     sign_ins: BTreeMap<String, SignInRow>,
+    /// The account of each guest id, and since when.
+    guests: BTreeMap<BuyerId, (BuyerId, UnixMillis)>,
 }
 
 impl ContactTables {
-    fn of_buyer<'t>(&'t self, buyer: &'t BuyerId) -> impl Iterator<Item = &'t ContactRow> {
+    pub(super) fn list_addresses(&self, ids: &[BuyerId]) -> Vec<AddressRow> {
+        let is_wanted = |row: &&AddressRow| row.former.iter().chain([&row.buyer]).any(|id| ids.contains(id));
+        self.addresses.values().filter(is_wanted).cloned().collect()
+    }
+
+    /// A buyer, and the mailboxes of its addresses.
+    pub(super) fn list_subjects(&self, buyer: &BuyerId) -> Vec<AccountSubject> {
+        let own = self.addresses.values().filter(|row| row.buyer == *buyer && !row.is_identity());
+        let mailboxes = own.map(|row| AccountSubject::of_mailbox(&row.email_key));
+        mailboxes.chain([AccountSubject::of_buyer(buyer.as_str())]).collect()
+    }
+
+    pub(super) fn of_buyer<'t>(&'t self, buyer: &'t BuyerId) -> impl Iterator<Item = &'t ContactRow> {
         self.contacts
             .range((buyer.clone(), String::new())..)
             .map(|(_, row)| row)
@@ -55,7 +70,7 @@ impl ContactTables {
                     && row.key.hold == order.hold
                     && row.received_order.is_none_or(|received| received == order.order)
             })
-            .map(|row| &row.contact);
+            .flat_map(|row| [&row.contact].into_iter().chain(&row.giver));
         let applies = |row: &&ContactRow| {
             row.organiser.is_empty() && sees_house
                 || order.performance.as_str().starts_with(&format!("{}--", row.organiser))
@@ -82,10 +97,18 @@ impl ContactTables {
         }
         self.addresses.values_mut().for_each(|row| drop(row.former.take_if(|former| former == buyer)));
         self.of_orders.retain(|key, _| key.buyer != *buyer);
-        for OrderContactRow { contact, payer, secret, corrections, .. } in self.of_orders.values_mut() {
+        self.guests.retain(|_, (account, _)| account != buyer);
+        for OrderContactRow { contact, giver, payer, secret, corrections, typed_email, .. } in
+            self.of_orders.values_mut()
+        {
             let payer = payer.as_mut().filter(|payer| payer.id == *buyer);
+            if let Some(giver) =
+                giver.as_mut().filter(|giver| payer.is_some() || emails.contains(&email_key(&giver.email)))
+            {
+                [&mut giver.name, &mut giver.email, &mut giver.phone].into_iter().for_each(String::clear);
+            }
             if payer.is_some() || emails.contains(&email_key(&contact.email)) {
-                [&mut contact.name, &mut contact.email, &mut contact.phone, corrections]
+                [&mut contact.name, &mut contact.email, &mut contact.phone, corrections, typed_email]
                     .into_iter()
                     .for_each(String::clear);
                 *secret = alias.to_string();
@@ -250,8 +273,10 @@ impl SignInStore for MemoryStore {
         addresses: &[(String, BuyerId)],
         generation: u64,
     ) -> Result<(), StoreError> {
-        self.change("put_addresses", |tables| {
+        self.write("put_addresses", |tables, now| {
             addresses.iter().for_each(|(key, buyer)| tables.contacts.put_address(key, buyer, generation));
+            tables.account_changes.add(&[AccountSubject::EVERYBODY], now);
+            Ok(())
         })
         .await
     }
@@ -285,21 +310,31 @@ impl SignInStore for MemoryStore {
         email_key: Option<&str>,
         generation: u64,
     ) -> Result<bool, StoreError> {
-        self.change("update_account", |tables| {
+        self.write("update_account", |tables, now| {
+            let subjects = match email_key {
+                Some(_) => tables.contacts.list_subjects(buyer),
+                None => vec![AccountSubject::of_buyer(buyer.as_str())],
+            };
             let rows = &mut tables.contacts.addresses;
             if let Some(key) = email_key {
                 if rows.contains_key(key) {
-                    return false;
+                    return Ok(false);
                 }
-                let old = rows.extract_if(.., |_, row| row.buyer == *buyer && !row.is_identity());
-                let former = old.filter_map(|(_, row)| row.former).max();
+                let old: BTreeMap<_, _> =
+                    rows.extract_if(.., |_, row| row.buyer == *buyer && !row.is_identity()).collect();
+                tables
+                    .contacts
+                    .sign_ins
+                    .retain(|_, row| !old.contains_key(&earlybird_text::contacts::email_key(&row.email)));
+                let former = old.into_values().filter_map(|row| row.former).max();
                 rows.insert(
                     key.to_owned(),
                     AddressRow { former, is_chosen: true, ..new_address(key, buyer, 0) },
                 );
             }
             rows.values_mut().filter(|row| row.buyer == *buyer).for_each(|row| row.generation = generation);
-            true
+            tables.account_changes.add(&subjects, now);
+            Ok(true)
         })
         .await
     }
@@ -329,12 +364,14 @@ impl SignInStore for MemoryStore {
     }
 
     async fn set_separate(&self, email_key: &str, is_separate: bool) -> Result<(), StoreError> {
-        self.change("set_separate", |tables| {
+        self.write("set_separate", |tables, now| {
             tables
                 .contacts
                 .addresses
                 .entry(email_key.to_owned())
                 .and_modify(|row| row.is_separate = is_separate);
+            tables.account_changes.add(&[AccountSubject::of_mailbox(email_key)], now);
+            Ok(())
         })
         .await
     }
@@ -356,6 +393,26 @@ impl SignInStore for MemoryStore {
     async fn first_of_mailbox(&self, mailbox_hash: &str) -> Result<Option<BuyerId>, StoreError> {
         self.read("first_of_mailbox", |tables, _| Ok(tables.contacts.mailboxes.get(mailbox_hash).cloned()))
             .await
+    }
+
+    async fn add_guest(&self, buyer: &BuyerId, guest: &BuyerId, at: UnixMillis) -> Result<(), StoreError> {
+        self.write("add_guest", |tables, now| {
+            tables.contacts.guests.entry(guest.clone()).or_insert_with(|| (buyer.clone(), at));
+            tables.account_changes.add(&[AccountSubject::of_buyer(buyer.as_str())], now);
+            Ok(())
+        })
+        .await
+    }
+
+    async fn guests_of(&self, buyers: &[BuyerId], limit: usize) -> Result<Vec<BuyerId>, StoreError> {
+        self.read("guests_of", |tables, _| {
+            let mut guests = Vec::from_iter(
+                tables.contacts.guests.iter().filter(|(_, (buyer, _))| buyers.contains(buyer)),
+            );
+            guests.sort_by_key(|(_, (_, at))| std::cmp::Reverse(*at));
+            Ok(take_page(guests.into_iter().map(|(guest, _)| guest.clone()), limit))
+        })
+        .await
     }
 }
 

@@ -11,11 +11,14 @@ use crate::commits::PersonChange;
 use crate::coupons::issue::{Before, Verdict, decide};
 use crate::coupons::rows::{check_batch, issued, outcomes};
 use crate::coupons::{
-    CampaignRow, CouponRow, CouponState, CouponStore, HoldToken, IssueBatch, IssueOutcome, NewCampaign,
+    CampaignRow, CouponLimits, CouponOffer, CouponRow, CouponState, CouponStore, HoldToken, IssueBatch,
+    IssueOutcome, NewCampaign,
 };
 use crate::journal::coupon_changes::{CouponPlan, Standing};
+use crate::order_contacts::OrderContactFilter;
 
 use super::contacts::ContactTables;
+use super::order_contacts::is_selected;
 use super::pages::{rows_after, take_page, take_sorted_page};
 use super::{MemoryStore, Tables};
 
@@ -176,6 +179,27 @@ impl Tables {
     }
 }
 
+impl Tables {
+    fn list_near_mailbox(
+        &self,
+        campaign: &CampaignId,
+        payers: &[BuyerId],
+        mailbox_key: Option<&str>,
+    ) -> Vec<CouponRow> {
+        let filter = OrderContactFilter::Mailbox { payers, mailbox_key };
+        let checkouts = self.contacts.of_orders.values().filter(|row| is_selected(filter, row));
+        let of_checkouts =
+            checkouts.flat_map(|row| row.payer.iter().map(|payer| &payer.id).chain([&row.key.buyer]));
+        let members = Vec::from_iter(of_checkouts.chain(payers));
+        let is_near = |row: &&CouponRow| {
+            row.campaign == *campaign
+                && matches!(row.state, CouponState::Reserved | CouponState::Redeemed)
+                && members.contains(&&row.member)
+        };
+        self.coupons.rows.values().filter(is_near).cloned().collect()
+    }
+}
+
 #[async_trait]
 impl CouponStore for MemoryStore {
     async fn create_campaign(&self, new: &NewCampaign) -> Result<CreateOutcome<CampaignRow>, StoreError> {
@@ -273,18 +297,73 @@ impl CouponStore for MemoryStore {
         self.read("count_coupon_orders", |tables, _| Ok(tables.coupons.count_orders(campaign))).await
     }
 
+    async fn open_campaigns(
+        &self,
+        now: UnixMillis,
+        after: Option<&CampaignId>,
+        limit: usize,
+    ) -> Result<Vec<CampaignRow>, StoreError> {
+        self.read("open_campaigns", |tables, _| {
+            let rows = rows_after(&tables.campaigns.0, after).filter(|CampaignRow { campaign, .. }| {
+                campaign.promo_key.is_none()
+                    && !campaign.is_birthday
+                    && campaign.ends_at.is_none_or(|end| now < end)
+            });
+            Ok(take_page(rows.cloned(), limit))
+        })
+        .await
+    }
+
+    async fn coupon_offers(&self, members: &[BuyerId], limit: usize) -> Result<Vec<CouponOffer>, StoreError> {
+        self.read("coupon_offers", |tables, _| {
+            let mut rows = Vec::from_iter(
+                tables.coupons.rows.values().rev().filter(|row| members.contains(&row.member)),
+            );
+            rows.sort_by_key(|row| row.state != CouponState::Issued);
+            let offers = rows.into_iter().filter_map(|row| {
+                let NewCampaign { display_name, terms, .. } =
+                    tables.campaigns.0.get(&row.campaign)?.campaign.clone();
+                Some(CouponOffer { coupon: row.clone(), display_name, terms })
+            });
+            Ok(take_page(offers, limit))
+        })
+        .await
+    }
+
+    async fn coupons_near_mailbox(
+        &self,
+        campaign: &CampaignId,
+        accounts: &[BuyerId],
+        mailbox_key: Option<&str>,
+    ) -> Result<Vec<CouponRow>, StoreError> {
+        self.read("coupons_near_mailbox", |tables, _| {
+            Ok(tables.list_near_mailbox(campaign, accounts, mailbox_key))
+        })
+        .await
+    }
+
     async fn reserve_limited_coupon(
         &self,
         coupon: &CouponRow,
-        orders_max: u32,
+        CouponLimits { orders_max, mailbox }: CouponLimits<'_>,
         token: &HoldToken,
         now: UnixMillis,
     ) -> Result<Option<CouponRow>, StoreError> {
         self.write("reserve_limited_coupon", |tables, _| {
+            let campaign = &coupon.campaign;
+            let is_limit_reached = orders_max
+                .is_some_and(|max| tables.coupons.count_orders(campaign) >= u64::from(max))
+                || mailbox.is_some_and(|limit| {
+                    limit.is_reached_by(&tables.list_near_mailbox(
+                        campaign,
+                        &limit.accounts,
+                        limit.mailbox_key.as_deref(),
+                    ))
+                });
             let coupons = &mut tables.coupons;
             let needs_place =
                 coupons.rows.get(&coupon.id).is_some_and(|row| row.state == CouponState::Issued);
-            if needs_place && coupons.count_orders(&coupon.campaign) >= u64::from(orders_max) {
+            if needs_place && is_limit_reached {
                 return Ok(None);
             }
             Ok(coupons.reserve(coupon.id, &coupon.member, token, now))

@@ -64,6 +64,7 @@ impl Tables {
 
     fn erase_person(&mut self, person: &BuyerId, alias: &BuyerId, job: &JobId, now: UnixMillis) {
         self.delete_member(person, now, &job.as_cause());
+        self.account_changes.add(&self.contacts.list_subjects(person), now);
         self.contacts.forget_buyer(person, alias, now);
         self.ballots.unlink_buyer(person);
         self.mail.forget_buyer(person, None);

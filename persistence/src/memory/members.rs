@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use async_trait::async_trait;
 use earlybird_text::names::{Matching, comparison_key};
 
+use crate::account_changes::AccountSubject;
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, UnixMillis};
 use crate::commits::PersonChange;
@@ -40,6 +41,7 @@ impl Tables {
         let was_member = self.members.remove(id).is_some();
         if was_member {
             self.outbox.add(self.journals.begin_commit(), describe_change("MEMBER_DELETED", id, now, by));
+            self.account_changes.add(&[AccountSubject::of_buyer(id.as_str())], now);
         }
         was_member
     }
@@ -48,7 +50,7 @@ impl Tables {
 #[async_trait]
 impl MemberStore for MemoryStore {
     async fn put_members(&self, members: &[MemberRow], by: &str) -> Result<u64, StoreError> {
-        self.write("put_members", |tables, _| {
+        self.write("put_members", |tables, now| {
             let mut changed = keep_last_rows(members)?;
             changed.retain(|new| {
                 tables.members.get(&new.id).is_none_or(|old| old.grade != new.grade || old.birth != new.birth)
@@ -57,6 +59,9 @@ impl MemberStore for MemoryStore {
             for &new in &changed {
                 tables.members.insert(new.id.clone(), new.clone());
                 tables.outbox.add(commit, describe_change("MEMBER_CHANGED", &new.id, new.updated_at, by));
+            }
+            if !changed.is_empty() {
+                tables.account_changes.add(&[AccountSubject::EVERYBODY], now);
             }
             Ok(changed.len() as u64)
         })

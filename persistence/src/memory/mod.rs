@@ -8,6 +8,7 @@
 //! rollback: a write checks everything before it changes anything. All maps are ordered, so that a simulation repeats.
 
 mod access_codes;
+mod account_changes;
 mod admin_changes;
 mod admin_log;
 mod api_keys;
@@ -110,6 +111,7 @@ struct Tables {
     pictures: BTreeMap<String, PictureRow>,
     ballots: ballots::BallotTables,
     contacts: contacts::ContactTables,
+    account_changes: account_changes::AccountChanges,
     mail: mail::MailTables,
     promotions: u64,
 }

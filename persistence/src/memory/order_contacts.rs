@@ -1,32 +1,41 @@
 //! The contacts of orders.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use async_trait::async_trait;
 use earlybird_text::contacts::{email_key, mailbox_key};
 
 use crate::base::error::StoreError;
-use crate::base::ids::UnixMillis;
-use crate::order_contacts::{OrderContactFilter, OrderContactKey, OrderContactRow, OrderContactStore};
+use crate::base::ids::{BuyerId, UnixMillis};
+use crate::contacts::ContactRow;
+use crate::order_contacts::{
+    AccountDetails, HolderRows, OrderContactFilter, OrderContactKey, OrderContactRow, OrderContactStore,
+};
 
 use super::MemoryStore;
 use super::pages::take_page;
 
-fn is_selected(filter: OrderContactFilter<'_>, row: &OrderContactRow) -> bool {
+pub(super) fn is_selected(filter: OrderContactFilter<'_>, row: &OrderContactRow) -> bool {
     match filter {
         OrderContactFilter::Keys(keys) => keys.contains(&row.key),
         OrderContactFilter::Person { ids, email_key: wanted } => {
             ids.contains(&row.key.buyer)
                 || row.payer.as_ref().is_some_and(|payer| ids.contains(&payer.id))
-                || wanted == Some(&email_key(&row.contact.email))
+                || list_addresses(row).any(|email| wanted == Some(&email_key(email)))
         }
         OrderContactFilter::Mailbox { payers, mailbox_key: wanted } => {
             row.payer.as_ref().is_some_and(|payer| payers.contains(&payer.id))
-                || wanted == Some(&mailbox_key(&row.contact.email))
+                || list_addresses(row).any(|email| wanted == Some(&mailbox_key(email)))
         }
         OrderContactFilter::After(key) => row.key > *key,
         OrderContactFilter::Due(now) => row.review_at.is_some_and(|at| at <= now),
     }
+}
+
+fn list_addresses(row: &OrderContactRow) -> impl Iterator<Item = &str> {
+    let of_giver = row.giver.iter().map(|giver| giver.email.as_str()).filter(|email| !email.is_empty());
+    of_giver.chain([row.contact.email.as_str()])
 }
 
 fn is_unchanged(stored: &OrderContactRow, read: &OrderContactRow) -> bool {
@@ -58,6 +67,48 @@ impl OrderContactStore for MemoryStore {
                 OrderContactFilter::Keys(_) | OrderContactFilter::After(_) => {}
             }
             Ok(take_page(rows.into_iter().cloned(), limit))
+        })
+        .await
+    }
+
+    async fn holder_rows(&self, key: &OrderContactKey) -> Result<HolderRows, StoreError> {
+        self.read("holder_rows", |tables, _| {
+            let own = tables.contacts.of_orders.get(key);
+            let payer = own.and_then(|row| row.payer.as_ref()).map(|payer| payer.id.clone());
+            let ids = Vec::from_iter(BTreeSet::from_iter(payer.into_iter().chain([key.buyer.clone()])));
+            Ok(HolderRows {
+                own: own.into_iter().cloned().collect(),
+                contacts: ids.iter().flat_map(|id| tables.contacts.of_buyer(id)).cloned().collect(),
+                addresses: tables.contacts.list_addresses(&ids),
+            })
+        })
+        .await
+    }
+
+    async fn details_of_account(
+        &self,
+        account: &BuyerId,
+        organiser: &str,
+        prefix: &str,
+    ) -> Result<AccountDetails, StoreError> {
+        self.read("details_of_account", |tables, _| {
+            let checkouts = tables.contacts.of_orders.values().filter(|row| {
+                row.payer.as_ref().is_some_and(|payer| payer.id == *account)
+                    && row.key.hold != OrderContactKey::WAITLIST
+                    && row.key.performance.as_str().starts_with(prefix)
+            });
+            let latest = checkouts.min_by_key(|row| Reverse(row.contact.updated_at));
+            let own = tables.contacts.of_buyer(account).find(|row| row.organiser == organiser);
+            let rename = |row: &ContactRow| ContactRow {
+                buyer: account.clone(),
+                organiser: organiser.to_owned(),
+                updated_at: UnixMillis(0),
+                ..row.clone()
+            };
+            Ok(AccountDetails {
+                contact: own.map(rename),
+                latest_checkout: latest.map(OrderContactRow::payer_contact).map(rename),
+            })
         })
         .await
     }

@@ -5,17 +5,22 @@ use std::collections::{BTreeSet, HashMap};
 use async_trait::async_trait;
 use earlybird_text::codes::fold_code_key;
 use serde_json::json;
-use sqlx::{Connection as _, Row as _};
+use sqlx::{AssertSqlSafe, Connection as _, Row as _};
 
 use crate::base::columns::{corrupt, page_limit, request_id, saturating, stamp, state, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, CampaignId, CouponId, HoldId, OrderId, PerformanceId, UnixMillis};
+use crate::base::json_rows::encode_rows;
 use crate::base::requests::{CreateOutcome, Fingerprint, RequestId};
 use crate::commits::queries;
 use crate::coupons::issue::{Before, Verdict, decide};
 use crate::coupons::rows::outcomes;
 use crate::coupons::{CampaignRow, CouponRow, CouponStore, HoldToken, IssueBatch, IssueOutcome, NewCampaign};
-use crate::coupons::{CouponState, rows};
+use crate::coupons::{CouponLimits, CouponOffer, CouponState, rows};
+
+fn encode_ids(ids: &[BuyerId]) -> String {
+    encode_rows(ids.iter().map(|id| [id.as_str()]))
+}
 
 for_both_stores!(
     fn read_campaign(row: &SqlRow) -> Result<CampaignRow, StoreError> {
@@ -188,10 +193,57 @@ for_both_stores!(
             on!(self.readers, |connection| count_coupon_orders(connection, campaign))
         }
 
+        async fn open_campaigns(
+            &self,
+            now: UnixMillis,
+            after: Option<&CampaignId>,
+            limit: usize,
+        ) -> Result<Vec<CampaignRow>, StoreError> {
+            let query = sqlx::query(include_str!("../../sql/shared/open_campaigns.sql"))
+                .bind(saturating(now.0))
+                .bind(after.map_or("", CampaignId::as_str))
+                .bind(page_limit(limit));
+            run!(self.readers, query.fetch_all)?.iter().map(read_campaign).collect()
+        }
+
+        async fn coupon_offers(
+            &self,
+            members: &[BuyerId],
+            limit: usize,
+        ) -> Result<Vec<CouponOffer>, StoreError> {
+            // PostgreSQL plans a list for a hundred members.
+            let (condition, members) = match members {
+                [member] => ("member_id = $1", member.to_string()),
+                _ => ("member_id IN (SELECT value ->> 0 FROM {rows})", encode_ids(members)),
+            };
+            let sql = with_rows(
+                &include_str!("../../sql/shared/coupon_offers.sql").replace("{members}", condition),
+            );
+            let query = sqlx::query(AssertSqlSafe(sql)).bind(members).bind(page_limit(limit));
+            let read = |row: &SqlRow| {
+                let terms = row.try_get::<Vec<u8>, _>("terms")?.into();
+                Ok(CouponOffer {
+                    coupon: read_coupon(row)?,
+                    display_name: row.try_get("display_name")?,
+                    terms,
+                })
+            };
+            run!(self.readers, query.fetch_all)?.iter().map(read).collect()
+        }
+
+        async fn coupons_near_mailbox(
+            &self,
+            campaign: &CampaignId,
+            accounts: &[BuyerId],
+            mailbox_key: Option<&str>,
+        ) -> Result<Vec<CouponRow>, StoreError> {
+            on!(self.readers, |connection| coupons_near_mailbox(connection, campaign, accounts, mailbox_key))
+        }
+
         async fn reserve_limited_coupon(
             &self,
             wanted: &CouponRow,
-            orders_max: u32,
+            limits: CouponLimits<'_>,
             token: &HoldToken,
             now: UnixMillis,
         ) -> Result<Option<CouponRow>, StoreError> {
@@ -202,9 +254,7 @@ for_both_stores!(
                 let present = coupon(&mut transaction, wanted.id).await?;
                 let needs_place = present.is_some_and(|row| row.state == CouponState::Issued);
                 let mut reserved = None;
-                if !needs_place
-                    || count_coupon_orders(&mut transaction, &wanted.campaign).await? < u64::from(orders_max)
-                {
+                if !needs_place || has_place(&mut transaction, &wanted.campaign, limits).await? {
                     reserved =
                         reserve_coupon(&mut transaction, wanted.id, &wanted.member, token, now).await?;
                 }
@@ -236,6 +286,36 @@ for_both_stores!(
                 .bind(page_limit(limit));
             Ok(run!(self.workers, query.execute)?.rows_affected())
         }
+    }
+
+    async fn coupons_near_mailbox(
+        connection: &mut SqlConnection,
+        campaign: &CampaignId,
+        accounts: &[BuyerId],
+        mailbox_key: Option<&str>,
+    ) -> Result<Vec<CouponRow>, StoreError> {
+        let sql = with_rows(include_str!("../../sql/shared/coupons_near_mailbox.sql"));
+        let query = sqlx::query(AssertSqlSafe(sql))
+            .bind(encode_ids(accounts))
+            .bind(mailbox_key)
+            .bind(campaign.as_str());
+        query.fetch_all(connection).await?.iter().map(read_coupon).collect()
+    }
+
+    async fn has_place(
+        transaction: &mut SqlConnection,
+        campaign: &CampaignId,
+        CouponLimits { orders_max, mailbox }: CouponLimits<'_>,
+    ) -> Result<bool, StoreError> {
+        if let Some(max) = orders_max
+            && count_coupon_orders(transaction, campaign).await? >= u64::from(max)
+        {
+            return Ok(false);
+        }
+        let Some(limit) = mailbox else { return Ok(true) };
+        let near = coupons_near_mailbox(transaction, campaign, &limit.accounts, limit.mailbox_key.as_deref())
+            .await?;
+        Ok(!limit.is_reached_by(&near))
     }
 
     async fn campaign_by_request(

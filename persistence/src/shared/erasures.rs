@@ -169,11 +169,14 @@ for_both_stores!(
         job: &JobId,
     ) -> Result<(), StoreError> {
         let (person, alias) = (person.as_str(), alias.as_str());
+        let subjects = account_changes::list_subjects(connection, person).await?;
         let mut transaction = connection.begin().await?;
         let member = sqlx::query(include_str!("../../sql/shared/delete_member.sql")).bind(person);
         queries::execute_with_cause(&mut transaction, member, &job.as_cause()).await?;
         let sign_ins = sqlx::query(include_str!("../../sql/shared/forget_sign_ins_of_buyer.sql"));
         sign_ins.bind(person).execute(&mut *transaction).await?;
+        let of_gifts = sqlx::query(include_str!("../../sql/shared/clear_payers_of_gifts.sql"));
+        of_gifts.bind(person).execute(&mut *transaction).await?;
         let of_orders = sqlx::query(include_str!("../../sql/shared/clear_order_contacts.sql"));
         of_orders.bind(person).bind(alias).execute(&mut *transaction).await?;
         let guests = sqlx::query(include_str!("../../sql/shared/forget_guests_of_buyer.sql"));
@@ -183,6 +186,7 @@ for_both_stores!(
         let successor = sqlx::query("UPDATE sign_in_address SET former_id = NULL WHERE former_id = $1");
         successor.bind(person).execute(&mut *transaction).await?;
         for table in [
+            "account_guest",
             "contact",
             "erasure_request",
             "mail",
@@ -231,6 +235,7 @@ for_both_stores!(
         }
         let cursors = sqlx::query(include_str!("../../sql/shared/forget_job_cursors.sql")).bind(person);
         cursors.execute(&mut *transaction).await?;
+        account_changes::add_account_changes(&mut transaction, &subjects).await?;
         transaction.commit().await.map_err(StoreError::from)
     }
 );

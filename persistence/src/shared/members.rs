@@ -4,6 +4,7 @@ use async_trait::async_trait;
 use earlybird_text::names::{Matching, comparison_key};
 use sqlx::AssertSqlSafe;
 
+use crate::account_changes::AccountSubject;
 use crate::base::columns::{corrupt, page_limit, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, UnixMillis};
@@ -140,7 +141,8 @@ for_both_stores!(
         async fn delete_member(&self, id: &BuyerId, by: &str) -> Result<bool, StoreError> {
             on!(self.workers, |connection| async {
                 let query = sqlx::query(include_str!("../../sql/shared/delete_member.sql")).bind(id.as_str());
-                Ok(queries::commit_with_cause(connection, query, by).await? > 0)
+                let subject = AccountSubject::of_buyer(id.as_str());
+                Ok(queries::commit_members(connection, query, by, subject).await? > 0)
             })
         }
     }

@@ -19,6 +19,8 @@ macro_rules! with_own_statements {
             use crate::base::json_rows::$database::with_rows;
             #[allow(unused_imports, reason = "some subjects have no method of a single statement")]
             use crate::base::wait::run;
+            #[allow(unused_imports, reason = "most subjects change no account")]
+            use crate::account_changes::queries::$database as account_changes;
             use crate::$database::{$store as SqlStore, on};
             #[allow(unused_imports, reason = "most subjects read rows as tuples")]
             use sqlx::$database::$row as SqlRow;
@@ -63,6 +65,7 @@ macro_rules! change_once {
 }
 
 mod access_codes;
+mod account_changes;
 mod admin_changes;
 mod admin_log;
 mod api_keys;

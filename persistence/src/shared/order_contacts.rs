@@ -1,7 +1,9 @@
 //! The contacts of orders.
 
+use std::collections::BTreeMap;
+
 use async_trait::async_trait;
-use earlybird_text::contacts::email_key;
+use earlybird_text::contacts::{email_key, mailbox_key};
 use sqlx::{AssertSqlSafe, FromRow, Row as _};
 
 use crate::base::columns::{page_limit, saturating};
@@ -9,10 +11,15 @@ use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, HoldId, OrderId, UnixMillis};
 use crate::base::json_rows::encode_rows;
 use crate::contacts::ContactRow;
-use crate::order_contacts::{OrderContactFilter, OrderContactKey, OrderContactRow, OrderContactStore, Payer};
+use crate::order_contacts::{
+    AccountDetails, HolderRows, OrderContactFilter, OrderContactKey, OrderContactRow, OrderContactStore,
+    Payer,
+};
+use crate::sign_ins::AddressRow;
 
 const COLUMNS: &str = "buyer_id, performance_id, hold_id, received_order_id, name, email, phone, language, payer_id, is_account, \
-                       terms_version, secret, corrections, updated_at_ms, review_at_ms, is_disowned, cleared_fields";
+                       terms_version, secret, corrections, updated_at_ms, review_at_ms, is_disowned, cleared_fields, \
+                       is_gift, payer_name, payer_email, payer_phone, typed_email";
 const IS_UNCHANGED: &str = "buyer_id = $1 AND performance_id = $2 AND hold_id = $3 AND updated_at_ms = $4";
 
 macro_rules! bind_key {
@@ -28,7 +35,7 @@ fn choose_statement(filter: OrderContactFilter<'_>) -> &'static str {
             "SELECT {columns} FROM order_contact WHERE buyer_id = $1 AND performance_id = $2 AND hold_id = $3 LIMIT $4"
         }
         OrderContactFilter::Mailbox { payers: [_], .. } => {
-            "SELECT {columns} FROM order_contact WHERE payer_id = $1 OR mailbox_key = $2 \
+            "SELECT {columns} FROM order_contact WHERE payer_id = $1 OR mailbox_key = $2 OR payer_mailbox_key = $2 \
              ORDER BY updated_at_ms DESC, buyer_id, performance_id, hold_id LIMIT $3"
         }
         OrderContactFilter::Keys(_) => include_str!("../../sql/shared/order_contacts_by_key.sql"),
@@ -50,21 +57,30 @@ with_own_statements!(
             let text = |column: &str| row.try_get::<String, _>(column);
             let number = |column: &str| row.try_get::<Option<i64>, _>(column).map(|value| value.map(i64::unsigned_abs));
             let (buyer, is_account) = (BuyerId::from(text("buyer_id")?), number("is_account")? == Some(1));
+            let contact = ContactRow {
+                name: text("name")?,
+                email: text("email")?,
+                phone: text("phone")?,
+                language: text("language")?,
+                updated_at: UnixMillis(number("updated_at_ms")?.unwrap_or(0)),
+                ..ContactRow::blank(buyer.clone(), "")
+            };
+            let giver = if number("is_gift")? == Some(1) {
+                let (name, email, phone) = (text("payer_name")?, text("payer_email")?, text("payer_phone")?);
+                Some(ContactRow { name, email, phone, ..contact.clone() })
+            } else {
+                None
+            };
             Ok(Self {
                 key: OrderContactKey {
-                    buyer: buyer.clone(),
+                    buyer,
                     performance: text("performance_id")?.into(),
                     hold: HoldId(number("hold_id")?.unwrap_or(0)),
                 },
                 received_order: number("received_order_id")?.map(OrderId),
-                contact: ContactRow {
-                    name: text("name")?,
-                    email: text("email")?,
-                    phone: text("phone")?,
-                    language: text("language")?,
-                    updated_at: UnixMillis(number("updated_at_ms")?.unwrap_or(0)),
-                    ..ContactRow::blank(buyer, "")
-                },
+                contact,
+                giver,
+                typed_email: text("typed_email")?,
                 payer: row.try_get::<Option<String>, _>("payer_id")?.map(|id| Payer { id: id.into(), is_account }),
                 terms_version: text("terms_version")?,
                 secret: text("secret")?,
@@ -76,10 +92,37 @@ with_own_statements!(
         }
     }
 
+    /// The columns `known_*` of a row of `holder_rows.sql`.
+    fn read_known_contact(row: &SqlRow) -> sqlx::Result<Option<ContactRow>> {
+        let Some(buyer) = row.try_get::<Option<String>, _>("known_buyer_id")? else { return Ok(None) };
+        Ok(Some(ContactRow {
+            buyer: buyer.into(),
+            organiser: row.try_get("known_organiser")?,
+            name: row.try_get("known_name")?,
+            email: row.try_get("known_email")?,
+            phone: row.try_get("known_phone")?,
+            language: row.try_get("known_language")?,
+            updated_at: UnixMillis(row.try_get::<i64, _>("known_updated_at_ms")?.unsigned_abs()),
+        }))
+    }
+
+    fn read_joined_address(row: &SqlRow) -> sqlx::Result<Option<AddressRow>> {
+        let Some(email_key) = row.try_get("address_key")? else { return Ok(None) };
+        Ok(Some(AddressRow {
+            email_key,
+            buyer: row.try_get::<String, _>("address_buyer_id")?.into(),
+            former: row.try_get::<Option<String>, _>("former_id")?.map(Into::into),
+            generation: row.try_get::<i64, _>("generation")?.unsigned_abs(),
+            is_separate: row.try_get::<i64, _>("is_separate")? == 1,
+            is_chosen: row.try_get::<i64, _>("is_chosen")? == 1,
+        }))
+    }
+
     #[async_trait]
     impl OrderContactStore for SqlStore {
         async fn put_order_contact(&self, row: &OrderContactRow) -> Result<(), StoreError> {
-            let (contact, payer) = (&row.contact, row.payer.as_ref());
+            let (contact, payer, giver) = (&row.contact, row.payer.as_ref(), row.giver.as_ref());
+            let giver_email = giver.map(|giver| giver.email.as_str()).filter(|email| !email.is_empty());
             let query = bind_key!(sqlx::query(include_str!("../../sql/shared/put_order_contact.sql")), row.key)
                 .bind(row.received_order.map(|order| saturating(order.0)))
                 .bind(&contact.name)
@@ -96,7 +139,14 @@ with_own_statements!(
                 .bind(saturating(contact.updated_at.0))
                 .bind(row.review_at.map(|at| saturating(at.0)))
                 .bind(i64::from(row.is_disowned))
-                .bind(Vec::from_iter(row.cleared_fields.iter().map(String::as_str)).join(" "));
+                .bind(Vec::from_iter(row.cleared_fields.iter().map(String::as_str)).join(" "))
+                .bind(i64::from(giver.is_some()))
+                .bind(giver.map_or("", |giver| &giver.name))
+                .bind(giver_email.unwrap_or_default())
+                .bind(giver.map_or("", |giver| &giver.phone))
+                .bind(giver_email.map(email_key))
+                .bind(giver_email.map(mailbox_key))
+                .bind(&row.typed_email);
             run!(self.workers, query.execute).map(drop)
         }
 
@@ -117,6 +167,45 @@ with_own_statements!(
             };
             let query = query.bind(page_limit(limit));
             run!(self.readers, query.fetch_all)
+        }
+
+        async fn holder_rows(&self, key: &OrderContactKey) -> Result<HolderRows, StoreError> {
+            let query = bind_key!(sqlx::query(include_str!("../../sql/shared/holder_rows.sql")), key);
+            let (mut own, mut contacts, mut addresses) = (Vec::new(), BTreeMap::new(), BTreeMap::new());
+            for row in run!(self.readers, query.fetch_all)? {
+                if own.is_empty() && row.try_get::<Option<i64>, _>("hold_id")?.is_some() {
+                    own.push(OrderContactRow::from_row(&row)?);
+                }
+                contacts.extend(read_known_contact(&row)?.map(|row| ((row.buyer.clone(), row.organiser.clone()), row)));
+                addresses.extend(read_joined_address(&row)?.map(|row| (row.email_key.clone(), row)));
+            }
+            Ok(HolderRows {
+                own,
+                contacts: contacts.into_values().collect(),
+                addresses: addresses.into_values().collect(),
+            })
+        }
+
+        async fn details_of_account(
+            &self,
+            account: &BuyerId,
+            organiser: &str,
+            prefix: &str,
+        ) -> Result<AccountDetails, StoreError> {
+            let sql = include_str!("../../sql/shared/details_of_account.sql");
+            let query = sqlx::query(sql).bind(account.as_str()).bind(organiser).bind(prefix);
+            let mut details = AccountDetails::default();
+            for row in run!(self.readers, query.fetch_all)? {
+                let is_checkout = row.try_get::<i32, _>("is_checkout")? == 1;
+                *(if is_checkout { &mut details.latest_checkout } else { &mut details.contact }) = Some(ContactRow {
+                    name: row.try_get("name")?,
+                    email: row.try_get("email")?,
+                    phone: row.try_get("phone")?,
+                    language: row.try_get("language")?,
+                    ..ContactRow::blank(account.clone(), organiser)
+                });
+            }
+            Ok(details)
         }
 
         async fn keep_order_contact(&self, row: &OrderContactRow, review_at: Option<UnixMillis>) -> Result<(), StoreError> {

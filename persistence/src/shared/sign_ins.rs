@@ -4,6 +4,7 @@ use async_trait::async_trait;
 use earlybird_text::contacts::email_key;
 use sqlx::{AssertSqlSafe, Connection as _, FromRow, Row as _};
 
+use crate::account_changes::AccountSubject;
 use crate::base::columns::{corrupt, page_limit, saturating, unsigned};
 use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, UnixMillis};
@@ -92,6 +93,7 @@ with_own_statements!(
                 for sql in statements.map(with_rows) {
                     sqlx::query(AssertSqlSafe(sql)).bind(&rows).execute(&mut *transaction).await?;
                 }
+                account_changes::add_account_changes(&mut transaction, &[AccountSubject::EVERYBODY]).await?;
                 transaction.commit().await.map_err(StoreError::from)
             })
         }
@@ -123,16 +125,23 @@ with_own_statements!(
             const DROP_OLD: &str = "DELETE FROM sign_in_address WHERE buyer_id = $1 AND email_key LIKE '%@%' AND email_key <> $2";
             let prepare = |sql| sqlx::query(sql).bind(buyer.as_str());
             on!(self.workers, |connection| async {
+                let mut subjects = vec![AccountSubject::of_buyer(buyer.as_str())];
+                if email_key.is_some() {
+                    subjects = account_changes::list_subjects(connection, buyer.as_str()).await?;
+                }
                 let mut transaction = connection.begin().await?;
                 if let Some(email_key) = email_key {
                     let add = prepare(include_str!("../../sql/shared/add_new_address.sql")).bind(email_key);
                     if add.execute(&mut *transaction).await?.rows_affected() == 0 {
                         return transaction.rollback().await.map(|()| false).map_err(StoreError::from);
                     }
-                    prepare(DROP_OLD).bind(email_key).execute(&mut *transaction).await?;
+                    for sql in [include_str!("../../sql/shared/forget_sign_ins_of_old_address.sql"), DROP_OLD] {
+                        prepare(sql).bind(email_key).execute(&mut *transaction).await?;
+                    }
                 }
                 let end = prepare("UPDATE sign_in_address SET generation = $2 WHERE buyer_id = $1");
                 end.bind(saturating(generation)).execute(&mut *transaction).await?;
+                account_changes::add_account_changes(&mut transaction, &subjects).await?;
                 transaction.commit().await.map(|()| true).map_err(StoreError::from)
             })
         }
@@ -152,8 +161,12 @@ with_own_statements!(
 
         async fn set_separate(&self, email_key: &str, is_separate: bool) -> Result<(), StoreError> {
             let sql = "UPDATE sign_in_address SET is_separate = $2 WHERE email_key = $1";
-            let query = sqlx::query(sql).bind(email_key).bind(i64::from(is_separate));
-            run!(self.workers, query.execute).map(drop)
+            on!(self.workers, |connection| async {
+                let mut transaction = connection.begin().await?;
+                sqlx::query(sql).bind(email_key).bind(i64::from(is_separate)).execute(&mut *transaction).await?;
+                account_changes::add_account_changes(&mut transaction, &[AccountSubject::of_mailbox(email_key)]).await?;
+                transaction.commit().await.map_err(StoreError::from)
+            })
         }
 
         async fn set_chosen(&self, email_key: &str) -> Result<(), StoreError> {
@@ -171,6 +184,27 @@ with_own_statements!(
             let query = sqlx::query_scalar("SELECT buyer_id FROM mailbox WHERE mailbox_hash = $1").bind(mailbox_hash);
             let buyer: Option<String> = run!(self.readers, query.fetch_optional)?;
             Ok(buyer.map(Into::into))
+        }
+
+        async fn add_guest(&self, buyer: &BuyerId, guest: &BuyerId, at: UnixMillis) -> Result<(), StoreError> {
+            let sql = "INSERT INTO account_guest (guest_id, buyer_id, created_at_ms) VALUES ($1, $2, $3) \
+                       ON CONFLICT DO NOTHING";
+            on!(self.workers, |connection| async {
+                let mut transaction = connection.begin().await?;
+                let add = sqlx::query(sql).bind(guest.as_str()).bind(buyer.as_str()).bind(saturating(at.0));
+                add.execute(&mut *transaction).await?;
+                account_changes::add_account_changes(&mut transaction, &[AccountSubject::of_buyer(buyer.as_str())]).await?;
+                transaction.commit().await.map_err(StoreError::from)
+            })
+        }
+
+        async fn guests_of(&self, buyers: &[BuyerId], limit: usize) -> Result<Vec<BuyerId>, StoreError> {
+            // An account has two ids at most.
+            let sql = "SELECT guest_id FROM account_guest WHERE buyer_id IN ($1, $2) \
+                       ORDER BY created_at_ms DESC, guest_id LIMIT $3";
+            let [first, last] = [buyers.first(), buyers.last()].map(|buyer| buyer.map(BuyerId::as_str));
+            let query = sqlx::query_scalar::<_, String>(sql).bind(first).bind(last).bind(page_limit(limit));
+            Ok(run!(self.readers, query.fetch_all)?.into_iter().map(Into::into).collect())
         }
     }
 );

@@ -5,8 +5,9 @@ use std::slice;
 
 use bytes::Bytes;
 use earlybird_persistence::{
-    CampaignId, CampaignRow, ChangeOutcome, ChangeRequest, CouponId, CouponRow, CouponState, CreateOutcome,
-    Fingerprint, HoldId, HoldToken, IssueBatch, IssueOutcome, IssueWish, NewCampaign, UnixMillis, new_alias,
+    CampaignId, CampaignRow, ChangeOutcome, ChangeRequest, CouponId, CouponLimits, CouponRow, CouponState,
+    CreateOutcome, Fingerprint, HoldId, HoldToken, IssueBatch, IssueOutcome, IssueWish, NewCampaign,
+    UnixMillis, new_alias,
 };
 use earlybird_text::codes::FOLDED_LETTERS;
 
@@ -348,18 +349,22 @@ pub(crate) async fn racing_reservations_keep_to_orders_max(fixture: &Fixture) {
     let mut racing = tokio::task::JoinSet::new();
     for outcome in store.issue_coupons(&batch("summer", wishes)).await.unwrap() {
         let (IssueOutcome::Issued(row), store) = (outcome, store.clone()) else { panic!("the stock is 100") };
-        racing.spawn(
-            async move { store.reserve_limited_coupon(&row, 3, &token(row.id.0), NOW).await.unwrap() },
-        );
+        racing.spawn(async move {
+            store.reserve_limited_coupon(&row, limit_orders(3), &token(row.id.0), NOW).await.unwrap()
+        });
     }
     let winners: Vec<CouponRow> = racing.join_all().await.into_iter().flatten().collect();
     assert_eq!((winners.len(), store.count_coupon_orders(&"summer".into()).await.unwrap()), (3, 3));
     let (first, hold) = (&winners[0], token(winners[0].id.0));
     assert!(
-        store.reserve_limited_coupon(first, 3, &hold, NOW).await.unwrap().is_some(),
+        store.reserve_limited_coupon(first, limit_orders(3), &hold, NOW).await.unwrap().is_some(),
         "its hold may ask again"
     );
     store.give_back_coupon(first.id, &hold).await.unwrap();
-    assert_eq!(store.reserve_limited_coupon(first, 2, &hold, NOW).await.unwrap(), None);
-    assert!(store.reserve_limited_coupon(first, 3, &hold, NOW).await.unwrap().is_some());
+    assert_eq!(store.reserve_limited_coupon(first, limit_orders(2), &hold, NOW).await.unwrap(), None);
+    assert!(store.reserve_limited_coupon(first, limit_orders(3), &hold, NOW).await.unwrap().is_some());
+}
+
+fn limit_orders(max: u32) -> CouponLimits<'static> {
+    CouponLimits { orders_max: Some(max), mailbox: None }
 }

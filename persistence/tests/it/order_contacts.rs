@@ -17,6 +17,8 @@ pub(crate) fn build_row(buyer: &str, payer: &str, email: &str) -> OrderContactRo
             ..ContactRow::blank(buyer.into(), "")
         },
         payer: Some(Payer { id: payer.into(), is_account: true }),
+        giver: None,
+        typed_email: String::new(),
         terms_version: "1".into(),
         secret: "secret".into(),
         corrections: String::new(),

@@ -9,7 +9,7 @@ const OTHER_NAMES: [(&str, &str); 2] =
     [("SettlePayment", "settle_outside_payment"), ("SettleRefund", "settle_outside_refund")];
 
 /// Routed methods with a `request_id` that have a handler. All others go straight to `run_mutation`, and must be a `Mutation`.
-const WITH_HANDLER: [&str; 13] = [
+const WITH_HANDLER: [&str; 15] = [
     "AcceptTransfer",
     "CopyPerformance",
     "CorrectOrderContact",
@@ -21,7 +21,9 @@ const WITH_HANDLER: [&str; 13] = [
     "ReleaseAllotment",
     "RevokeCoupon",
     "SellHold",
+    "SubmitCheckout",
     "TransferTicket",
+    "UpdateCheckout",
     "UpdatePerformance",
 ];
 

@@ -19,7 +19,7 @@ use protox::prost_reflect::DescriptorPool;
 use crate::names::in_rust;
 use crate::unary_calls::{shorten_client_calls, shorten_unary_calls};
 
-const FILES: [&str; 29] = [
+const FILES: [&str; 30] = [
     "catalog",
     "shows",
     "apply_show",
@@ -47,6 +47,7 @@ const FILES: [&str; 29] = [
     "mail",
     "contacts",
     "order_contacts",
+    "checkouts",
     "sign_in",
     "reason",
 ];

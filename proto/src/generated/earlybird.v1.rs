@@ -10258,6 +10258,9 @@ pub struct OrderContact {
     /// Whether the mail server has refused the latest message about the order to this address. Lists do not set it.
     #[prost(bool, tag = "9")]
     pub undeliverable: bool,
+    /// Set for a gift, whose recipient is in `details`. The recipient's own view has only the name.
+    #[prost(message, optional, tag = "10")]
+    pub payer_details: ::core::option::Option<ContactDetails>,
 }
 /// Nested message and enum types in `OrderContact`.
 pub mod order_contact {
@@ -10442,7 +10445,7 @@ pub struct ListTicketsRequest {
     /// Whether to set `buyer_name`.
     #[prost(bool, tag = "6")]
     pub with_names: bool,
-    /// Whether to set `paid_minor`.
+    /// Whether to set `paid_minor`. With a `buyer_id`, it stays 0 for the tickets that this buyer has received.
     #[prost(bool, tag = "7")]
     pub with_prices: bool,
 }
@@ -10530,6 +10533,9 @@ pub struct TicketTransfer {
     /// Until when it can be accepted: for 72 hours, or until transfers close.
     #[prost(message, optional, tag = "4")]
     pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Set by `ListTransfers`: the address to which the link was mailed, if the mail server has refused it.
+    #[prost(string, tag = "5")]
+    pub undeliverable_email: ::prost::alloc::string::String,
 }
 /// Request of `TransferTicket`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -13396,6 +13402,30 @@ pub struct CompleteSignInRequest {
     /// one is requested. Unlike a request id, it is not logged.
     #[prost(string, tag = "5")]
     pub retry_secret: ::prost::alloc::string::String,
+    /// The browser's guest id, if that has queued, waited or held seats; may be empty. Unless it has used another address,
+    /// the account gets it, so that its other devices go on under that id.
+    #[prost(string, tag = "6")]
+    pub guest_id: ::prost::alloc::string::String,
+}
+/// Request of `GetSignInDelivery`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetSignInDeliveryRequest {
+    /// As in `BeginSignIn`.
+    #[prost(string, tag = "1")]
+    pub email: ::prost::alloc::string::String,
+    /// As in `BeginSignIn`.
+    #[prost(enumeration = "SignInPurpose", tag = "2")]
+    pub purpose: i32,
+    /// As in `BeginSignIn`.
+    #[prost(string, repeated, tag = "3")]
+    pub browser_proofs: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Response of `GetSignInDelivery`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SignInDelivery {
+    /// False also while the message waits, and without a valid code.
+    #[prost(bool, tag = "1")]
+    pub undeliverable: bool,
 }
 /// Request of `SignInWithIdentity`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -13414,6 +13444,9 @@ pub struct SignInWithIdentityRequest {
     /// prove the address by `CompleteSignIn`, and then call again with `verified_email`.
     #[prost(string, tag = "4")]
     pub unverified_email: ::prost::alloc::string::String,
+    /// As in `CompleteSignIn`.
+    #[prost(string, tag = "5")]
+    pub guest_id: ::prost::alloc::string::String,
 }
 /// Response of `CompleteSignIn` and `SignInWithIdentity`. A shop keeps it as the session.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -13430,11 +13463,17 @@ pub struct CompleteSignInResponse {
     /// Shows that the browser has signed in with this address, and opens nothing. Keep it beyond the session.
     #[prost(string, tag = "4")]
     pub browser_proof: ::prost::alloc::string::String,
+    /// The facts of the session, signed by the node, for `Visitor`. Empty for staff.
+    #[prost(string, tag = "5")]
+    pub session_token: ::prost::alloc::string::String,
+    /// Whether the account has got the request's `guest_id`. Give the browser a new one then.
+    #[prost(bool, tag = "6")]
+    pub guest_brought_along: bool,
 }
 /// Request of `CheckSession`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CheckSessionRequest {
-    /// The response of the sign-in, unchanged.
+    /// The response of the sign-in, with the latest `session_token`.
     #[prost(message, optional, tag = "1")]
     pub session: ::core::option::Option<CompleteSignInResponse>,
 }
@@ -13453,6 +13492,12 @@ pub struct CheckSessionResponse {
     /// The address of that first account; empty if it has moved to another mailbox.
     #[prost(string, tag = "4")]
     pub first_email: ::prost::alloc::string::String,
+    /// The token to keep from now on.
+    #[prost(string, tag = "5")]
+    pub session_token: ::prost::alloc::string::String,
+    /// The latest four guest ids that sign-ins have brought along.
+    #[prost(string, repeated, tag = "6")]
+    pub guest_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Request of `EndSessions`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -13476,6 +13521,9 @@ pub struct ChangeAddressRequest {
     /// The code that `BeginSignIn` has mailed there for `SIGN_IN_NEW_ADDRESS`.
     #[prost(string, tag = "3")]
     pub code: ::prost::alloc::string::String,
+    /// The orders with `OrderAccess.guest_order` that move too; at most 1,000. The others may be another person's.
+    #[prost(string, repeated, tag = "4")]
+    pub guest_orders: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The use of a sign-in code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -13641,6 +13689,15 @@ pub mod sign_in_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.SignIn/CompleteSignIn", request);
             crate::unary_client::decode_reply(reply.await)
         }
+        /// Tells whether the mail server has refused the message with the valid code.
+        pub async fn get_sign_in_delivery(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetSignInDeliveryRequest>,
+        ) -> std::result::Result<tonic::Response<super::SignInDelivery>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.SignIn/GetSignInDelivery", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
         /// Returns the buyer of an identity that the caller has verified, such as one of OpenID Connect. At its first sign-in, an identity gets
         /// the buyer of its `verified_email`, or a new one. It keeps that buyer. If that has no address, it gets a later one that no other
         /// account has. The call needs no mail server.
@@ -13655,7 +13712,8 @@ pub mod sign_in_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.SignIn/SignInWithIdentity", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Checks a session that a shop keeps, and returns its present buyer ids. Reuse the answer for less than a minute.
+        /// Checks a session that a shop keeps, and returns its present buyer ids. With a `session_token` it usually reads no
+        /// table, so call it for each page. A change of the account reaches every node within five seconds.
         ///
         /// Errors: `FAILED_PRECONDITION` (`SESSION_ENDED`).
         pub async fn check_session(
@@ -13681,8 +13739,8 @@ pub mod sign_in_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.SignIn/EndSessions", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Moves an account and the orders of its address to a new address, tells the former one, and ends all sessions. Returns a new session.
-        /// If the response is lost, sign in again.
+        /// Moves an account to a new address, with the orders that it has paid or received, and the named orders of guests.
+        /// Tells the former address, ends all sessions, and returns a new one. If the response is lost, sign in again.
         ///
         /// Errors: `FAILED_PRECONDITION` (`SESSION_ENDED`, `SIGN_IN_CODE_INVALID`); `ALREADY_EXISTS` (`ADDRESS_TAKEN`).
         pub async fn change_address(
@@ -14149,6 +14207,8 @@ pub mod mail_message {
         Reservation = 30,
         /// A member has got a birthday coupon.
         Birthday = 31,
+        /// An account has asked to be erased.
+        ErasureRequested = 32,
     }
     impl Kind {
         /// String value of the enum field names used in the ProtoBuf definition.
@@ -14189,6 +14249,7 @@ pub mod mail_message {
                 Self::RefundFailed => "REFUND_FAILED",
                 Self::Reservation => "RESERVATION",
                 Self::Birthday => "BIRTHDAY",
+                Self::ErasureRequested => "ERASURE_REQUESTED",
             }
         }
         /// Creates an enum from field names used in the ProtoBuf definition.
@@ -14226,6 +14287,7 @@ pub mod mail_message {
                 "REFUND_FAILED" => Some(Self::RefundFailed),
                 "RESERVATION" => Some(Self::Reservation),
                 "BIRTHDAY" => Some(Self::Birthday),
+                "ERASURE_REQUESTED" => Some(Self::ErasureRequested),
                 _ => None,
             }
         }
@@ -14499,7 +14561,8 @@ pub mod mail_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Lists the messages that wait, and those of the last 30 days, the newest first.
+        /// Lists the messages that wait, and those of the last 30 days, the newest first. Needs the role `admin`. With the
+        /// `state` `FAILED`, the role `cashier` gets the messages about the sales and reservations of the counter.
         pub async fn list_mail(
             &mut self,
             request: impl tonic::IntoRequest<super::ListMailRequest>,
@@ -14597,6 +14660,10 @@ pub struct Contact {
     /// The `name` of an `OrderContact` that `SearchContacts` has found; empty for a buyer's contact.
     #[prost(string, tag = "8")]
     pub order_contact: ::prost::alloc::string::String,
+    /// Set in a search: whether this is the recipient of a gift. `buyer_id` is then the payer's, so an export or an erasure
+    /// of the recipient needs `email` too.
+    #[prost(bool, tag = "9")]
+    pub gift_recipient: bool,
 }
 /// Request of `UpdateContact`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -14766,6 +14833,16 @@ pub struct ErasureRequest {
     /// When it was first recorded.
     #[prost(message, optional, tag = "2")]
     pub create_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Set by `RequestErasure` and `GetErasureRequest`: the performances whose tickets or open money delay the erasure.
+    #[prost(string, repeated, tag = "3")]
+    pub waits_for: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Request of `GetErasureRequest`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetErasureRequestRequest {
+    /// The buyer.
+    #[prost(string, tag = "1")]
+    pub buyer_id: ::prost::alloc::string::String,
 }
 /// Request of `ListErasureRequests`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -14962,7 +15039,16 @@ pub mod contacts_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Contacts/ExportBuyer", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Records that a buyer wants to be erased. An administrator confirms it by starting the job `buyer-erasure`. A repetition returns the
+        /// Returns a buyer's open request for erasure. Without one, the response is empty.
+        pub async fn get_erasure_request(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetErasureRequestRequest>,
+        ) -> std::result::Result<tonic::Response<super::ErasureRequest>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Contacts/GetErasureRequest", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Records that a buyer wants to be erased, and confirms that by mail. An administrator confirms it by starting the job `buyer-erasure`. A repetition returns the
         /// first request. A token that names an organiser can do it only for that organiser's customers.
         pub async fn request_erasure(
             &mut self,
@@ -15013,6 +15099,16 @@ pub struct Visitor {
     /// The values of `secret` and `{key}` in the links that this browser has followed; at most 32. A key opens nothing.
     #[prost(string, repeated, tag = "4")]
     pub link_secrets: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The token of the account's session. It replaces `account_id` and `verified_email`, and saves the node reading the
+    /// account. The call fails with `SESSION_ENDED` if that session has ended.
+    #[prost(string, tag = "5")]
+    pub session_token: ::prost::alloc::string::String,
+    /// The guest ids of this browser from before a second person got a new one; at most 8.
+    #[prost(string, repeated, tag = "6")]
+    pub former_guest_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether the shop lets every address sign in by a mailed code. A link then only shows tickets.
+    #[prost(bool, tag = "7")]
+    pub can_sign_in_by_mail: bool,
 }
 /// Request of `SetOrderContact`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -15046,7 +15142,7 @@ pub struct GetOrderContactRequest {
 /// Request of `CorrectOrderContact`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CorrectOrderContactRequest {
-    /// `performances/{performance}/orders/{order}`.
+    /// `performances/{performance}/orders/{order}`. Staff may also name the hold of a reservation.
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
     /// A recipient of the order's tickets; empty for the order's buyer.
@@ -15071,6 +15167,9 @@ pub struct CorrectOrderContactRequest {
     /// Leaves the codes valid after a replaced or removed address, as for a buyer who has the printed tickets.
     #[prost(bool, tag = "8")]
     pub keep_codes: bool,
+    /// For a gift, changes the details of its payer, and leaves its recipient and the codes. Other orders ignore it.
+    #[prost(bool, tag = "9")]
+    pub for_payer: bool,
 }
 /// Response of `CorrectOrderContact`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -15101,18 +15200,27 @@ pub struct OrderAccess {
     /// Not set for a visitor who has only received tickets of it.
     #[prost(message, optional, tag = "1")]
     pub order: ::core::option::Option<Order>,
-    /// The contact of `order`.
+    /// The contact of `order`, or else that of the first of `recipient_ids`.
     #[prost(message, optional, tag = "2")]
     pub contact: ::core::option::Option<OrderContact>,
     /// Whether the visitor may move the order's money: refund, resell, or cancel its payment. The terms of the sale still apply.
     #[prost(bool, tag = "3")]
     pub may_refund: bool,
-    /// Whether the visitor has paid within the last 30 minutes, and the order has had fewer than five corrections.
+    /// Whether the visitor has paid, or accepted the tickets, within the last 30 minutes, and the order has had fewer than five corrections.
     #[prost(bool, tag = "4")]
     pub may_correct: bool,
     /// The recipients whose tickets the visitor may see. `Tickets.ListTickets` has them.
     #[prost(string, repeated, tag = "5")]
     pub recipient_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether the visitor may exchange or transfer the order's tickets. Without `order`: whether they may return them.
+    #[prost(bool, tag = "6")]
+    pub may_change: bool,
+    /// Whether the visitor is the recipient of a gift. The order then has no amounts, and tickets must show none.
+    #[prost(bool, tag = "7")]
+    pub prices_hidden: bool,
+    /// Whether a guest or the counter has made the order with the visitor's address. `ChangeAddress` moves it on request.
+    #[prost(bool, tag = "8")]
+    pub guest_order: bool,
 }
 /// Request of `ListVisitorOrders`.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -15336,7 +15444,7 @@ pub mod order_contacts_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/GetOrderContact", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Changes the contact of an order, ends its links, tells the former address, and mails the tickets again. Needs the role `cashier` or
+        /// Changes the contact of an order or a reservation, ends its links, tells the former address, and mails the tickets again. Needs the role `cashier` or
         /// `admin`, or the role `bff` with a `visitor`. An order remembers the request ids of its last 20 corrections.
         ///
         /// Replacing or removing an address also voids the codes of this holder's tickets, and issues new ones. A removed
@@ -15404,8 +15512,8 @@ pub mod order_contacts_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/SendOrderLink", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Checks the seat limit and the coupon of a hold against the other orders of the payer's mailbox. Call it after `SetOrderContact`, right
-        /// before each payment. The hold then counts for ten seconds, in which its payment must begin. A hold without its own contact passes.
+        /// Checks the seat limit and the coupon of a hold against the other orders of the payer's mailbox, as each payment does.
+        /// Call it after `SetOrderContact` to refuse a buyer early. A hold without its own contact passes.
         ///
         /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PAYMENT_IN_PROGRESS`; `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `seats_per_buyer_max`,
         /// `per_member_max`; with the metadata `guest_orders` if `disown_guest_orders` would help, and `open_payments` if only payments that have
@@ -15449,6 +15557,527 @@ pub mod order_contacts_client {
         > {
             let request = crate::unary_client::encode_request(request.into_request());
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/SeparateAccount", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+    }
+}
+/// Request of `OpenSale`.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct OpenSaleRequest {
+    /// `performances/{performance}`.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// Needs an account or a `guest_id`.
+    #[prost(message, optional, tag = "2")]
+    pub visitor: ::core::option::Option<Visitor>,
+    /// An access code that the browser has kept; may be empty. It is redeemed for the chosen id.
+    #[prost(string, tag = "3")]
+    pub access_code: ::prost::alloc::string::String,
+    /// The visitor's id that has entered `access_code`; may be empty. A personal code works for no other.
+    #[prost(string, tag = "4")]
+    pub code_buyer_id: ::prost::alloc::string::String,
+    /// As in `CreateBrowserSession`. Empty for no token.
+    #[prost(string, tag = "5")]
+    pub origin: ::prost::alloc::string::String,
+    /// Leaves the guest ids of a signed-in visitor out, as `Performance.sign_in_required` does.
+    #[prost(bool, tag = "6")]
+    pub account_only: bool,
+    /// Asks the waiting room for the buyer's turn, as `TakeTurn` does. Set it for the seat map.
+    #[prost(bool, tag = "7")]
+    pub take_turn: bool,
+}
+/// A visitor's place in the sale of a performance.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Sale {
+    /// Set for a visitor with a `session_token`. Keep its token in place of the one that was sent.
+    #[prost(message, optional, tag = "1")]
+    pub account: ::core::option::Option<CheckSessionResponse>,
+    /// The id to queue and hold with. Ids never merge, so an earlier id of the visitor goes on while it has a hold, a queue
+    /// number, a waitlist entry or a code here, unless the account has a presale.
+    #[prost(string, tag = "2")]
+    pub buyer_id: ::prost::alloc::string::String,
+    /// The grade of the access code, or else the member's; empty if the sale asks for none.
+    #[prost(string, tag = "3")]
+    pub grade: ::prost::alloc::string::String,
+    /// Set if the access code has given no grade.
+    #[prost(message, optional, tag = "4")]
+    pub code_problem: ::core::option::Option<CheckoutProblem>,
+    /// Whether the buyer has a hold, an offer or a waitlist entry.
+    #[prost(bool, tag = "5")]
+    pub has_claims: bool,
+    /// The room of the first phase in which the buyer can buy; empty if that has none.
+    #[prost(string, tag = "6")]
+    pub waiting_room: ::prost::alloc::string::String,
+    /// With `take_turn`: the rest of the admission, which is zero without one. Not set without a room, or if the room has
+    /// not answered within two seconds.
+    #[prost(message, optional, tag = "7")]
+    pub time_left: ::core::option::Option<::prost_types::Duration>,
+    /// With `take_turn`: whether to show the queue in place of the seats.
+    #[prost(bool, tag = "8")]
+    pub must_queue: bool,
+    /// Whether the open phase is a presale for other grades.
+    #[prost(bool, tag = "9")]
+    pub presale_open: bool,
+    /// Whether a presale that has not ended is for other grades only.
+    #[prost(bool, tag = "10")]
+    pub presale_ahead: bool,
+    /// Set with an `origin`.
+    #[prost(message, optional, tag = "11")]
+    pub browser_session: ::core::option::Option<BrowserSession>,
+}
+/// A hold, and what the buyer has chosen for it.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CheckoutPart {
+    /// `performances/{performance}/holds/{hold}`.
+    #[prost(string, tag = "1")]
+    pub hold: ::prost::alloc::string::String,
+    /// The seats that the buyer has seen. Unless it is empty, a payment is refused if the hold has other ones.
+    #[prost(uint32, repeated, tag = "2")]
+    pub seats: ::prost::alloc::vec::Vec<u32>,
+    /// As in `PayHold`.
+    #[prost(message, repeated, tag = "3")]
+    pub tickets: ::prost::alloc::vec::Vec<Ticket>,
+    /// `coupons/{coupon}`, or in `UpdateCheckout` also `campaigns/{campaign}` to claim one; may be empty.
+    #[prost(string, tag = "4")]
+    pub coupon: ::prost::alloc::string::String,
+    /// As in `PayHold`.
+    #[prost(string, tag = "5")]
+    pub access_code: ::prost::alloc::string::String,
+}
+/// The person who pays. Each field has the form of that in `Contact`, and may be empty.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CheckoutContact {
+    /// The payer's name.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The payer's address. It gets the receipt, and counts for the limits unless an account with an address pays.
+    #[prost(string, tag = "2")]
+    pub email: ::prost::alloc::string::String,
+    /// The payer's phone number.
+    #[prost(string, tag = "3")]
+    pub phone: ::prost::alloc::string::String,
+    /// The language of mail and tickets.
+    #[prost(string, tag = "4")]
+    pub language: ::prost::alloc::string::String,
+    /// For a gift: the person who gets the tickets, without prices. Only `name` and `email` are used. The address is
+    /// required with a name.
+    #[prost(message, optional, tag = "5")]
+    pub recipient: ::core::option::Option<ContactDetails>,
+}
+/// Request of `OpenCheckout`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct OpenCheckoutRequest {
+    /// The performance of the first part.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// Exactly one. Tickets for seats that the hold does not have are ignored.
+    #[prost(message, repeated, tag = "2")]
+    pub parts: ::prost::alloc::vec::Vec<CheckoutPart>,
+    /// The payer; not set by a till.
+    #[prost(message, optional, tag = "3")]
+    pub visitor: ::core::option::Option<Visitor>,
+}
+/// Request of `UpdateCheckout`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct UpdateCheckoutRequest {
+    /// The performance of the first part.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// Exactly one.
+    #[prost(message, repeated, tag = "2")]
+    pub parts: ::prost::alloc::vec::Vec<CheckoutPart>,
+    /// The payer; not set by a till.
+    #[prost(message, optional, tag = "3")]
+    pub visitor: ::core::option::Option<Visitor>,
+    /// Replaces the stored form, together with `terms_version`. If it is not set, the stored form stays. Needs a `visitor`.
+    #[prost(message, optional, tag = "4")]
+    pub contact: ::core::option::Option<CheckoutContact>,
+    /// The version of the terms that the visitor has accepted; at most 200 characters.
+    #[prost(string, tag = "5")]
+    pub terms_version: ::prost::alloc::string::String,
+    /// A missing one is the checkout's `problem`.
+    #[prost(enumeration = "CheckoutField", repeated, tag = "6")]
+    pub required: ::prost::alloc::vec::Vec<i32>,
+    /// A promo code or an access code, as it was typed; may be empty. If it is refused, the part keeps its coupon.
+    #[prost(string, tag = "7")]
+    pub code: ::prost::alloc::string::String,
+    /// As in `ClaimShare`.
+    #[prost(bool, tag = "8")]
+    pub disown_guest_orders: bool,
+    /// Makes a retry claim no second coupon; a UUID.
+    #[prost(string, tag = "9")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Request of `SubmitCheckout`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SubmitCheckoutRequest {
+    /// The performance of the first part.
+    #[prost(string, tag = "1")]
+    pub performance: ::prost::alloc::string::String,
+    /// Exactly one.
+    #[prost(message, repeated, tag = "2")]
+    pub parts: ::prost::alloc::vec::Vec<CheckoutPart>,
+    /// The payer; not set with `counter`.
+    #[prost(message, optional, tag = "3")]
+    pub visitor: ::core::option::Option<Visitor>,
+    /// As in `UpdateCheckout`. If it is not set, the stored form counts if its payer is the visitor or `payer_id`.
+    #[prost(message, optional, tag = "4")]
+    pub contact: ::core::option::Option<CheckoutContact>,
+    /// As in `UpdateCheckout`.
+    #[prost(string, tag = "5")]
+    pub terms_version: ::prost::alloc::string::String,
+    /// The payment is refused without these.
+    #[prost(enumeration = "CheckoutField", repeated, tag = "6")]
+    pub required: ::prost::alloc::vec::Vec<i32>,
+    /// For a return from the provider's window, which may come in another browser: the account or guest that has stored
+    /// the form. Take it from a value that you have signed.
+    #[prost(string, tag = "7")]
+    pub payer_id: ::prost::alloc::string::String,
+    /// The total that the buyer has seen.
+    #[prost(int64, tag = "8")]
+    pub amount_minor: i64,
+    /// As in `PayHold`.
+    #[prost(string, tag = "12")]
+    pub reference: ::prost::alloc::string::String,
+    /// Makes a retry harmless; a UUID.
+    #[prost(string, tag = "13")]
+    pub request_id: ::prost::alloc::string::String,
+    /// The way to pay. Required.
+    #[prost(oneof = "submit_checkout_request::Payment", tags = "9, 10, 11")]
+    pub payment: ::core::option::Option<submit_checkout_request::Payment>,
+}
+/// Nested message and enum types in `SubmitCheckoutRequest`.
+pub mod submit_checkout_request {
+    /// A payment through the node's provider, as by `PayHold`.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Provider {
+        /// As in `PayHold`.
+        #[prost(string, tag = "1")]
+        pub payment_key: ::prost::alloc::string::String,
+        /// As in `PayHold`.
+        #[prost(string, tag = "2")]
+        pub return_url: ::prost::alloc::string::String,
+    }
+    /// A payment whose outcome the caller reports, as after `BeginPayment`.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Own {
+        /// As in `BeginPayment`.
+        #[prost(string, tag = "1")]
+        pub payment_key: ::prost::alloc::string::String,
+        /// As in `BeginPayment`.
+        #[prost(message, optional, tag = "2")]
+        pub settle_within: ::core::option::Option<::prost_types::Duration>,
+    }
+    /// Money that a till has taken, as for `SellHold`. No mailbox is limited, and the contact has no `recipient`.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Counter {
+        /// `BOX_OFFICE_CASH` or `BOX_OFFICE_CARD`.
+        #[prost(enumeration = "super::SalesChannel", tag = "1")]
+        pub channel: i32,
+    }
+    /// The way to pay. Required.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Payment {
+        /// Through the node's provider.
+        #[prost(message, tag = "9")]
+        Provider(Provider),
+        /// Through the caller's own provider.
+        #[prost(message, tag = "10")]
+        Own(Own),
+        /// At the counter.
+        #[prost(message, tag = "11")]
+        Counter(Counter),
+    }
+}
+/// The state of a checkout.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Checkout {
+    /// One for each part of the request.
+    #[prost(message, repeated, tag = "1")]
+    pub parts: ::prost::alloc::vec::Vec<PricedPart>,
+    /// The form to show: what this payer has stored, with the account's details in the empty fields. A guest never sees
+    /// what was typed for another hold.
+    #[prost(message, optional, tag = "2")]
+    pub contact: ::core::option::Option<CheckoutContact>,
+    /// The version of the terms that this payer has accepted; may be empty.
+    #[prost(string, tag = "3")]
+    pub terms_version: ::prost::alloc::string::String,
+    /// The sum to pay.
+    #[prost(int64, tag = "4")]
+    pub total_minor: i64,
+    /// The part of it that has no tax, for the provider's window.
+    #[prost(int64, tag = "5")]
+    pub tax_free_minor: i64,
+    /// When the first hold expires.
+    #[prost(message, optional, tag = "6")]
+    pub expire_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The account that takes the payment.
+    #[prost(message, optional, tag = "7")]
+    pub payment_account: ::core::option::Option<PaymentAccount>,
+    /// The `orderId` for the window of Toss Payments.
+    #[prost(string, tag = "8")]
+    pub payment_order_id: ::prost::alloc::string::String,
+    /// Set by `UpdateCheckout`: `INVALID_FIELD` for the first field that is wrong or missing, or else `LIMIT_REACHED` as
+    /// from `ClaimShare`.
+    #[prost(message, optional, tag = "9")]
+    pub problem: ::core::option::Option<CheckoutProblem>,
+    /// As in `Sale`.
+    #[prost(message, optional, tag = "10")]
+    pub account: ::core::option::Option<CheckSessionResponse>,
+}
+/// An account at a payment provider.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PaymentAccount {
+    /// As `PriceQuote.payment_provider`.
+    #[prost(string, tag = "1")]
+    pub provider: ::prost::alloc::string::String,
+    /// As `PriceQuote.payment_organiser`.
+    #[prost(string, tag = "2")]
+    pub organiser: ::prost::alloc::string::String,
+}
+/// A hold with its price, or with what has become of it.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PricedPart {
+    /// Set while the hold can be paid.
+    #[prost(message, optional, tag = "1")]
+    pub hold: ::core::option::Option<Hold>,
+    /// The price of the part of the choice that is possible. A refused coupon leaves the ticket types.
+    #[prost(message, optional, tag = "2")]
+    pub quote: ::core::option::Option<PriceQuote>,
+    /// The coupon in `quote`; may be empty.
+    #[prost(string, tag = "3")]
+    pub coupon: ::prost::alloc::string::String,
+    /// Set if `UpdateCheckout` has redeemed its `code` as an access code. Send it as the part's `access_code` from now on.
+    #[prost(string, tag = "4")]
+    pub access_code: ::prost::alloc::string::String,
+    /// Set by `OpenCheckout` for a visitor: the coupons for this performance.
+    #[prost(message, repeated, tag = "5")]
+    pub coupons: ::prost::alloc::vec::Vec<priced_part::Offer>,
+    /// Without `hold`: the hold's latest order, if the visitor may open it.
+    #[prost(message, optional, tag = "6")]
+    pub order: ::core::option::Option<Order>,
+    /// Without `hold`: whether an order has its seats, also one that the visitor may not open.
+    #[prost(bool, tag = "7")]
+    pub booked: bool,
+    /// With `hold`: why a code, the coupon or the ticket types were refused. Without it: `HOLD_NOT_FOUND`.
+    #[prost(message, optional, tag = "8")]
+    pub problem: ::core::option::Option<CheckoutProblem>,
+}
+/// Nested message and enum types in `PricedPart`.
+pub mod priced_part {
+    /// A coupon that the payer has, or a campaign of which the payer may claim one.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Offer {
+        /// A value for `CheckoutPart.coupon`.
+        #[prost(string, tag = "1")]
+        pub name: ::prost::alloc::string::String,
+        /// The name of the campaign.
+        #[prost(string, tag = "2")]
+        pub display_name: ::prost::alloc::string::String,
+    }
+}
+/// A refusal that leaves a page to show. It has the facts of an error.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CheckoutProblem {
+    /// The name of a `Reason`.
+    #[prost(string, tag = "1")]
+    pub reason: ::prost::alloc::string::String,
+    /// For developers, in English.
+    #[prost(string, tag = "2")]
+    pub message: ::prost::alloc::string::String,
+    /// As in the error's `ErrorInfo`, such as `field` or `limit`.
+    #[prost(map = "string, string", tag = "3")]
+    pub metadata: ::std::collections::HashMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+}
+/// A part of the form without which a shop takes no payment.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum CheckoutField {
+    /// Not allowed.
+    Unspecified = 0,
+    /// `contact.name`.
+    Name = 1,
+    /// `contact.email`.
+    Email = 2,
+    /// `contact.phone`.
+    Phone = 3,
+    /// `terms_version`.
+    Terms = 4,
+}
+impl CheckoutField {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "CHECKOUT_FIELD_UNSPECIFIED",
+            Self::Name => "CHECKOUT_FIELD_NAME",
+            Self::Email => "CHECKOUT_FIELD_EMAIL",
+            Self::Phone => "CHECKOUT_FIELD_PHONE",
+            Self::Terms => "CHECKOUT_FIELD_TERMS",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "CHECKOUT_FIELD_UNSPECIFIED" => Some(Self::Unspecified),
+            "CHECKOUT_FIELD_NAME" => Some(Self::Name),
+            "CHECKOUT_FIELD_EMAIL" => Some(Self::Email),
+            "CHECKOUT_FIELD_PHONE" => Some(Self::Phone),
+            "CHECKOUT_FIELD_TERMS" => Some(Self::Terms),
+            _ => None,
+        }
+    }
+}
+/// Generated client implementations.
+pub mod checkouts_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// A purchase, with one call for each page of a shop. The caller says who its visitor is and what was typed, and the
+    /// node applies all rules.
+    ///
+    /// A call with a `visitor` needs the role `bff`. A till leaves it out, needs the role `cashier`, and acts for the hold's
+    /// buyer. Each call fails with `FAILED_PRECONDITION` (`SESSION_ENDED`) if the visitor's session has ended.
+    #[derive(Debug, Clone)]
+    pub struct CheckoutsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl CheckoutsClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> CheckoutsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body, Future: Send> + Send,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> CheckoutsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            F: Send,
+            <T as Service<http::Request<tonic::body::Body>>>::Future: Send,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            CheckoutsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Returns what the page with the seat map or the queue needs: the buyer id under which the visitor goes on, its grade
+        /// and admission, and a token for the browser. A repetition is harmless.
+        ///
+        /// Errors: `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`); those of `CreateBrowserSession`.
+        pub async fn open_sale(
+            &mut self,
+            request: impl tonic::IntoRequest<super::OpenSaleRequest>,
+        ) -> std::result::Result<tonic::Response<super::Sale>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Checkouts/OpenSale", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Prices a choice, and returns the form and the coupons to show. A lapsed hold or a refused choice is its part's
+        /// `problem`.
+        ///
+        /// Errors: `PERMISSION_DENIED` (`NOT_HOLDER`).
+        pub async fn open_checkout(
+            &mut self,
+            request: impl tonic::IntoRequest<super::OpenCheckoutRequest>,
+        ) -> std::result::Result<tonic::Response<super::Checkout>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Checkouts/OpenCheckout", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Stores the valid fields of the form, applies a code or a campaign, and checks the limits of the payer's mailbox.
+        /// Call it before a provider's window opens. What would stop a payment is in `Checkout.problem`.
+        ///
+        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `PAYMENT_IN_PROGRESS`.
+        pub async fn update_checkout(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateCheckoutRequest>,
+        ) -> std::result::Result<tonic::Response<super::Checkout>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Checkouts/UpdateCheckout", request);
+            crate::unary_client::decode_reply(reply.await)
+        }
+        /// Stores the valid fields of the form, checks it and the limits, and pays. Each part of the response has only its
+        /// `order`. A retry gets the first answer, and stores nothing.
+        ///
+        /// Errors: those of `UpdateCheckout`; each `Checkout.problem`; those of `PayHold`, `BeginPayment` or `SellHold`.
+        pub async fn submit_checkout(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SubmitCheckoutRequest>,
+        ) -> std::result::Result<tonic::Response<super::Checkout>, tonic::Status> {
+            let request = crate::unary_client::encode_request(request.into_request());
+            let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Checkouts/SubmitCheckout", request);
             crate::unary_client::decode_reply(reply.await)
         }
     }

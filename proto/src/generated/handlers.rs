@@ -571,6 +571,9 @@ impl v1::sign_in_server::SignIn for Services {
     async fn complete_sign_in(&self, request: Request<v1::CompleteSignInRequest>) -> Result<Response<v1::CompleteSignInResponse>, Status> {
         Ok(Response::new(self.0.complete_sign_in(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
+    async fn get_sign_in_delivery(&self, request: Request<v1::GetSignInDeliveryRequest>) -> Result<Response<v1::SignInDelivery>, Status> {
+        Ok(Response::new(self.0.get_sign_in_delivery(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
     async fn sign_in_with_identity(&self, request: Request<v1::SignInWithIdentityRequest>) -> Result<Response<v1::CompleteSignInResponse>, Status> {
         Ok(Response::new(self.0.sign_in_with_identity(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
@@ -643,6 +646,9 @@ impl v1::contacts_server::Contacts for Services {
     async fn export_buyer(&self, request: Request<v1::ExportBuyerRequest>) -> Result<Response<v1::BuyerExport>, Status> {
         Ok(Response::new(self.0.export_buyer(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
+    async fn get_erasure_request(&self, request: Request<v1::GetErasureRequestRequest>) -> Result<Response<v1::ErasureRequest>, Status> {
+        Ok(Response::new(self.0.get_erasure_request(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
     async fn request_erasure(&self, request: Request<v1::RequestErasureRequest>) -> Result<Response<v1::ErasureRequest>, Status> {
         Ok(Response::new(self.0.request_erasure(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
@@ -683,5 +689,19 @@ impl v1::order_contacts_server::OrderContacts for Services {
     }
     async fn separate_account(&self, request: Request<v1::SeparateAccountRequest>) -> Result<Response<v1::SeparateAccountResponse>, Status> {
         Ok(Response::new(self.0.separate_account(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+}
+impl v1::checkouts_server::Checkouts for Services {
+    async fn open_sale(&self, request: Request<v1::OpenSaleRequest>) -> Result<Response<v1::Sale>, Status> {
+        Ok(Response::new(self.0.open_sale(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn open_checkout(&self, request: Request<v1::OpenCheckoutRequest>) -> Result<Response<v1::Checkout>, Status> {
+        Ok(Response::new(self.0.open_checkout(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn update_checkout(&self, request: Request<v1::UpdateCheckoutRequest>) -> Result<Response<v1::Checkout>, Status> {
+        Ok(Response::new(self.0.update_checkout(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
+    }
+    async fn submit_checkout(&self, request: Request<v1::SubmitCheckoutRequest>) -> Result<Response<v1::Checkout>, Status> {
+        Ok(Response::new(self.0.submit_checkout(&Caller::of_request(&request), FromRequest::from_request(request)).await?))
     }
 }

@@ -240,7 +240,7 @@ impl CloseBeforeStart {
     }
 }
 impl crate::Masked for Contact {
-    const PATHS: &[&str] = &["buyer_id", "organiser", "name", "email", "phone", "language", "update_time", "order_contact"];
+    const PATHS: &[&str] = &["buyer_id", "organiser", "name", "email", "phone", "language", "update_time", "order_contact", "gift_recipient"];
 
     fn copy_field(&mut self, from: &Self, path: &str) {
         match crate::masked::split_path(path) {
@@ -252,6 +252,7 @@ impl crate::Masked for Contact {
             ("language", None) => self.r#language.clone_from(&from.r#language),
             ("update_time", None) => self.r#update_time.clone_from(&from.r#update_time),
             ("order_contact", None) => self.r#order_contact.clone_from(&from.r#order_contact),
+            ("gift_recipient", None) => self.r#gift_recipient.clone_from(&from.r#gift_recipient),
             _ => {}
         }
     }
@@ -266,6 +267,7 @@ impl crate::Masked for Contact {
             ("language", None) => self.r#language == other.r#language,
             ("update_time", None) => self.r#update_time == other.r#update_time,
             ("order_contact", None) => self.r#order_contact == other.r#order_contact,
+            ("gift_recipient", None) => self.r#gift_recipient == other.r#gift_recipient,
             _ => true,
         }
     }
@@ -976,7 +978,7 @@ impl VenueFront {
     }
 }
 impl crate::Masked for Visitor {
-    const PATHS: &[&str] = &["account_id", "verified_email", "guest_id", "link_secrets"];
+    const PATHS: &[&str] = &["account_id", "verified_email", "guest_id", "link_secrets", "session_token", "former_guest_ids", "can_sign_in_by_mail"];
 
     fn copy_field(&mut self, from: &Self, path: &str) {
         match crate::masked::split_path(path) {
@@ -984,6 +986,9 @@ impl crate::Masked for Visitor {
             ("verified_email", None) => self.r#verified_email.clone_from(&from.r#verified_email),
             ("guest_id", None) => self.r#guest_id.clone_from(&from.r#guest_id),
             ("link_secrets", None) => self.r#link_secrets.clone_from(&from.r#link_secrets),
+            ("session_token", None) => self.r#session_token.clone_from(&from.r#session_token),
+            ("former_guest_ids", None) => self.r#former_guest_ids.clone_from(&from.r#former_guest_ids),
+            ("can_sign_in_by_mail", None) => self.r#can_sign_in_by_mail.clone_from(&from.r#can_sign_in_by_mail),
             _ => {}
         }
     }
@@ -994,6 +999,9 @@ impl crate::Masked for Visitor {
             ("verified_email", None) => self.r#verified_email == other.r#verified_email,
             ("guest_id", None) => self.r#guest_id == other.r#guest_id,
             ("link_secrets", None) => self.r#link_secrets == other.r#link_secrets,
+            ("session_token", None) => self.r#session_token == other.r#session_token,
+            ("former_guest_ids", None) => self.r#former_guest_ids == other.r#former_guest_ids,
+            ("can_sign_in_by_mail", None) => self.r#can_sign_in_by_mail == other.r#can_sign_in_by_mail,
             _ => true,
         }
     }

@@ -175,6 +175,7 @@ pub(crate) enum Request {
     RevokeApiKey(v1::RevokeApiKeyRequest),
     BeginSignIn(v1::BeginSignInRequest),
     CompleteSignIn(v1::CompleteSignInRequest),
+    GetSignInDelivery(v1::GetSignInDeliveryRequest),
     SignInWithIdentity(v1::SignInWithIdentityRequest),
     CheckSession(v1::CheckSessionRequest),
     EndSessions(v1::EndSessionsRequest),
@@ -197,6 +198,7 @@ pub(crate) enum Request {
     SearchContacts(v1::SearchContactsRequest),
     ListBuyerClaims(v1::ListBuyerClaimsRequest),
     ExportBuyer(v1::ExportBuyerRequest),
+    GetErasureRequest(v1::GetErasureRequestRequest),
     RequestErasure(v1::RequestErasureRequest),
     ListErasureRequests(v1::ListErasureRequestsRequest),
     DismissErasureRequest(v1::DismissErasureRequestRequest),
@@ -210,6 +212,10 @@ pub(crate) enum Request {
     ClaimShare(v1::ClaimShareRequest),
     ListDuplicates(v1::ListDuplicatesRequest),
     SeparateAccount(v1::SeparateAccountRequest),
+    OpenSale(v1::OpenSaleRequest),
+    OpenCheckout(v1::OpenCheckoutRequest),
+    UpdateCheckout(v1::UpdateCheckoutRequest),
+    SubmitCheckout(v1::SubmitCheckoutRequest),
 }
 
 impl Request {
@@ -389,6 +395,7 @@ impl Request {
             Self::RevokeApiKey(_) => "ApiKeys/RevokeApiKey",
             Self::BeginSignIn(_) => "SignIn/BeginSignIn",
             Self::CompleteSignIn(_) => "SignIn/CompleteSignIn",
+            Self::GetSignInDelivery(_) => "SignIn/GetSignInDelivery",
             Self::SignInWithIdentity(_) => "SignIn/SignInWithIdentity",
             Self::CheckSession(_) => "SignIn/CheckSession",
             Self::EndSessions(_) => "SignIn/EndSessions",
@@ -411,6 +418,7 @@ impl Request {
             Self::SearchContacts(_) => "Contacts/SearchContacts",
             Self::ListBuyerClaims(_) => "Contacts/ListBuyerClaims",
             Self::ExportBuyer(_) => "Contacts/ExportBuyer",
+            Self::GetErasureRequest(_) => "Contacts/GetErasureRequest",
             Self::RequestErasure(_) => "Contacts/RequestErasure",
             Self::ListErasureRequests(_) => "Contacts/ListErasureRequests",
             Self::DismissErasureRequest(_) => "Contacts/DismissErasureRequest",
@@ -424,6 +432,10 @@ impl Request {
             Self::ClaimShare(_) => "OrderContacts/ClaimShare",
             Self::ListDuplicates(_) => "OrderContacts/ListDuplicates",
             Self::SeparateAccount(_) => "OrderContacts/SeparateAccount",
+            Self::OpenSale(_) => "Checkouts/OpenSale",
+            Self::OpenCheckout(_) => "Checkouts/OpenCheckout",
+            Self::UpdateCheckout(_) => "Checkouts/UpdateCheckout",
+            Self::SubmitCheckout(_) => "Checkouts/SubmitCheckout",
         }
     }
 
@@ -484,6 +496,8 @@ impl Request {
             Self::ResendMail(sent) => Some(&sent.request_id),
             Self::SendAnnouncement(sent) => Some(&sent.request_id),
             Self::CorrectOrderContact(sent) => Some(&sent.request_id),
+            Self::UpdateCheckout(sent) => Some(&sent.request_id),
+            Self::SubmitCheckout(sent) => Some(&sent.request_id),
             _ => None,
         }
     }
@@ -663,6 +677,7 @@ impl Request {
             Self::RevokeApiKey(sent) => sent.encode_to_vec().into(),
             Self::BeginSignIn(sent) => sent.encode_to_vec().into(),
             Self::CompleteSignIn(sent) => sent.encode_to_vec().into(),
+            Self::GetSignInDelivery(sent) => sent.encode_to_vec().into(),
             Self::SignInWithIdentity(sent) => sent.encode_to_vec().into(),
             Self::CheckSession(sent) => sent.encode_to_vec().into(),
             Self::EndSessions(sent) => sent.encode_to_vec().into(),
@@ -685,6 +700,7 @@ impl Request {
             Self::SearchContacts(sent) => sent.encode_to_vec().into(),
             Self::ListBuyerClaims(sent) => sent.encode_to_vec().into(),
             Self::ExportBuyer(sent) => sent.encode_to_vec().into(),
+            Self::GetErasureRequest(sent) => sent.encode_to_vec().into(),
             Self::RequestErasure(sent) => sent.encode_to_vec().into(),
             Self::ListErasureRequests(sent) => sent.encode_to_vec().into(),
             Self::DismissErasureRequest(sent) => sent.encode_to_vec().into(),
@@ -698,6 +714,10 @@ impl Request {
             Self::ClaimShare(sent) => sent.encode_to_vec().into(),
             Self::ListDuplicates(sent) => sent.encode_to_vec().into(),
             Self::SeparateAccount(sent) => sent.encode_to_vec().into(),
+            Self::OpenSale(sent) => sent.encode_to_vec().into(),
+            Self::OpenCheckout(sent) => sent.encode_to_vec().into(),
+            Self::UpdateCheckout(sent) => sent.encode_to_vec().into(),
+            Self::SubmitCheckout(sent) => sent.encode_to_vec().into(),
         }
     }
 }
@@ -875,6 +895,7 @@ impl From<v1::ListApiKeysRequest> for Request { fn from(sent: v1::ListApiKeysReq
 impl From<v1::RevokeApiKeyRequest> for Request { fn from(sent: v1::RevokeApiKeyRequest) -> Self { Self::RevokeApiKey(sent) } }
 impl From<v1::BeginSignInRequest> for Request { fn from(sent: v1::BeginSignInRequest) -> Self { Self::BeginSignIn(sent) } }
 impl From<v1::CompleteSignInRequest> for Request { fn from(sent: v1::CompleteSignInRequest) -> Self { Self::CompleteSignIn(sent) } }
+impl From<v1::GetSignInDeliveryRequest> for Request { fn from(sent: v1::GetSignInDeliveryRequest) -> Self { Self::GetSignInDelivery(sent) } }
 impl From<v1::SignInWithIdentityRequest> for Request { fn from(sent: v1::SignInWithIdentityRequest) -> Self { Self::SignInWithIdentity(sent) } }
 impl From<v1::CheckSessionRequest> for Request { fn from(sent: v1::CheckSessionRequest) -> Self { Self::CheckSession(sent) } }
 impl From<v1::EndSessionsRequest> for Request { fn from(sent: v1::EndSessionsRequest) -> Self { Self::EndSessions(sent) } }
@@ -897,6 +918,7 @@ impl From<v1::GetContactRequest> for Request { fn from(sent: v1::GetContactReque
 impl From<v1::SearchContactsRequest> for Request { fn from(sent: v1::SearchContactsRequest) -> Self { Self::SearchContacts(sent) } }
 impl From<v1::ListBuyerClaimsRequest> for Request { fn from(sent: v1::ListBuyerClaimsRequest) -> Self { Self::ListBuyerClaims(sent) } }
 impl From<v1::ExportBuyerRequest> for Request { fn from(sent: v1::ExportBuyerRequest) -> Self { Self::ExportBuyer(sent) } }
+impl From<v1::GetErasureRequestRequest> for Request { fn from(sent: v1::GetErasureRequestRequest) -> Self { Self::GetErasureRequest(sent) } }
 impl From<v1::RequestErasureRequest> for Request { fn from(sent: v1::RequestErasureRequest) -> Self { Self::RequestErasure(sent) } }
 impl From<v1::ListErasureRequestsRequest> for Request { fn from(sent: v1::ListErasureRequestsRequest) -> Self { Self::ListErasureRequests(sent) } }
 impl From<v1::DismissErasureRequestRequest> for Request { fn from(sent: v1::DismissErasureRequestRequest) -> Self { Self::DismissErasureRequest(sent) } }
@@ -910,3 +932,7 @@ impl From<v1::SendOrderLinkRequest> for Request { fn from(sent: v1::SendOrderLin
 impl From<v1::ClaimShareRequest> for Request { fn from(sent: v1::ClaimShareRequest) -> Self { Self::ClaimShare(sent) } }
 impl From<v1::ListDuplicatesRequest> for Request { fn from(sent: v1::ListDuplicatesRequest) -> Self { Self::ListDuplicates(sent) } }
 impl From<v1::SeparateAccountRequest> for Request { fn from(sent: v1::SeparateAccountRequest) -> Self { Self::SeparateAccount(sent) } }
+impl From<v1::OpenSaleRequest> for Request { fn from(sent: v1::OpenSaleRequest) -> Self { Self::OpenSale(sent) } }
+impl From<v1::OpenCheckoutRequest> for Request { fn from(sent: v1::OpenCheckoutRequest) -> Self { Self::OpenCheckout(sent) } }
+impl From<v1::UpdateCheckoutRequest> for Request { fn from(sent: v1::UpdateCheckoutRequest) -> Self { Self::UpdateCheckout(sent) } }
+impl From<v1::SubmitCheckoutRequest> for Request { fn from(sent: v1::SubmitCheckoutRequest) -> Self { Self::SubmitCheckout(sent) } }

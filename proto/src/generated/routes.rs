@@ -22,4 +22,5 @@ fn add_services(api: &mut NamedRoutes, services: &Services, max: usize) {
     api.add(earlybird_proto::v1::mail_server::MailServer::new(services.clone()).max_decoding_message_size(max));
     api.add(earlybird_proto::v1::contacts_server::ContactsServer::new(services.clone()).max_decoding_message_size(max));
     api.add(earlybird_proto::v1::order_contacts_server::OrderContactsServer::new(services.clone()).max_decoding_message_size(max));
+    api.add(earlybird_proto::v1::checkouts_server::CheckoutsServer::new(services.clone()).max_decoding_message_size(max));
 }

@@ -303,6 +303,7 @@ impl Rpc for v1::ListApiKeysRequest { type Response = v1::ListApiKeysResponse; c
 impl Rpc for v1::RevokeApiKeyRequest { type Response = v1::ApiKey; const PATH: &'static str = "/earlybird.v1.ApiKeys/RevokeApiKey"; }
 impl Rpc for v1::BeginSignInRequest { type Response = v1::BeginSignInResponse; const PATH: &'static str = "/earlybird.v1.SignIn/BeginSignIn"; }
 impl Rpc for v1::CompleteSignInRequest { type Response = v1::CompleteSignInResponse; const PATH: &'static str = "/earlybird.v1.SignIn/CompleteSignIn"; }
+impl Rpc for v1::GetSignInDeliveryRequest { type Response = v1::SignInDelivery; const PATH: &'static str = "/earlybird.v1.SignIn/GetSignInDelivery"; }
 impl Rpc for v1::SignInWithIdentityRequest { type Response = v1::CompleteSignInResponse; const PATH: &'static str = "/earlybird.v1.SignIn/SignInWithIdentity"; }
 impl Rpc for v1::CheckSessionRequest { type Response = v1::CheckSessionResponse; const PATH: &'static str = "/earlybird.v1.SignIn/CheckSession"; }
 impl Rpc for v1::EndSessionsRequest { type Response = v1::EndSessionsResponse; const PATH: &'static str = "/earlybird.v1.SignIn/EndSessions"; }
@@ -337,6 +338,7 @@ impl PagedRpc for v1::SearchContactsRequest {
 }
 impl Rpc for v1::ListBuyerClaimsRequest { type Response = v1::BuyerClaims; const PATH: &'static str = "/earlybird.v1.Contacts/ListBuyerClaims"; }
 impl Rpc for v1::ExportBuyerRequest { type Response = v1::BuyerExport; const PATH: &'static str = "/earlybird.v1.Contacts/ExportBuyer"; }
+impl Rpc for v1::GetErasureRequestRequest { type Response = v1::ErasureRequest; const PATH: &'static str = "/earlybird.v1.Contacts/GetErasureRequest"; }
 impl Rpc for v1::RequestErasureRequest { type Response = v1::ErasureRequest; const PATH: &'static str = "/earlybird.v1.Contacts/RequestErasure"; }
 impl Rpc for v1::ListErasureRequestsRequest { type Response = v1::ListErasureRequestsResponse; const PATH: &'static str = "/earlybird.v1.Contacts/ListErasureRequests"; }
 impl PagedRpc for v1::ListErasureRequestsRequest {
@@ -356,3 +358,7 @@ impl Rpc for v1::SendOrderLinkRequest { type Response = v1::SendOrderLinkRespons
 impl Rpc for v1::ClaimShareRequest { type Response = v1::ClaimShareResponse; const PATH: &'static str = "/earlybird.v1.OrderContacts/ClaimShare"; }
 impl Rpc for v1::ListDuplicatesRequest { type Response = v1::ListDuplicatesResponse; const PATH: &'static str = "/earlybird.v1.OrderContacts/ListDuplicates"; }
 impl Rpc for v1::SeparateAccountRequest { type Response = v1::SeparateAccountResponse; const PATH: &'static str = "/earlybird.v1.OrderContacts/SeparateAccount"; }
+impl Rpc for v1::OpenSaleRequest { type Response = v1::Sale; const PATH: &'static str = "/earlybird.v1.Checkouts/OpenSale"; }
+impl Rpc for v1::OpenCheckoutRequest { type Response = v1::Checkout; const PATH: &'static str = "/earlybird.v1.Checkouts/OpenCheckout"; }
+impl Rpc for v1::UpdateCheckoutRequest { type Response = v1::Checkout; const PATH: &'static str = "/earlybird.v1.Checkouts/UpdateCheckout"; }
+impl Rpc for v1::SubmitCheckoutRequest { type Response = v1::Checkout; const PATH: &'static str = "/earlybird.v1.Checkouts/SubmitCheckout"; }

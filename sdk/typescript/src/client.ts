@@ -10,6 +10,7 @@ import { Browsers } from "./generated/earlybird/v1/browsers_pb.js";
 import { Catalog } from "./generated/earlybird/v1/catalog_pb.js";
 import { Changes } from "./generated/earlybird/v1/changes_pb.js";
 import { CheckIns } from "./generated/earlybird/v1/check_ins_pb.js";
+import { Checkouts } from "./generated/earlybird/v1/checkouts_pb.js";
 import { Cluster } from "./generated/earlybird/v1/cluster_pb.js";
 import { Contacts } from "./generated/earlybird/v1/contacts_pb.js";
 import { Coupons } from "./generated/earlybird/v1/coupons_pb.js";
@@ -49,6 +50,7 @@ export class Earlybird {
   readonly jobs: ServiceClient<typeof Jobs>;
   readonly mail: ServiceClient<typeof Mail>;
   readonly members: ServiceClient<typeof Members>;
+  readonly checkouts: ServiceClient<typeof Checkouts>;
   readonly orderContacts: ServiceClient<typeof OrderContacts>;
   readonly orders: ServiceClient<typeof Orders>;
   readonly payments: ServiceClient<typeof Payments>;
@@ -85,6 +87,7 @@ export class Earlybird {
     this.jobs = createService(Jobs, caller);
     this.mail = createService(Mail, caller);
     this.members = createService(Members, caller);
+    this.checkouts = createService(Checkouts, caller);
     this.orderContacts = createService(OrderContacts, caller);
     this.orders = createService(Orders, caller);
     this.payments = createService(Payments, caller);

@@ -40,6 +40,7 @@ export * from "./generated/earlybird/v1/browsers_pb.js";
 export * from "./generated/earlybird/v1/catalog_pb.js";
 export * from "./generated/earlybird/v1/changes_pb.js";
 export * from "./generated/earlybird/v1/check_ins_pb.js";
+export * from "./generated/earlybird/v1/checkouts_pb.js";
 export * from "./generated/earlybird/v1/cluster_pb.js";
 export * from "./generated/earlybird/v1/contact_details_pb.js";
 export * from "./generated/earlybird/v1/contacts_pb.js";

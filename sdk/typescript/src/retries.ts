@@ -7,6 +7,7 @@ import { AccessCodes } from "./generated/earlybird/v1/access_codes_pb.js";
 import { ApiKeys } from "./generated/earlybird/v1/api_keys_pb.js";
 import { Catalog } from "./generated/earlybird/v1/catalog_pb.js";
 import { CheckIns } from "./generated/earlybird/v1/check_ins_pb.js";
+import { Checkouts } from "./generated/earlybird/v1/checkouts_pb.js";
 import { Contacts } from "./generated/earlybird/v1/contacts_pb.js";
 import { rules } from "./generated/earlybird/v1/options_pb.js";
 import { OrderContacts } from "./generated/earlybird/v1/order_contacts_pb.js";
@@ -70,6 +71,7 @@ const REPEATABLE: readonly DescMethod[] = [
   Contacts.method.updateContact,
   Contacts.method.requestErasure,
   Contacts.method.dismissErasureRequest,
+  Checkouts.method.openSale,
   OrderContacts.method.setOrderContact,
   OrderContacts.method.sendOrderLink,
   OrderContacts.method.claimShare,

@@ -3,13 +3,13 @@
 use earlybird_proto::reflection::write_export_json;
 use earlybird_proto::{Reason, v1};
 use earlybird_text::contacts::email_key;
-use http::StatusCode;
-use minijinja::context;
 use minijinja::value::Serde;
+use minijinja::{Value, context};
 
 use super::contact::{read_email, save_contact, show_own_contact, update_contact};
+use super::orders::describe_order;
 use super::sign_in::{read_address, request_code, require_codes, sign_out};
-use crate::access::list_orders;
+use crate::access::{OpenedOrder, list_orders};
 use crate::answer::Answer;
 use crate::form::add_query;
 use crate::node::{Outcome, ShopError, require_answer};
@@ -22,9 +22,35 @@ pub(crate) async fn show_account(visit: &Visit) -> Outcome<Answer> {
         account => Serde(&visit.account),
         contact => show_own_contact(visit).await?,
         failure => visit.form.text("failure"),
+        erasure => describe_erasure(visit).await?,
         is_saved => visit.form.find("saved").is_some(),
     };
     visit.render("account.html", values)
+}
+
+/// The open request for erasure, with the events that delay it.
+async fn describe_erasure(visit: &Visit) -> Outcome<Option<Value>> {
+    let request =
+        visit.shop.node.call(v1::GetErasureRequestRequest { buyer_id: visit.buyer().into() }).await?;
+    let mut waits_for = Vec::new();
+    for name in &request.waits_for {
+        waits_for.push(visit.shop.catalogue.read_event(name).await?.show());
+    }
+    Ok(request.create_time.map(|_| context! { waits_for }))
+}
+
+/// The orders of guests with the present address, which may be those of another person in the household.
+async fn list_guest_orders(visit: &Visit) -> Outcome<Vec<Value>> {
+    let mut rows = Vec::new();
+    for access in list_orders(visit).await?.orders.into_iter().filter(|access| access.guest_order) {
+        let contact = access.contact.clone().unwrap_or_default();
+        let name = contact.payer_details.or(contact.details).unwrap_or_default().name;
+        let (order, event) = OpenedOrder::load(visit, access).await?;
+        if order.state() != v1::order::State::Declined {
+            rows.push(context! { name, ..describe_order(&order, &event) });
+        }
+    }
+    Ok(rows)
 }
 
 /// Another address than the verified one gets a code first.
@@ -48,7 +74,14 @@ pub(crate) async fn save_account(visit: &Visit) -> Outcome<Answer> {
 pub(crate) async fn show_code_form(visit: &Visit) -> Outcome<Answer> {
     match read_address(visit)?.as_str() {
         "" => Ok(return_to_account("")),
-        email => visit.render("address.html", context! { email, failure => visit.form.text("failure") }),
+        email => {
+            let guest_orders = list_guest_orders(visit).await?;
+            let ticked = Vec::from_iter(visit.form.values("order").map(str::to_owned));
+            visit.render(
+                "address.html",
+                context! { email, guest_orders, ticked, failure => visit.form.text("failure") },
+            )
+        }
     }
 }
 
@@ -57,6 +90,7 @@ pub(crate) async fn change_address(visit: &Visit) -> Outcome<Answer> {
         session: visit.read_session(),
         email: read_address(visit)?,
         code: visit.form.text("code").into(),
+        guest_orders: visit.form.values("order").map(str::to_owned).collect(),
     };
     match require_answer(visit.shop.node.call_once(request).await)? {
         Ok(session) => {
@@ -64,7 +98,9 @@ pub(crate) async fn change_address(visit: &Visit) -> Outcome<Answer> {
             Ok(Answer::go_to(SAVED))
         }
         Err(error) if error.reason == Reason::SignInCodeInvalid || error.reason == Reason::InvalidField => {
-            Ok(Answer::go_to(&add_query(&visit.path, &[("failure", "SIGN_IN_CODE_INVALID")])))
+            let ticked = visit.form.values("order").map(|order| ("order", order));
+            let fields = Vec::from_iter(ticked.chain([("failure", "SIGN_IN_CODE_INVALID")]));
+            Ok(Answer::go_to(&add_query(&visit.path, &fields)))
         }
         Err(error) => Ok(return_to_account(&error.reason)),
     }
@@ -90,7 +126,7 @@ pub(crate) async fn send_export(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn ask_to_erase(visit: &Visit) -> Outcome<Answer> {
-    visit.render("erasure.html", context! {})
+    visit.render("erasure.html", context! { erasure => describe_erasure(visit).await? })
 }
 
 pub(crate) async fn request_erasure(visit: &Visit) -> Outcome<Answer> {
@@ -106,5 +142,5 @@ pub(crate) async fn request_erasure(visit: &Visit) -> Outcome<Answer> {
     for buyer_id in list_orders(visit).await?.own_buyer_ids {
         visit.shop.node.call(v1::RequestErasureRequest { buyer_id }).await?;
     }
-    visit.tell(StatusCode::OK, "erasure_requested", context! { note => "erasure_note" })
+    Ok(Answer::go_to("/account/erasure"))
 }

@@ -8,9 +8,10 @@ use minijinja::{Value, context};
 use tonic::Code;
 
 use super::contact::{save_contact, show_own_contact};
-use super::entrance::{require_person, requires_sign_in};
+use super::purchase::entrance::{require_person, requires_sign_in};
 use crate::answer::Answer;
 use crate::catalogue::id_of;
+use crate::catalogue::performance_of;
 use crate::form::add_query;
 use crate::node::{Outcome, ShopError};
 use crate::settings::SignInRule;
@@ -162,7 +163,11 @@ pub(crate) async fn send_record(visit: &Visit) -> Outcome<Answer> {
 }
 
 /// The visitor's applications in running ballots, each with its ballot.
-pub(super) async fn list_applications(visit: &Visit) -> Outcome<Vec<Value>> {
+pub(super) async fn list_applications(
+    visit: &Visit,
+    holds: &[v1::BuyerHold],
+    orders: &[&v1::Order],
+) -> Outcome<Vec<Value>> {
     let (Some(buyer), mut rows) = (find_applicant(visit), Vec::new()) else { return Ok(Vec::new()) };
     let ballots = visit.shop.catalogue.list_ballots().await?;
     let former = visit.account.as_ref().and_then(|account| account.former.as_deref());
@@ -172,8 +177,21 @@ pub(super) async fn list_applications(visit: &Visit) -> Outcome<Vec<Value>> {
         let applications = visit.shop.node.call(request).await?.applications;
         for application in applications.iter().filter(|application| application.seats > 0) {
             if let Some(ballot) = ballots.iter().find(|ballot| ballot.name == application.ballot) {
+                let is_of_win = |order: &&v1::Order| {
+                    order.state() != v1::order::State::Declined
+                        && application
+                            .wins
+                            .iter()
+                            .flat_map(|win| &win.choice)
+                            .any(|won| won.performance == performance_of(&order.name))
+                        && order.charges.iter().any(|charge| charge.allotment == ballot.allotment)
+                };
+                let is_lapsed = application.state() == v1::application::State::Won
+                    && application.wins.last().is_some_and(|win| !win.cancelled)
+                    && !holds.iter().any(|hold| hold.ballot == ballot.name)
+                    && !orders.iter().any(is_of_win);
                 let application = show("Application", application);
-                rows.push(context! { ballot => show("Ballot", ballot), application });
+                rows.push(context! { ballot => show("Ballot", ballot), application, is_lapsed });
             }
         }
     }

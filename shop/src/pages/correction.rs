@@ -7,28 +7,45 @@ use minijinja::context;
 use super::contact::read_email;
 use super::orders::describe_order;
 use super::refunds::return_to_order;
-use crate::access::read_order;
+use crate::access::{OpenedOrder, open_order};
 use crate::answer::Answer;
+use crate::catalogue::performance_of;
 use crate::cookies::derive_uuid;
 use crate::node::Outcome;
 use crate::visit::Visit;
 
 /// A form that comes back has an invalid address.
 pub(crate) async fn show_form(visit: &Visit) -> Outcome<Answer> {
-    let ((order, event), typed) = (read_order(visit).await?, visit.form.find("email"));
-    if !order.may_correct {
+    let (access, typed) = (open_order(visit).await?, visit.form.find("email"));
+    if !access.may_correct {
         return Ok(return_to_order(visit, "CORRECTION_NOT_ALLOWED"));
     }
-    let email = typed.or(order.contact.details.as_ref().map(|details| details.email.as_str()));
-    visit.render(
-        "correction.html",
-        context! { email, failure => typed.map(|_| "EMAIL_INVALID"), ..describe_order(&order, &event) },
-    )
+    let stored = access
+        .contact
+        .as_ref()
+        .and_then(|contact| contact.details.as_ref())
+        .map(|details| details.email.clone());
+    let (email, failure) = (typed.map(str::to_owned).or(stored), typed.map(|_| "EMAIL_INVALID"));
+    let subject = if access.order.is_some() {
+        let (order, event) = OpenedOrder::load(visit, access).await?;
+        describe_order(&order, &event)
+    } else {
+        let event = visit.shop.catalogue.read_event(performance_of(visit.name())).await?;
+        context! { event => event.show(), order => context! { name => visit.name() } }
+    };
+    visit.render("correction.html", context! { email, failure, ..subject })
 }
 
 pub(crate) async fn correct_address(visit: &Visit) -> Outcome<Answer> {
     let Some(email) = read_email(visit) else { return show_form(visit).await };
+    let access = open_order(visit).await?;
     let request = v1::CorrectOrderContactRequest {
+        recipient_id: access
+            .recipient_ids
+            .into_iter()
+            .next()
+            .filter(|_| access.order.is_none())
+            .unwrap_or_default(),
         name: visit.name().into(),
         request_id: derive_uuid(&format!("{} {email} {}", visit.guest_secret, visit.form.text("request"))),
         contact: Some(v1::ContactDetails { email, ..Default::default() }),

@@ -7,7 +7,7 @@ use earlybird_proto::v1::{self, sale_phase::Kind};
 use minijinja::value::Object;
 use minijinja::{Value, context};
 
-use super::entrance::requires_sign_in;
+use super::purchase::entrance::requires_sign_in;
 use crate::catalogue::list_coming_phases;
 use crate::programme::{ListedDate, SaleState};
 use crate::values::{has_come, show, to_ms};

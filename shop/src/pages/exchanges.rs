@@ -6,11 +6,11 @@ use earlybird_proto::v1;
 use minijinja::value::Serde;
 use minijinja::{Value, context};
 
-use super::access_codes::find_access;
-use super::entrance::{admit_buyer, open_session};
 use super::orders::{describe_order, list_allowed_seats};
+use super::purchase::access_codes::find_working_code;
+use super::purchase::entrance::{admit_buyer, open_session};
 use super::refunds::return_to_order;
-use crate::access::read_order;
+use crate::access::read_order_to_change;
 use crate::answer::Answer;
 use crate::cookies::derive_uuid;
 use crate::form::{add_query, join_seats};
@@ -22,7 +22,7 @@ use crate::visit::Visit;
 const FINAL_FAILURES: [&str; 4] = ["ORDER_STATE", "EXCHANGE_NOT_ALLOWED", "SALE_NOT_OPEN", "TICKET_USED"];
 
 pub(crate) async fn show_exchange(visit: &Visit) -> Outcome<Answer> {
-    let (order, event) = read_order(visit).await?;
+    let (order, event) = read_order_to_change(visit).await?;
     let chosen = visit.form.seats("old");
     let lines =
         order.actions.iter().flat_map(|actions| &actions.lines).filter(|line| chosen.contains(&line.seat));
@@ -64,7 +64,7 @@ pub(crate) async fn show_exchange(visit: &Visit) -> Outcome<Answer> {
         let viewer = require_answer(admit_buyer(visit, &order.alias, &event.performance).await)?
             .map_or_else(shared_id, |()| order.alias.clone());
         let session = Serde(open_session(visit, &viewer, &event.performance).await?);
-        let code = find_access(visit, &order.buyer_id, &event.performance).await?.code;
+        let code = find_working_code(visit, &order.buyer_id, &event.performance).await?;
         let fee = event.performance.booking_fee_minor;
         let prices: Vec<i64> =
             old_seats.iter().map(|&seat| prices[seat as usize].saturating_add(fee)).collect();
@@ -91,10 +91,10 @@ pub(crate) async fn show_exchange(visit: &Visit) -> Outcome<Answer> {
 }
 
 pub(crate) async fn exchange(visit: &Visit) -> Outcome<Answer> {
-    let (order, event) = read_order(visit).await?;
+    let (order, event) = read_order_to_change(visit).await?;
     let v1::Order { name, buyer_id, .. } = order.into_order();
     let (old_seats, new_seats) = (visit.form.seats("old"), visit.form.seats("new"));
-    let access_code = find_access(visit, &buyer_id, &event.performance).await?.code;
+    let access_code = find_working_code(visit, &buyer_id, &event.performance).await?;
     let request_id = derive_uuid(&format!("{buyer_id}{name}{}", visit.form.text("request")));
     let request = v1::ExchangeSeatsRequest {
         name,

@@ -3,8 +3,8 @@
 use earlybird_proto::v1::{self, SalesChannel, order::State};
 use minijinja::{Value, context};
 
-use super::checkout::is_active;
-use super::payment_links::{is_at_provider, link_to_outcome};
+use super::linked_orders::{list_linked_orders, remember_linked_order};
+use super::purchase::links::{is_at_provider, link_to_outcome};
 use crate::access::{OpenedOrder, list_orders, open_order};
 use crate::answer::Answer;
 use crate::catalogue::{Event, performance_of};
@@ -28,6 +28,14 @@ pub(crate) async fn show_orders(visit: &Visit) -> Outcome<Answer> {
     let catalogue = &visit.shop.catalogue;
     let mut orders = Vec::new();
     let v1::ListVisitorOrdersResponse { orders: listed, claims, .. } = list_orders(visit).await?;
+    let claims = claims.unwrap_or_default();
+    let own_orders = Vec::from_iter(listed.iter().filter_map(|access| access.order.as_ref()));
+    let applications = super::ballots::list_applications(visit, &claims.holds, &own_orders).await?;
+    let names = own_orders
+        .iter()
+        .map(|order| &order.name)
+        .chain(claims.received_tickets.iter().map(|tickets| &tickets.order));
+    let linked = list_linked_orders(visit, &Vec::from_iter(names.cloned())).await?;
     for access in listed {
         let (order, event) = OpenedOrder::load(visit, access).await?;
         // A buyer who was about to transfer money must learn that the account is closed.
@@ -36,13 +44,15 @@ pub(crate) async fn show_orders(visit: &Visit) -> Outcome<Answer> {
         if order.state() == State::Declined && !is_news {
             continue;
         }
-        orders
-            .push((to_ms(event.performance.start_time).unwrap_or(u64::MAX), describe_order(&order, &event)));
+        orders.push((
+            to_ms(event.performance.start_time).unwrap_or(u64::MAX),
+            describe_listed_order(&order, &event),
+        ));
     }
     orders.sort_by_key(|(start, _)| *start);
     let coming =
         orders.split_off(orders.partition_point(|(start, _)| start.saturating_add(RUNNING_MS) < now_ms()));
-    let (mut holds, mut waiting, claims) = (Vec::new(), Vec::new(), claims.unwrap_or_default());
+    let (mut holds, mut waiting) = (Vec::new(), Vec::new());
     // A hold that is being paid is listed as its order.
     for hold in claims.holds.iter().filter(|hold| !hold.paying) {
         // A guest's seat map always has the hold. An account's may be for another of its ids.
@@ -65,7 +75,8 @@ pub(crate) async fn show_orders(visit: &Visit) -> Outcome<Answer> {
     }
     let values = context! {
         received,
-        applications => super::ballots::list_applications(visit).await?,
+        applications,
+        linked,
         coming => coming.into_iter().map(|(_, order)| order).collect::<Vec<_>>(),
         past => orders.into_iter().rev().map(|(_, order)| order).collect::<Vec<_>>(),
         account => minijinja::value::Serde(&visit.account),
@@ -77,21 +88,29 @@ pub(crate) async fn show_orders(visit: &Visit) -> Outcome<Answer> {
 
 pub(crate) async fn show_order(visit: &Visit) -> Outcome<Answer> {
     let access = open_order(visit).await?;
-    if access.order.is_none() {
-        return Ok(Answer::go_to(&format!("/received/{}", visit.name())));
+    remember_linked_order(visit);
+    if access.order.is_none() || access.prices_hidden {
+        let page = if access.prices_hidden { "tickets" } else { "received" };
+        return Ok(Answer::go_to(&format!("/{page}/{}", visit.name())));
     }
     let (order, event) = OpenedOrder::load(visit, access).await?;
     if order.may_refund && is_at_provider(&order) {
         return Ok(Answer::go_to(&link_to_outcome(&order)));
     }
-    let mut offered_seats = Vec::new();
+    let (mut offered_seats, mut refused_links) = (Vec::new(), Vec::new());
     if event.performance.transfer_policy.is_some() && !order.seats_left.is_empty() {
         let open = visit.shop.node.call(v1::ListTransfersRequest { order: order.name.clone() }).await?;
-        offered_seats.extend(open.transfers.into_iter().flat_map(|transfer| transfer.seats));
+        for transfer in open.transfers {
+            offered_seats.extend(transfer.seats);
+            refused_links.extend(
+                Some(transfer.undeliverable_email).filter(|email| !email.is_empty() && order.may_change),
+            );
+        }
     }
     let is_closed_account = order.state() == State::Declined && order.deposit_deadline.is_some();
     let values = context! {
         offered_seats,
+        refused_links,
         can_pay_again => is_closed_account && order.may_refund && is_active(visit, &order).await?,
         is_cancelling => order.state() == State::AwaitingDeposit && visit.form.find("cancelling").is_some(),
         failure => visit.form.text("failure"),
@@ -104,6 +123,37 @@ pub(crate) async fn show_order(visit: &Visit) -> Outcome<Answer> {
         ..describe_order(&order, &event)
     };
     visit.render("order.html", values)
+}
+
+/// Whether the order's hold can still be paid.
+async fn is_active(visit: &Visit, order: &v1::Order) -> Outcome<bool> {
+    let request = v1::GetHoldRequest { name: order.hold.clone(), buyer_id: order.buyer_id.clone() };
+    Ok(visit.shop.node.ask(request).await?.is_ok_and(|hold| hold.state() == v1::hold::State::Active))
+}
+
+/// A row of "My tickets" has no list of seats, so its words say where they are.
+fn describe_listed_order(order: &OpenedOrder, event: &Event) -> Value {
+    let count_resales = |resold| order.resales.iter().filter(|line| line.resold == resold).count();
+    let away = [
+        ("TRANSFERRED", order.transferred_seats.len()),
+        ("LISTED", count_resales(false)),
+        ("RESOLD", count_resales(true)),
+    ];
+    let away = Vec::from_iter(
+        away.into_iter().filter(|(_, count)| *count > 0 && event.performance.cancellation.is_none()),
+    );
+    let is_only_resold = order.refunds.iter().all(|refund| refund.reason() == v1::refund::Reason::Resale);
+    let is_settled = order.owed_minor == 0
+        && matches!(order.state(), State::Paid | State::PartiallyRefunded | State::Refunded);
+    let (status, notes) = match away.split_first() {
+        Some(((first, _), others)) if is_settled && list_own_seats(order).is_empty() => {
+            (*first, if others.is_empty() && is_only_resold { &[][..] } else { &away[..] })
+        }
+        Some(_) if is_settled && is_only_resold => ("PAID", &away[..]),
+        _ => (name_status(order, event), &away[..]),
+    };
+    let away = Vec::from_iter(notes.iter().map(|&(state, count)| context! { state, count }));
+    context! { status, away, ..describe_order(order, event) }
 }
 
 /// The values that all pages of an order have.

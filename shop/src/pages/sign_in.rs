@@ -90,9 +90,21 @@ pub(crate) async fn show_code_form(visit: &Visit) -> Outcome<Answer> {
     let email = read_address(visit)?;
     if visit.account.is_some() || email.is_empty() {
         show_form(visit).await
+    } else if visit.form.find("check").is_some() && is_undeliverable(visit, &email).await? {
+        render_form(visit, &email, "SIGN_IN_UNDELIVERABLE", false)
     } else {
         render_form(visit, &email, "", true)
     }
+}
+
+/// The mail server answers after the page is shown, so the page's script asks later.
+async fn is_undeliverable(visit: &Visit, email: &str) -> Outcome<bool> {
+    let request = v1::GetSignInDeliveryRequest {
+        email: email.into(),
+        browser_proofs: visit.read_browser_proofs(),
+        ..Default::default()
+    };
+    Ok(visit.shop.node.call(request).await?.undeliverable)
 }
 
 pub(crate) async fn check_code(visit: &Visit) -> Outcome<Answer> {
@@ -104,6 +116,7 @@ pub(crate) async fn check_code(visit: &Visit) -> Outcome<Answer> {
         email: email.clone(),
         code: visit.form.text("code").into(),
         browser_proofs: visit.read_browser_proofs(),
+        guest_id: visit.name_active_guest(),
         // A sign-out replaces the guest's secret, so the next user of the browser cannot send the form again.
         retry_secret: visit
             .form
@@ -115,10 +128,14 @@ pub(crate) async fn check_code(visit: &Visit) -> Outcome<Answer> {
     match visit.shop.node.call_once(request).await {
         Ok(mut signed_in) => {
             if let Some(identity) = find_waiting_identity(visit, &email) {
-                let proven = describe_identity(Identity { is_vouched: true, ..identity });
-                let browser_proof = signed_in.browser_proof;
-                signed_in =
-                    v1::CompleteSignInResponse { browser_proof, ..visit.shop.node.call(proven).await? };
+                let proven = describe_identity(visit, Identity { is_vouched: true, ..identity });
+                let v1::CompleteSignInResponse { browser_proof, guest_brought_along, .. } = signed_in;
+                let proven = v1::SignInWithIdentityRequest { guest_id: String::new(), ..proven };
+                signed_in = v1::CompleteSignInResponse {
+                    browser_proof,
+                    guest_brought_along,
+                    ..visit.shop.node.call(proven).await?
+                };
             }
             Ok(finish(visit, signed_in, visit.form.next_page()).await)
         }
@@ -161,24 +178,34 @@ pub(crate) async fn return_from_provider(visit: &Visit) -> Outcome<Answer> {
     };
     attempt.identity = Some(identity.clone());
     keep_attempt(visit, signer, &attempt);
-    let mut signed_in = visit.shop.node.call(describe_identity(identity.clone())).await?;
+    let mut signed_in = visit.shop.node.call(describe_identity(visit, identity.clone())).await?;
     // The identity is new, and its provider does not vouch for its address.
     if signed_in.buyer_id.is_empty() {
         if visit.shop.settings.mailed_codes {
             return lead_to_code(visit, signer, &identity.email, &attempt.next).await;
         }
-        signed_in =
-            visit.shop.node.call(describe_identity(Identity { email: String::new(), ..identity })).await?;
+        signed_in = visit
+            .shop
+            .node
+            .call(describe_identity(visit, Identity { email: String::new(), ..identity }))
+            .await?;
     }
     Ok(finish(visit, signed_in, &attempt.next).await)
 }
 
 fn describe_identity(
+    visit: &Visit,
     Identity { issuer, subject, email, is_vouched }: Identity,
 ) -> v1::SignInWithIdentityRequest {
     let (verified_email, unverified_email) =
         if is_vouched { (email, String::new()) } else { (String::new(), email) };
-    v1::SignInWithIdentityRequest { issuer, subject, verified_email, unverified_email }
+    v1::SignInWithIdentityRequest {
+        issuer,
+        subject,
+        verified_email,
+        unverified_email,
+        guest_id: visit.name_active_guest(),
+    }
 }
 
 fn keep_attempt(visit: &Visit, signer: &Signer, attempt: &SignInAttempt) {
@@ -273,6 +300,7 @@ fn describe_form(visit: &Visit, email: &str, failure: &str, has_code: bool) -> V
         providers,
         reason => visit.form.text("reason"),
         wait_minutes => visit.form.text("wait").parse::<u8>().ok(),
+        check => add_query("/sign-in/code", &[("next", next), ("check", "1")]),
         restart => add_query("/sign-in", &[("next", next)]),
         email,
         failure,

@@ -17,13 +17,19 @@ const QUIET_ZONE_MODULES: i32 = 4;
 
 pub(crate) async fn show_tickets(visit: &Visit) -> Outcome<Answer> {
     let (order, event) = read_order(visit).await?;
-    let tickets = describe_tickets(visit, &list_tickets(visit, &order.buyer_id).await?);
-    visit.render("tickets.html", context! { tickets, ..describe_order(&order, &event) })
+    // The payer of a gift may print it too.
+    let giver = order.contact.payer_details.as_ref();
+    let tickets = describe_tickets(visit, &list_tickets(visit, &order.buyer_id, giver.is_none()).await?);
+    let gift_from = giver.filter(|_| order.prices_hidden).map(|giver| giver.name.as_str());
+    visit.render(
+        "tickets.html",
+        context! { tickets, hides_prices => giver.is_some(), gift_from, ..describe_order(&order, &event) },
+    )
 }
 
 pub(crate) async fn send_pdf(visit: &Visit) -> Outcome<Answer> {
     let (order, _) = read_order(visit).await?;
-    if list_tickets(visit, &order.buyer_id).await?.iter().all(|ticket| ticket.code.is_empty()) {
+    if list_tickets(visit, &order.buyer_id, false).await?.iter().all(|ticket| ticket.code.is_empty()) {
         return Ok(Answer::go_to(&format!("/tickets/{}", order.name)));
     }
     print_tickets(visit, order.into_order().buyer_id).await
@@ -67,11 +73,15 @@ pub(crate) async fn send_calendar_file(visit: &Visit) -> Outcome<Answer> {
 }
 
 /// The tickets that a buyer holds of the order in the path.
-pub(super) async fn list_tickets(visit: &Visit, holder: &str) -> Outcome<Vec<v1::IssuedTicket>> {
+pub(super) async fn list_tickets(
+    visit: &Visit,
+    holder: &str,
+    with_prices: bool,
+) -> Outcome<Vec<v1::IssuedTicket>> {
     let request = v1::ListTicketsRequest {
         parent: visit.name().into(),
         buyer_id: holder.into(),
-        with_prices: true,
+        with_prices,
         ..Default::default()
     };
     let mut tickets = visit.shop.node.call(request).await?.tickets;

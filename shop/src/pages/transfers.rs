@@ -1,14 +1,17 @@
 //! Transfers: the sender's page with the links, the page of a link, and the recipient's tickets.
 
 use earlybird_proto::v1;
+use earlybird_text::contacts::email_key;
+use http::StatusCode;
 use minijinja::context;
 
 use super::contact::{TypedContact, show_details, show_own_contact};
-use super::entrance::require_person;
+use super::linked_orders::remember_linked_order;
 use super::orders::describe_order;
+use super::purchase::entrance::{require_person, requires_sign_in};
 use super::refunds::derive_request_id;
 use super::tickets::{describe_tickets, list_tickets, print_tickets};
-use crate::access::{open_order, read_order};
+use crate::access::{PAYER_ONLY, open_order, read_order_to_change};
 use crate::answer::Answer;
 use crate::catalogue::{id_of, performance_of};
 use crate::form::add_query;
@@ -17,7 +20,7 @@ use crate::values::{show, to_ms};
 use crate::visit::Visit;
 
 pub(crate) async fn show_transfers(visit: &Visit) -> Outcome<Answer> {
-    let (order, event) = read_order(visit).await?;
+    let (order, event) = read_order_to_change(visit).await?;
     let open = visit.shop.node.call(v1::ListTransfersRequest { order: order.name.clone() }).await?.transfers;
     let values = context! {
         seats => super::orders::list_allowed_seats(&order, |line| &line.transfer),
@@ -31,7 +34,7 @@ pub(crate) async fn show_transfers(visit: &Visit) -> Outcome<Answer> {
 /// Makes a link, or cancels the one in the field `cancel`.
 pub(crate) async fn change_transfers(visit: &Visit) -> Outcome<Answer> {
     let (v1::Order { name, buyer_id, .. }, node, form) =
-        (read_order(visit).await?.0.into_order(), &visit.shop.node, &visit.form);
+        (read_order_to_change(visit).await?.0.into_order(), &visit.shop.node, &visit.form);
     let (request_id, seats) = (derive_request_id(visit, &buyer_id), form.seats("seat"));
     let outcome = match form.find("cancel") {
         Some(token) => {
@@ -72,10 +75,7 @@ pub(crate) async fn show_offer(visit: &Visit) -> Outcome<Answer> {
     } else {
         show_details(visit, visit.buyer(), Default::default())
     };
-    write_offer(visit, contact, visit.form.text("failure")).await
-}
-
-async fn write_offer(visit: &Visit, contact: minijinja::Value, failure: &str) -> Outcome<Answer> {
+    let failure = visit.form.text("failure");
     let (performance, token) = (performance_of(visit.name()), id_of(&visit.path));
     let event = visit.shop.catalogue.read_event(performance).await?;
     let (transfer, failure) = match visit
@@ -94,19 +94,50 @@ pub(crate) async fn accept(visit: &Visit) -> Outcome<Answer> {
     admit_recipient(visit).await?;
     let (buyer_id, typed) = (visit.buyer().to_owned(), TypedContact::read(visit).await?);
     if let Some(failure) = typed.failure {
-        return write_offer(visit, show_details(visit, &buyer_id, typed.details), failure).await;
+        return Ok(try_again(visit, failure));
     }
-    let request = v1::AcceptTransferRequest {
+    let email = typed.details.email.clone();
+    let mut request = v1::AcceptTransferRequest {
         performance: performance_of(visit.name()).into(),
         token: id_of(&visit.path).into(),
         request_id: derive_request_id(visit, &buyer_id),
         buyer_id,
         contact: Some(typed.details),
     };
-    Ok(match visit.shop.node.ask(request).await? {
+    let mut outcome = visit.shop.node.ask(request.clone()).await?;
+    if let Err(error) = &outcome
+        && is_second_person(visit, &name_failure(error), &email).await?
+    {
+        request.buyer_id = visit.start_second_guest();
+        request.request_id = derive_request_id(visit, &request.buyer_id);
+        outcome = visit.shop.node.ask(request).await?;
+        // The person who is signed in here does not see them.
+        if outcome.is_ok() && visit.account.is_some() {
+            return visit.tell(StatusCode::OK, "check_mail", context! { note => "accepted_elsewhere" });
+        }
+    }
+    Ok(match outcome {
         Ok(transfer) => Answer::go_to(&format!("/received/{}", transfer.order)),
         Err(error) => try_again(visit, &name_failure(&error)),
     })
+}
+
+/// Whether the form was refused only because its browser's id is that of the sender, or of another recipient.
+async fn is_second_person(visit: &Visit, failure: &str, email: &str) -> Outcome<bool> {
+    let (node, performance) =
+        (&visit.shop.node, visit.shop.catalogue.read_performance(performance_of(visit.name())).await?);
+    let is_other_address = |known: &str| email_key(known) != email_key(email);
+    if requires_sign_in(visit, &performance) || !visit.verified_email().is_none_or(is_other_address) {
+        return Ok(false);
+    }
+    if failure != "TRANSFER_OWN_TICKETS" {
+        return Ok(failure == "TRANSFER_OTHER_ADDRESS");
+    }
+    let request =
+        v1::GetTransferRequest { performance: performance.name.clone(), token: id_of(&visit.path).into() };
+    let name = node.call(request).await?.order;
+    let sender = node.call(v1::GetOrderContactRequest { name, ..Default::default() }).await?;
+    Ok(sender.payer_details.or(sender.details).is_some_and(|sender| is_other_address(&sender.email)))
 }
 
 /// A recipient sees nothing of the order but their own tickets.
@@ -118,10 +149,11 @@ pub(crate) async fn show_received(visit: &Visit) -> Outcome<Answer> {
             context! { event => event.show(), tickets => Vec::<u32>::new(), is_received => true },
         );
     }
-    let mut tickets = Vec::new();
-    for holder in open_order(visit).await?.recipient_ids {
-        tickets.extend(list_tickets(visit, &holder).await?);
+    let (access, mut tickets) = (open_order(visit).await?, Vec::new());
+    for holder in &access.recipient_ids {
+        tickets.extend(list_tickets(visit, holder, false).await?);
     }
+    remember_linked_order(visit);
     let holder = tickets.first().ok_or_else(ShopError::not_found)?.buyer_id.clone();
     if visit.form.find("pdf").is_some() && tickets.iter().any(|ticket| !ticket.code.is_empty()) {
         return print_tickets(visit, holder).await;
@@ -134,14 +166,26 @@ pub(crate) async fn show_received(visit: &Visit) -> Outcome<Answer> {
         order => context! { name => visit.name(), booking_reference => tickets[0].booking_reference.as_str(), charges => Vec::<u32>::new() },
         tickets => describe_tickets(visit, &tickets),
         is_received => true,
+        hides_prices => true,
+        may_return => access.may_change,
+        sign_in => visit.offer_sign_in(&visit.path),
+        delivery => access.contact.filter(|contact| access.order.is_none() && !contact.mail_off).map(|contact| {
+            let email = contact.details.unwrap_or_default().email;
+            context! { email, is_undeliverable => contact.undeliverable, can_correct => access.may_correct }
+        }),
         failure => visit.form.text("failure"),
     };
-    visit.render("tickets.html", values)
+    let is_asking = access.may_change && visit.form.find("return").is_some();
+    visit.render(if is_asking { "return.html" } else { "tickets.html" }, values)
 }
 
 pub(crate) async fn give_back(visit: &Visit) -> Outcome<Answer> {
     // A second click finds no tickets.
-    for buyer_id in require_answer(open_order(visit).await)?.unwrap_or_default().recipient_ids {
+    let access = require_answer(open_order(visit).await)?.unwrap_or_default();
+    if !access.may_change && !access.recipient_ids.is_empty() {
+        return Err(ShopError::refused(PAYER_ONLY));
+    }
+    for buyer_id in access.recipient_ids {
         let request = v1::ReturnTicketRequest {
             order: visit.name().into(),
             request_id: derive_request_id(visit, &buyer_id),

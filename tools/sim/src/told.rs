@@ -32,6 +32,8 @@ pub(crate) struct Call {
     pub request: Arc<Request>,
     /// The scanner whose token it carries.
     pub scanner: Option<Arc<v1::Scanner>>,
+    /// For a payment: the form in which it is sent. The node turns that into `request`.
+    pub checkout: Option<Arc<v1::SubmitCheckoutRequest>>,
     pub first_sent: Moment,
     /// Retries and repeats, in the order of their ends. They may overlap.
     pub attempts: Vec<Attempt>,

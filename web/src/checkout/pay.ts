@@ -1,5 +1,6 @@
 // The checkout: the time that is left to pay, the price of what is chosen, and the Enter key.
 
+import { keepDraft } from "./draft";
 import { fetchWithRetries, PayForm } from "./pay-form";
 import { payInTossWindow } from "./toss";
 
@@ -56,3 +57,6 @@ else if (!document.getElementById("stripe")) form.payWith(() => form.element.sub
 
 // On a slow connection, the buyer can choose a ticket type before this script runs.
 if (form.element.querySelector("[name=ticket] option[selected]:not(:checked)")) void showPrice(form);
+
+// Last, because a browser that blocks storage throws here.
+keepDraft(form, Number(clock?.dataset.remaining));

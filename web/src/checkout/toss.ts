@@ -47,6 +47,14 @@ async function sendContact(form: PayForm): Promise<void> {
   const answer = await fetchWithRetries(linkTo("contact"), { method: "POST", body: form.encode() });
   const remedy = answer.headers.get("location");
   if (remedy) location.assign(remedy);
+  if (answer.status === 422) markWrongField(form, answer.headers.get("earlybird-field"));
   if (answer.status === 422) throw Object.assign(new Error(await answer.text()), { code: "CONTACT" });
   if (!answer.ok || answer.redirected) throw new Error("the contact was not stored");
+}
+
+function markWrongField(form: PayForm, name: string | null): void {
+  for (const marked of form.element.querySelectorAll("[aria-invalid]")) marked.removeAttribute("aria-invalid");
+  const field = name ? form.field(name) : null;
+  field?.setAttribute("aria-invalid", "true");
+  field?.focus();
 }

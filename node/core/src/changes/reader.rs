@@ -37,6 +37,8 @@ pub struct ChangeReader {
     filter: ChangeFilter,
     /// Whether much may have happened since its cursor.
     is_behind: bool,
+    /// How much longer than other readers it lets the store rest.
+    patience: Duration,
     /// Whoever does not follow reads commits below this number: all that was durable when it came. None for who follows.
     until: Option<u64>,
     cursor: Cursor,
@@ -138,6 +140,7 @@ impl Changes {
             changes: Arc::clone(self),
             filter,
             is_behind,
+            patience: Duration::ZERO,
             until,
             cursor,
             rows,
@@ -150,6 +153,11 @@ impl Changes {
 }
 
 impl ChangeReader {
+    /// Reads the store only this often, unless other readers do it anyway.
+    pub(crate) fn poll_every(&mut self, period: Duration) {
+        self.patience = period.saturating_sub(READ_EVERY);
+    }
+
     /// Waits for the next message. None once all is told to who does not follow.
     ///
     /// # Errors
@@ -229,7 +237,8 @@ impl ChangeReader {
         }
         let place = self.cursor.place();
         let Some(until) = self.until else {
-            self.rows = self.changes.follow_rows(&place, &self.filter, &mut self.is_behind).await?;
+            self.rows =
+                self.changes.follow_rows(&place, &self.filter, &mut self.is_behind, self.patience).await?;
             // Others may have been behind this reader.
             self.next_row = self.rows.partition_point(|row| row.place <= place);
             return Ok(true);

@@ -127,6 +127,7 @@ impl Changes {
         place: &CommitPlace,
         filter: &ChangeFilter,
         is_behind: &mut bool,
+        patience: Duration,
     ) -> Result<Rows, ChangesError> {
         let mut checked_at = Instant::now();
         loop {
@@ -152,7 +153,13 @@ impl Changes {
                 }
                 ReaderPlace::AtEnd => *is_behind = false,
             }
-            // 2. Wait for the turn. Somebody may have read on meanwhile.
+            // 2. Wait for the turn. Somebody may have read on meanwhile, which a patient reader leaves time for.
+            if !patience.is_zero()
+                && let Some((_, read_at)) =
+                    self.recent.next_read().filter(|(_, read_at)| *read_at > Instant::now())
+            {
+                sleep_until(read_at + patience).await;
+            }
             let _turn = self.recent.turn.lock().await;
             if !matches!(self.recent.locate_reader(place), ReaderPlace::AtEnd) {
                 continue;

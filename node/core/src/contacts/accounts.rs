@@ -1,11 +1,11 @@
-//! Accounts: the ids that an address signs in as, the validity of sessions, and a change of address.
+//! Accounts: the ids that an address signs in as, and the end of their sessions.
 
 use std::collections::BTreeMap;
 use std::slice::from_ref;
 
 use earlybird_persistence::{
-    AddressRow, BuyerId, ContactRow, OrderContactFilter, OrderContactRow, OrderFilter, OrderRow,
-    PAGE_ROWS_MAX, StoreError, UnixMillis,
+    AddressRow, BuyerId, OrderContactFilter, OrderContactRow, OrderFilter, OrderRow, PAGE_ROWS_MAX,
+    StoreError, UnixMillis,
 };
 use earlybird_text::buyers::is_guest_id;
 use earlybird_text::contacts::email_key;
@@ -37,15 +37,15 @@ impl BuyerAccount {
 
     /// A session rests on the account's address, or on an outside identity, whose provider may name another address.
     #[must_use]
-    pub fn has_session(&self, buyer: &BuyerId, email_key: &str, generation: u64) -> bool {
+    pub fn signs_in_with(&self, buyer: &BuyerId, email_key: &str) -> bool {
         let is_basis = |row: &AddressRow| {
             if row.is_identity() { row.buyer == *buyer } else { row.email_key == email_key }
         };
-        generation == self.generation() && self.rows.iter().any(is_basis)
+        self.rows.iter().any(is_basis)
     }
 
     /// A time, so that an id which is erased and imported again repeats no generation.
-    fn next_generation(&self, now: UnixMillis) -> u64 {
+    pub(super) fn next_generation(&self, now: UnixMillis) -> u64 {
         now.0.max(self.generation() + 1)
     }
 }
@@ -66,59 +66,8 @@ impl Contacts {
     /// # Errors
     /// The store does not answer.
     pub async fn end_sessions(&self, account: &BuyerAccount, now: UnixMillis) -> Result<(), StoreError> {
-        self.store.update_account(&account.ids[0], None, account.next_generation(now)).await.map(drop)
-    }
-
-    /// Gives an account a verified address, and ends its sessions. Returns false if the address has an account. The orders of the old
-    /// address move first, so that its next owner finds none, also after a crash.
-    ///
-    /// # Errors
-    /// The store does not answer. The call may be repeated.
-    pub async fn change_address(
-        &self,
-        account: &BuyerAccount,
-        email: &str,
-        now: UnixMillis,
-    ) -> Result<bool, StoreError> {
-        let (new, _changing) = (email_key(email), self.lock_changes().await);
-        if !self.store.address_rows(&[], Some(&new)).await?.is_empty() {
-            return Ok(false);
-        }
-        let readdress = |contact| ContactRow { email: email.to_owned(), updated_at: now, ..contact };
-        let mut contacts = self.store.contacts_of(&account.ids).await?;
-        if let old @ Some(_) = account.email_key() {
-            for row in self
-                .store
-                .order_contacts(OrderContactFilter::Person { ids: &[], email_key: old }, PAGE_ROWS_MAX)
-                .await?
-            {
-                self.store
-                    .put_order_contact(&OrderContactRow { contact: readdress(row.contact), ..row })
-                    .await?;
-            }
-            for contact in self.store.list_contacts(old, ("", ""), PAGE_ROWS_MAX).await? {
-                contacts.extend(self.is_anonymous(&contact.buyer).await?.then_some(contact));
-            }
-        }
-        for contact in contacts {
-            self.put(&readdress(contact)).await?;
-        }
-        if let Some(old) = account.email_key() {
-            self.settle_mailbox(old, None).await?;
-        }
-        self.settle_mailbox(&new, Some(&account.ids[0])).await?;
-        self.store.update_account(&account.ids[0], Some(&new), account.next_generation(now)).await
-    }
-
-    /// Whether the id is a guest's, or has no sign-in and has bought at the counter.
-    async fn is_anonymous(&self, buyer: &BuyerId) -> Result<bool, StoreError> {
-        if is_guest_id(buyer.as_str()) {
-            return Ok(true);
-        }
-        let filter = OrderFilter { buyer: Some(buyer.clone()), ..OrderFilter::default() };
-        let orders = self.store.list_orders(&filter, None, PAGE_ROWS_MAX).await?.orders;
-        Ok(orders.iter().flatten().any(|order| order.details.channel.is_some())
-            && self.find_account(buyer).await?.rows.is_empty())
+        let write = self.store.update_account(&account.ids[0], None, account.next_generation(now));
+        self.account_changes.follow_write(write).await.map(drop)
     }
 
     /// The contacts of orders that name a buyer: as their buyer, as their payer, or by the address that signs in as the buyer.
@@ -130,24 +79,27 @@ impl Contacts {
         let filter = OrderContactFilter::Person { ids: from_ref(buyer), email_key: address.as_deref() };
         let mut rows = self.store.order_contacts(filter, PAGE_ROWS_MAX).await?;
         if let Some(address) = &address {
-            rows.extend(self.draft_guest_rows(address).await?);
+            let drafts = self.draft_guest_rows(address).await?.into_iter();
+            rows.extend(drafts.filter(|row| is_guest_id(row.key.buyer.as_str())));
         }
         Ok(rows)
     }
 
-    /// Rows for the orders that have this address only from a guest's contact.
-    async fn draft_guest_rows(&self, address: &str) -> Result<Vec<OrderContactRow>, StoreError> {
+    /// Rows for the orders that have this address only from the contact of a guest or of a visit to the counter.
+    pub(super) async fn draft_guest_rows(&self, address: &str) -> Result<Vec<OrderContactRow>, StoreError> {
         let (contacts, mut holders) =
             (self.store.list_contacts(Some(address), ("", ""), PAGE_ROWS_MAX).await?, BTreeMap::new());
-        for guest in contacts.into_iter().map(|row| row.buyer).filter(|id| is_guest_id(id.as_str())) {
-            let filter = OrderFilter { buyer: Some(guest.clone()), ..OrderFilter::default() };
+        for buyer in contacts.into_iter().map(|row| row.buyer) {
+            let filter = OrderFilter { buyer: Some(buyer.clone()), ..OrderFilter::default() };
             for order in self.store.list_orders(&filter, None, PAGE_ROWS_MAX).await?.orders {
-                let holder = TicketHolder::of_row(&order?, guest.as_str());
+                let holder = TicketHolder::of_row(&order?, buyer.as_str());
                 holders.insert(holder.key.clone(), holder);
             }
         }
         let mut found = self.of_holders(&Vec::from_iter(holders.into_values())).await?;
-        found.retain(|found| !found.has_own_address() && email_key(&found.contact.email) == address);
+        found.retain(|found| {
+            found.is_anonymous && !found.has_own_address() && email_key(&found.contact.email) == address
+        });
         Ok(found
             .iter()
             .map(|found| OrderContactRow { contact: found.contact.clone(), ..found.draft_row() })

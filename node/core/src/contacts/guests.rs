@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::slice::from_ref;
 
-use earlybird_engine::HoldId;
 use earlybird_persistence::{
     BuyerId, ContactRow, OrderContactFilter, OrderContactRow, PAGE_ROWS_MAX, StoreError, UnixMillis,
 };
@@ -13,7 +12,7 @@ use earlybird_text::contacts::email_key;
 use super::Contacts;
 use super::holder::TicketHolder;
 
-const ERASED_FIELDS: [&str; 4] = ["name", "email", "phone", "language"];
+pub(super) const ERASED_FIELDS: [&str; 4] = ["name", "email", "phone", "language"];
 
 #[derive(Default)]
 pub struct Guest {
@@ -47,8 +46,8 @@ impl Contacts {
         for found in self.of_holders(&self.list_holders(id).await?).await? {
             let row = found.draft_row();
             guest.has_erased_person |= ERASED_FIELDS.iter().all(|field| row.cleared_fields.contains(*field));
-            // An account's order is the account's, also if it is a gift.
-            let person = found.account.as_ref().unwrap_or(&found.contact);
+            // A gift is its payer's.
+            let person = found.account.as_ref().unwrap_or(found.payer_contact());
             guest.people.entry(email_key(&person.email)).or_default().rows.push(row);
         }
         guest.people.remove("");
@@ -58,9 +57,7 @@ impl Contacts {
     async fn list_holders(&self, id: &BuyerId) -> Result<Vec<TicketHolder>, StoreError> {
         let filter = OrderContactFilter::Person { ids: from_ref(id), email_key: None };
         let rows = self.store.order_contacts(filter, PAGE_ROWS_MAX).await?;
-        let of_rows = rows.iter().map(|OrderContactRow { key, .. }| {
-            TicketHolder::of_hold(&key.performance, HoldId(key.hold.0), key.buyer.as_str())
-        });
+        let of_rows = rows.iter().map(|row| TicketHolder::of_key(&row.key));
         let orders = self.list_latest_orders(id).await?;
         let holders = of_rows.chain(orders.iter().map(|order| TicketHolder::of_row(order, id.as_str())));
         let by_key: BTreeMap<_, _> = holders.map(|holder| (holder.key.clone(), holder)).collect();
@@ -80,6 +77,8 @@ impl Contacts {
         for row in person.rows {
             let erased = OrderContactRow {
                 contact: ContactRow { updated_at: now, ..ContactRow::blank(row.key.buyer.clone(), "") },
+                giver: None,
+                typed_email: String::new(),
                 secret: secret.to_owned(),
                 corrections: String::new(),
                 cleared_fields: ERASED_FIELDS.map(String::from).into(),

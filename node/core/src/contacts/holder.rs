@@ -4,14 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use earlybird_engine::{self as engine, OrderView, SalesChannel};
 use earlybird_persistence::{
-    AddressRow, BuyerId, ContactRow, HoldId, OrderContactFilter, OrderContactKey, OrderContactRow, OrderId,
-    OrderRow, PerformanceId, StoreError,
+    AddressRow, BuyerId, ContactRow, HoldId, HolderRows, OrderContactFilter, OrderContactKey,
+    OrderContactRow, OrderId, OrderRow, PerformanceId, StoreError,
 };
 use earlybird_proto::names::organiser_of;
 use earlybird_text::buyers::{is_guest_id, is_random_id};
 use earlybird_text::contacts::email_key;
 
 use super::{BuyerContacts, Contacts, fill_gaps};
+use crate::runtime::clock::Clock;
+use crate::runtime::time::to_store;
 
 const HOLDERS_PER_READ: usize = 1_000;
 
@@ -32,6 +34,12 @@ impl TicketHolder {
         let key =
             OrderContactKey { buyer: buyer.into(), performance: performance.clone(), hold: HoldId(hold.0) };
         Self { key, received_order: None, is_at_counter: false, is_paid_at_provider: false }
+    }
+
+    /// For a key with a stored row, which says all that the order could add.
+    #[must_use]
+    pub fn of_key(key: &OrderContactKey) -> Self {
+        Self::of_hold(&key.performance, engine::HoldId(key.hold.0), key.buyer.as_str())
     }
 
     #[must_use]
@@ -55,6 +63,24 @@ impl TicketHolder {
         let is_at_counter = order.origin.is_some_and(|origin| origin.channel() != SalesChannel::Online);
         let is_paid = order.amount_minor > 0 && order.paid_at.is_some() && order.settle_by.is_none();
         Self { is_at_counter, is_paid_at_provider: is_paid && !is_at_counter, ..holder }
+    }
+
+    #[must_use]
+    pub fn draft_blank_row(&self) -> OrderContactRow {
+        OrderContactRow {
+            key: self.key.clone(),
+            received_order: self.received_order,
+            contact: ContactRow::blank(self.key.buyer.clone(), ""),
+            giver: None,
+            typed_email: String::new(),
+            payer: None,
+            terms_version: String::new(),
+            secret: String::new(),
+            corrections: String::new(),
+            review_at: None,
+            is_disowned: false,
+            cleared_fields: BTreeSet::new(),
+        }
     }
 
     /// As [`Self::of_order`].
@@ -98,6 +124,27 @@ impl HolderContact {
         if reader == ContactReader::House { &self.contact } else { &self.for_organiser }
     }
 
+    /// The payer of a gift.
+    #[must_use]
+    pub fn giver(&self) -> Option<&ContactRow> {
+        self.own.as_ref()?.giver.as_ref()
+    }
+
+    /// The details that the payer has given for themselves.
+    #[must_use]
+    pub fn payer_contact(&self) -> &ContactRow {
+        self.giver().unwrap_or(&self.contact)
+    }
+
+    /// Whether it is a gift, or a signed-in visitor has paid it with another address than that of the account.
+    #[must_use]
+    pub fn is_for_other_person(&self) -> bool {
+        let is_typed = self.own.as_ref().is_some_and(|row| row.payer.is_some()) && self.has_own_address();
+        self.giver().is_some()
+            || is_typed
+                && self.account.as_ref().is_some_and(|account| has_other_address(account, &self.contact))
+    }
+
     pub(crate) fn has_own_address(&self) -> bool {
         self.own.as_ref().is_some_and(|row| !row.contact.email.is_empty())
     }
@@ -108,10 +155,13 @@ impl HolderContact {
         self.own.as_ref().is_some_and(has_removed_address)
     }
 
-    /// The account that paid, if the order has another address. A member's contact is the house's word on where the
+    /// The payer of a gift, or the account that paid, if the order has another address. A member's contact is the house's word on where the
     /// member's mail goes, but that of any other account may have been overwritten by a gift.
     #[must_use]
     pub fn find_copy_receiver(&self) -> Option<&ContactRow> {
+        if let Some(giver) = self.giver() {
+            return Some(giver).filter(|giver| !giver.email.is_empty());
+        }
         // Nobody has signed in for this order, so the account's address may be the wrong one that was corrected.
         let is_doubtful =
             self.own.as_ref().is_some_and(|row| row.payer.is_none() && !row.corrections.is_empty());
@@ -126,22 +176,42 @@ impl HolderContact {
     /// The own row, or a blank one to fill in.
     #[must_use]
     pub fn draft_row(&self) -> OrderContactRow {
-        self.own.clone().unwrap_or_else(|| OrderContactRow {
-            key: self.holder.key.clone(),
-            received_order: self.holder.received_order,
-            contact: ContactRow::blank(self.holder.key.buyer.clone(), ""),
-            payer: None,
-            terms_version: String::new(),
-            secret: String::new(),
-            corrections: String::new(),
-            review_at: None,
-            is_disowned: false,
-            cleared_fields: BTreeSet::new(),
-        })
+        self.own.clone().unwrap_or_else(|| self.holder.draft_blank_row())
     }
 }
 
 impl Contacts {
+    /// # Errors
+    /// The store does not answer.
+    pub async fn read_own_row(&self, holder: &TicketHolder) -> Result<Option<OrderContactRow>, StoreError> {
+        Ok(self
+            .store
+            .order_contacts(OrderContactFilter::Keys(std::slice::from_ref(&holder.key)), 1)
+            .await?
+            .pop())
+    }
+
+    /// Stores a row with the present time, and with a secret if it has none. Returns it as it is stored.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn put_own_row(
+        &self,
+        mut row: OrderContactRow,
+        clock: &Clock,
+    ) -> Result<OrderContactRow, StoreError> {
+        row.stamp(to_store(clock.now()));
+        if row.secret.is_empty() {
+            row.secret = clock.machine().draw_uuid().simple().to_string();
+        }
+        self.store.put_order_contact(&row).await?;
+        Ok(row)
+    }
+
+    pub(crate) async fn disown_checkout(&self, key: &OrderContactKey) -> Result<(), StoreError> {
+        self.store.disown_order_contact(key).await
+    }
+
     /// # Errors
     /// The store does not answer.
     pub async fn of_holder(&self, holder: TicketHolder) -> Result<HolderContact, StoreError> {
@@ -155,13 +225,8 @@ impl Contacts {
     pub async fn of_holders(&self, holders: &[TicketHolder]) -> Result<Vec<HolderContact>, StoreError> {
         let mut found = Vec::with_capacity(holders.len());
         for holders in holders.chunks(HOLDERS_PER_READ) {
-            let keys: Vec<_> = holders.iter().map(|holder| holder.key.clone()).collect();
-            let rows = self.store.order_contacts(OrderContactFilter::Keys(&keys), keys.len()).await?;
-            let payers = rows.iter().filter_map(|row| Some(row.payer.as_ref()?.id.clone()));
-            let ids =
-                Vec::from_iter(keys.into_iter().map(|key| key.buyer).chain(payers).collect::<BTreeSet<_>>());
-            let (contacts, addresses) =
-                (self.of_buyers(&ids).await?, self.store.address_rows(&ids, None).await?);
+            let HolderRows { own: rows, contacts, addresses } = self.read_holder_rows(holders).await?;
+            let contacts = BuyerContacts::from_rows(contacts);
             let (rows, accounts): (BTreeMap<_, _>, _) =
                 (rows.iter().map(|row| (&row.key, row)).collect(), index_accounts(&addresses));
             found.extend(
@@ -171,6 +236,20 @@ impl Contacts {
             );
         }
         Ok(found)
+    }
+
+    async fn read_holder_rows(&self, holders: &[TicketHolder]) -> Result<HolderRows, StoreError> {
+        if let [holder] = holders {
+            return self.store.holder_rows(&holder.key).await;
+        }
+        let keys: Vec<_> = holders.iter().map(|holder| holder.key.clone()).collect();
+        let own = self.store.order_contacts(OrderContactFilter::Keys(&keys), keys.len()).await?;
+        let payers = own.iter().filter_map(|row| Some(row.payer.as_ref()?.id.clone()));
+        let ids =
+            Vec::from_iter(keys.into_iter().map(|key| key.buyer).chain(payers).collect::<BTreeSet<_>>());
+        let (contacts, addresses) =
+            (self.store.contacts_of(&ids).await?, self.store.address_rows(&ids, None).await?);
+        Ok(HolderRows { own, contacts, addresses })
     }
 }
 
@@ -209,7 +288,8 @@ fn resolve(
     let mut contact = own.map_or_else(|| ContactRow::blank(buyer.clone(), ""), |row| row.contact.clone());
     let mut for_organiser = contact.clone();
     // A visitor's typed contact is complete if it has an address. The buyer's contact may be another person's.
-    if payer.is_none() || contact.email.is_empty() && !own.is_some_and(has_removed_address) {
+    let takes_gaps = !own.is_some_and(|row| row.giver.is_some() || has_removed_address(row));
+    if payer.is_none() || contact.email.is_empty() && takes_gaps {
         let organiser = organiser_of(performance);
         for_organiser = fill_gaps(for_organiser, contacts.get(buyer, organiser.unwrap_or_default()));
         contact = fill_gaps(

@@ -86,7 +86,8 @@ impl Contacts {
         let ImportPlan { changed, addresses, replaced, refusals } =
             self.plan_import(listed, &self.read_stored(listed).await?).await?;
         if !addresses.is_empty() {
-            self.store.put_addresses(&Vec::from_iter(addresses), now.0).await?;
+            let addresses = Vec::from_iter(addresses);
+            self.account_changes.follow_write(self.store.put_addresses(&addresses, now.0)).await?;
         }
         if !changed.is_empty() {
             self.store.put_contacts(&changed).await?;
@@ -132,7 +133,8 @@ impl Contacts {
     /// The store does not answer. The call may be repeated.
     pub async fn correct_sign_in(&self, member: &ContactRow, now: UnixMillis) -> Result<(), StoreError> {
         let key = email_key(&member.email);
-        self.store.put_addresses(&[(key.clone(), member.buyer.clone())], now.0).await?;
+        let addresses = [(key.clone(), member.buyer.clone())];
+        self.account_changes.follow_write(self.store.put_addresses(&addresses, now.0)).await?;
         self.store.set_chosen(&key).await
     }
 
@@ -166,6 +168,10 @@ impl Contacts {
         let changed: Vec<ContactRow> = merged.into_values().filter(is_changed).collect();
 
         let granted = claims.into_iter().filter(|claim| !refusals.contains_key(&claim.member));
+        // An address that stays with its member needs no write, which would outdate all session tokens.
+        let granted = granted.filter(|claim| {
+            !sign_ins.of_members.get(&claim.member).is_some_and(|own| own.email_key == claim.key)
+        });
         let addresses = BTreeMap::from_iter(granted.map(|claim| (claim.key, claim.member)));
         let replaced = changed.iter().filter_map(|new| find_replacement(stored, new)).collect();
         Ok(ImportPlan { changed, addresses, replaced, refusals })

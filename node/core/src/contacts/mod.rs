@@ -2,6 +2,8 @@
 
 mod access;
 mod accounts;
+mod address_change;
+mod gifts;
 mod guests;
 mod holder;
 mod import;
@@ -9,6 +11,7 @@ mod indexing;
 mod mailboxes;
 mod references;
 mod search;
+mod sessions;
 mod share;
 
 use std::collections::BTreeMap;
@@ -20,7 +23,7 @@ use quick_cache::sync::Cache;
 use ring::hmac;
 use tokio::sync::{Mutex, MutexGuard};
 
-pub use access::{Visitor, derive_order_key};
+pub use access::{OrderRights, Visitor, derive_order_key};
 pub use accounts::BuyerAccount;
 pub use guests::{Guest, GuestPerson};
 pub(crate) use holder::has_other_address;
@@ -28,22 +31,30 @@ pub use holder::{ContactReader, HolderContact, TicketHolder};
 pub use import::{AddressChange, AddressRefusal, ContactImport, ListedContact, ListedSignIn};
 pub(crate) use indexing::keep_indexing;
 pub use search::{ContactFilter, ContactPage, FoundContact};
-pub use share::{PayerShare, ShareClaim};
+pub use sessions::AccountSession;
+pub use share::{PayerMailbox, PayingAccount};
+
+use crate::account_changes::AccountChanges;
 
 const PREFIXES_CACHED_MAX: usize = 10_000;
 
 pub struct Contacts {
     store: Arc<dyn ContactBookStore>,
     prefixes: Cache<PerformanceId, references::BookingReferences>,
+    /// Signs links and session tokens. The text of each kind starts with a word of its own.
     link_key: hmac::Key,
     changing: Mutex<()>,
-    share_claims: share::ShareClaims,
+    pub account_changes: Arc<AccountChanges>,
 }
 
 /// The contacts of some buyers, by buyer and organiser.
 pub struct BuyerContacts(BTreeMap<(BuyerId, String), ContactRow>);
 
 impl BuyerContacts {
+    fn from_rows(rows: Vec<ContactRow>) -> Self {
+        Self(rows.into_iter().map(|row| ((row.buyer.clone(), row.organiser.clone()), row)).collect())
+    }
+
     #[must_use]
     pub fn get(&self, buyer: &BuyerId, organiser: &str) -> Option<&ContactRow> {
         self.0.get(&(buyer.clone(), organiser.to_owned()))
@@ -62,13 +73,17 @@ impl BuyerContacts {
 
 impl Contacts {
     #[must_use]
-    pub fn new(store: Arc<dyn ContactBookStore>, link_key: hmac::Key) -> Self {
+    pub fn new(
+        store: Arc<dyn ContactBookStore>,
+        link_key: hmac::Key,
+        account_changes: Arc<AccountChanges>,
+    ) -> Self {
         Self {
             store,
             prefixes: Cache::new(PREFIXES_CACHED_MAX),
             link_key,
             changing: Mutex::default(),
-            share_claims: Cache::new(share::CLAIMING_PAYERS_MAX),
+            account_changes,
         }
     }
 
@@ -81,9 +96,7 @@ impl Contacts {
     /// The store does not answer.
     pub async fn of_buyers(&self, buyers: &[BuyerId]) -> Result<BuyerContacts, StoreError> {
         let rows = if buyers.is_empty() { Vec::new() } else { self.store.contacts_of(buyers).await? };
-        Ok(BuyerContacts(
-            rows.into_iter().map(|row| ((row.buyer.clone(), row.organiser.clone()), row)).collect(),
-        ))
+        Ok(BuyerContacts::from_rows(rows))
     }
 
     /// # Errors

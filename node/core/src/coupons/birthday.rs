@@ -13,9 +13,10 @@ use jiff::ToSpan as _;
 use jiff::civil::Date;
 use parking_lot::Mutex;
 
+use super::Coupons;
 use super::bulk::Issuer;
 use crate::config::{CouponsConfig, LeapDay};
-use crate::jobs::{Arguments, DueJob, JobKind, Step, StepError, expect_arguments, required_argument};
+use crate::jobs::{Arguments, DueJob, JobKind, Jobs, Step, StepError, expect_arguments, required_argument};
 use crate::runtime::time::{from_calendar, to_calendar, to_store};
 
 /// How many days are caught up on, today included: no more than jobs are kept for, since a day without its job counts as missed.
@@ -23,6 +24,7 @@ const DAYS_MADE_UP: i64 = 28;
 const CAMPAIGNS_PAGE: usize = 100;
 /// How often the store is asked which campaigns there are.
 const LOOK_EVERY_MS: u64 = 10_000;
+const KIND: &str = "birthday";
 
 /// Tells members of their birthday coupons. A coupon that is passed again is not announced again.
 #[async_trait]
@@ -42,7 +44,7 @@ pub(crate) struct BirthdayJob {
 #[async_trait]
 impl JobKind for BirthdayJob {
     fn name(&self) -> &'static str {
-        "birthday"
+        KIND
     }
 
     fn check(&self, arguments: &Arguments) -> Result<(), String> {
@@ -63,13 +65,11 @@ impl JobKind for BirthdayJob {
         let first = dates.iter().map(|(_, at)| *at).min().unwrap_or(to_store(now));
         let mut due = Vec::new();
         // A campaign may have ended while no node ran.
-        for campaign in self.list_campaigns(first).await? {
+        for campaign in self.issuer.coupons.list_birthday_campaigns(first).await? {
             for (date, at) in dates.iter().filter(|(_, at)| was_open(&campaign, *at)) {
                 tracing::trace!(%date, ?at, campaign = %campaign.id, "birthdays are due");
                 let id = JobId::from(format!("{}-{}-{date}", self.name(), campaign.id));
-                let arguments = [("campaign", campaign.id.to_string()), ("date", date.to_string())];
-                let arguments = arguments.into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
-                due.push(DueJob { id, arguments });
+                due.push(DueJob { id, arguments: write_arguments(&campaign, *date) });
             }
         }
         Ok(due)
@@ -115,13 +115,43 @@ impl JobKind for BirthdayJob {
     }
 }
 
-impl BirthdayJob {
+fn write_arguments(campaign: &NewCampaign, date: Date) -> Arguments {
+    [("campaign".to_owned(), campaign.id.to_string()), ("date".to_owned(), date.to_string())]
+        .into_iter()
+        .collect()
+}
+
+impl Coupons {
+    /// Runs today's birthdays again, if they are past due and one of these births is among them. Call it after an
+    /// import. A member who has this year's coupon gets no second one.
+    ///
+    /// # Errors
+    /// The store does not answer. The call may be repeated.
+    pub async fn catch_up_on_birthdays(
+        &self,
+        jobs: &Jobs,
+        mut births: impl Iterator<Item = MonthDay>,
+    ) -> Result<(), StoreError> {
+        let (config, now) = (&self.config, self.clock.now());
+        let today = to_calendar(now).to_zoned_datetime(config.birthday_zone.clone()).date();
+        let days = birthdays_on(today, config.birthday_leap_day);
+        let due = due_at(config, today).filter(|at| at.0 <= now.0 && births.any(|day| days.contains(&day)));
+        let Some(at) = due else { return Ok(()) };
+        for campaign in
+            self.list_birthday_campaigns(at).await?.iter().filter(|campaign| was_open(campaign, at))
+        {
+            let id = JobId::from(format!("{KIND}-{}-{today}-{}", campaign.id, now.0));
+            jobs.create_once(id, KIND, &write_arguments(campaign, today)).await?;
+        }
+        Ok(())
+    }
+
     /// The birthday campaigns that had not ended at this moment.
-    async fn list_campaigns(&self, at: UnixMillis) -> Result<Vec<NewCampaign>, StoreError> {
+    async fn list_birthday_campaigns(&self, at: UnixMillis) -> Result<Vec<NewCampaign>, StoreError> {
         let mut campaigns: Vec<NewCampaign> = Vec::new();
         loop {
             let after = campaigns.last().map(|last| &last.id);
-            let page = self.issuer.store.birthday_campaigns(at, after, CAMPAIGNS_PAGE).await?;
+            let page = self.store.birthday_campaigns(at, after, CAMPAIGNS_PAGE).await?;
             let is_last = page.len() < CAMPAIGNS_PAGE;
             campaigns.extend(page.into_iter().map(|row| row.campaign));
             if is_last {
@@ -129,7 +159,9 @@ impl BirthdayJob {
             }
         }
     }
+}
 
+impl BirthdayJob {
     async fn count_members(&self, days: &[MonthDay]) -> Result<u64, StoreError> {
         let mut total = 0;
         for day in days {

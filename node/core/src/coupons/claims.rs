@@ -108,7 +108,7 @@ impl Coupons {
     pub async fn decide_claims(&self) {
         let taken = self.claims.receiver.lock().take();
         let Some(mut waiting) = taken else { return };
-        if !self.is_claimable_by_default
+        if !self.config.claimable_by_default
             && let Err(error) = self.warn_of_old_campaigns().await
         {
             tracing::debug!(%error, "cannot look for campaigns of earlier releases");
@@ -147,7 +147,7 @@ impl Coupons {
             return Ok(claims.iter().map(|_| Err(IssueError::CampaignNotFound)).collect());
         };
         let (mut terms, is_birthday) = (decode_terms(&row)?, row.campaign.is_birthday);
-        if self.is_claimable_by_default && terms.claimable_by == ClaimableBy::Nobody && !is_birthday {
+        if self.config.claimable_by_default && terms.claimable_by == ClaimableBy::Nobody && !is_birthday {
             terms.claimable_by = ClaimableBy::Everyone;
         }
         let grades = self.grades_of_claimants(&terms, claims).await?;

@@ -300,7 +300,8 @@ async fn a_coupon_is_one_payments_at_a_time(house: Option<House>) {
     let now = house.clock.now();
     let reserve = async |buyer: &str, hold: u64, now: Timestamp| {
         let token = HoldToken { performance: "carmen".into(), hold: HoldId(hold) };
-        let reserved = people.coupons.reserve_coupon(coupon, &buyer.into(), &token, &price, now).await;
+        let reserved =
+            people.coupons.reserve_coupon(coupon, &[buyer.into()], None, &token, &price, now).await;
         reserved.map(|reserved| reserved.applied.discount_minor)
     };
     assert!(matches!(reserve("ben", 1, now).await, Err(CouponError::NotOwner)));
@@ -322,7 +323,7 @@ async fn a_coupon_is_one_payments_at_a_time(house: Option<House>) {
     assert_eq!(reserve("ann", loser, now).await.ok(), Some(1_200));
     let missing = people
         .coupons
-        .quote_coupon(CouponId(999_999), &"ann".into(), &token(1), &price, now)
+        .quote_coupon(CouponId(999_999), &["ann".into()], &token(1), &price, now)
         .await
         .map(|quote| quote.0);
     assert!(matches!(missing, Err(CouponError::NotFound)), "{missing:?}");

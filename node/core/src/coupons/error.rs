@@ -21,6 +21,8 @@ pub enum CouponError {
     Reserved,
     #[error("the coupon's campaign has as many orders as it allows")]
     OutOfOrders,
+    #[error("the orders of the payer's mailbox would exceed per_member_max, which is {max}")]
+    MailboxLimit { max: u32 },
     /// Its terms exclude the seats, with the reason.
     #[error("{0}")]
     NotApplicable(&'static str),

@@ -14,7 +14,7 @@ mod bulk;
 mod claims;
 mod error;
 mod expiry;
-mod hold_locks;
+mod offers;
 mod old_campaigns;
 mod price;
 mod promo_codes;
@@ -24,8 +24,8 @@ use std::sync::Arc;
 
 use earlybird_engine::{CouponUse, ReservedCoupon, Timestamp};
 use earlybird_persistence::{
-    BuyerId, CampaignId, CampaignRow, CouponExpiryStore, CouponId, CouponRow, CouponState, HoldToken,
-    MemberCouponStore, StoreError, UnixMillis,
+    BuyerId, CampaignId, CampaignRow, CouponExpiryStore, CouponId, CouponLimits, CouponRow, CouponState,
+    HoldToken, MailboxLimit, MemberCouponStore, StoreError, UnixMillis,
 };
 use parking_lot::Mutex;
 use tokio::sync::MutexGuard;
@@ -38,7 +38,8 @@ use claims::ClaimQueue;
 pub use claims::{ClaimKind, IssueError};
 pub use error::CouponError;
 use expiry::CouponExpiryJob;
-use hold_locks::HoldLocks;
+pub use offers::CouponOffer;
+use offers::OpenCampaigns;
 pub use price::price_seats;
 pub use terms::{ClaimableBy, Discount, Price, PriceLine, Terms, Validity};
 pub use terms::{is_organiser_prefix, organiser_of_campaign};
@@ -46,15 +47,16 @@ pub use terms::{is_organiser_prefix, organiser_of_campaign};
 use crate::config::{Config, CouponsConfig};
 use crate::jobs::JobKind;
 use crate::runtime::clock::Clock;
+use crate::runtime::striped_locks::StripedLocks;
 use crate::runtime::time::to_store;
 
 pub struct Coupons {
     store: Arc<dyn MemberCouponStore>,
     clock: Arc<Clock>,
     claims: ClaimQueue,
-    hold_locks: HoldLocks,
-    /// `coupons.claimable_by_default`.
-    is_claimable_by_default: bool,
+    hold_locks: StripedLocks,
+    open_campaigns: OpenCampaigns,
+    config: CouponsConfig,
 }
 
 impl Coupons {
@@ -62,8 +64,14 @@ impl Coupons {
     #[must_use]
     pub fn new(store: Arc<dyn MemberCouponStore>, clock: Arc<Clock>, config: &CouponsConfig) -> Arc<Self> {
         let claims = ClaimQueue::new(config.claims_waiting_max);
-        let is_claimable_by_default = config.claimable_by_default;
-        Arc::new(Self { store, clock, claims, hold_locks: HoldLocks::default(), is_claimable_by_default })
+        Arc::new(Self {
+            store,
+            clock,
+            claims,
+            hold_locks: StripedLocks::default(),
+            open_campaigns: OpenCampaigns::default(),
+            config: config.clone(),
+        })
     }
 
     /// The jobs that issue and expire coupons.
@@ -103,13 +111,13 @@ impl Coupons {
     pub async fn quote_coupon(
         &self,
         coupon: CouponId,
-        buyer: &BuyerId,
+        owners: &[BuyerId],
         token: &HoldToken,
         price: &Price<'_>,
         now: Timestamp,
     ) -> Result<(ReservedCoupon, CouponRow, Terms), CouponError> {
         let row = self.store.coupon(coupon).await?.ok_or(CouponError::NotFound)?;
-        if !self.is_owner(buyer, &row).await? {
+        if !self.is_owner(owners, &row).await? {
             return Err(CouponError::NotOwner);
         }
         check_usable(&row, token, to_store(now))?;
@@ -137,11 +145,11 @@ impl Coupons {
     }
 
     /// A member also owns the coupons of the id that its account had before a member import.
-    async fn is_owner(&self, buyer: &BuyerId, coupon: &CouponRow) -> Result<bool, StoreError> {
-        if coupon.member == *buyer {
+    async fn is_owner(&self, owners: &[BuyerId], coupon: &CouponRow) -> Result<bool, StoreError> {
+        if owners.contains(&coupon.member) {
             return Ok(true);
         }
-        let addresses = self.store.address_rows(std::slice::from_ref(buyer), None).await?;
+        let addresses = self.store.address_rows(owners, None).await?;
         Ok(addresses.iter().any(|address| address.former.as_ref() == Some(&coupon.member)))
     }
 
@@ -154,21 +162,38 @@ impl Coupons {
     async fn reserve_row(
         &self,
         row: &CouponRow,
-        terms: &Terms,
+        limits: CouponLimits<'_>,
         token: &HoldToken,
         now: UnixMillis,
     ) -> Result<Option<CouponRow>, StoreError> {
-        match terms.orders_max {
-            Some(max) => self.store.reserve_limited_coupon(row, max, token, now).await,
-            None => self.store.reserve_coupon(row.id, &row.member, token, now).await,
+        if limits.orders_max.is_none() && limits.mailbox.is_none() {
+            return self.store.reserve_coupon(row.id, &row.member, token, now).await;
         }
+        self.store.reserve_limited_coupon(row, limits, token, now).await
+    }
+
+    /// The `per_member_max` of a coupon's campaign, with its other coupons that may count for a mailbox. None without
+    /// that limit, and for a coupon that only staff can issue.
+    pub(crate) async fn list_spent(
+        &self,
+        coupon: CouponId,
+        accounts: &[BuyerId],
+        mailbox_key: Option<&str>,
+    ) -> Result<Option<(u32, Vec<CouponRow>)>, StoreError> {
+        let Some(row) = self.store.coupon(coupon).await? else { return Ok(None) };
+        let Some(stored) = self.store.campaign(&row.campaign).await? else { return Ok(None) };
+        let is_claimable = decode_terms(&stored)?.claimable_by != ClaimableBy::Nobody;
+        let Some(max) = stored.campaign.per_member_max.filter(|_| is_claimable) else { return Ok(None) };
+        let mut near = self.store.coupons_near_mailbox(&row.campaign, accounts, mailbox_key).await?;
+        near.retain(|other| other.id != coupon);
+        Ok(Some((max, near)))
     }
 
     /// Locks a hold against other requests that reserve or give back its coupon, or name the account of a refund. Keep the lock
     /// from the reservation to the shard's answer: otherwise a request that is rejected could give back the coupon of one that is
     /// just being accepted (I14).
     pub(crate) async fn lock_hold(&self, token: &HoldToken) -> MutexGuard<'_, ()> {
-        self.hold_locks.lock(token).await
+        self.hold_locks.lock((token.performance.as_str(), token.hold.0)).await
     }
 
     /// Reserves a coupon for a hold, and returns its discount. Repeated for the same hold, it returns the same.
@@ -181,19 +206,29 @@ impl Coupons {
     pub async fn reserve_coupon(
         &self,
         coupon: CouponId,
-        buyer: &BuyerId,
+        owners: &[BuyerId],
+        mailbox: Option<&MailboxLimit>,
         token: &HoldToken,
         price: &Price<'_>,
         now: Timestamp,
     ) -> Result<ReservedCoupon, CouponError> {
-        let (reserved, row, terms) = self.quote_coupon(coupon, buyer, token, price, now).await?;
+        let (reserved, row, terms) = self.quote_coupon(coupon, owners, token, price, now).await?;
         let now = to_store(now);
-        if self.reserve_row(&row, &terms, token, now).await?.is_some() {
+        if self
+            .reserve_row(&row, CouponLimits { orders_max: terms.orders_max, mailbox }, token, now)
+            .await?
+            .is_some()
+        {
             return Ok(reserved);
         }
-        // Another hold has reserved it since the quote, or has taken the campaign's last order.
+        // Another hold has reserved it since the quote, or has taken the last use of the campaign or of the mailbox.
         let row = self.store.coupon(coupon).await?.ok_or(CouponError::NotFound)?;
         check_usable(&row, token, now)?;
+        if let Some(limit) = mailbox
+            && !self.is_out_of_orders(&row.campaign, &terms).await?
+        {
+            return Err(CouponError::MailboxLimit { max: limit.max });
+        }
         Err(if terms.orders_max.is_some() { CouponError::OutOfOrders } else { CouponError::Reserved })
     }
 
@@ -205,16 +240,18 @@ impl Coupons {
     pub(crate) async fn reserve_again(
         &self,
         coupon: CouponId,
-        buyer: &BuyerId,
+        owners: &[BuyerId],
         token: &HoldToken,
     ) -> Result<bool, StoreError> {
         let now = to_store(self.clock.now());
         let Some(row) = self.store.coupon(coupon).await? else { return Ok(false) };
-        if !self.is_owner(buyer, &row).await? {
+        if !self.is_owner(owners, &row).await? {
             return Ok(false);
         }
         let Some(terms) = self.terms(&row.campaign).await? else { return Ok(false) };
-        let row = self.reserve_row(&row, &terms, token, now).await?;
+        let row = self
+            .reserve_row(&row, CouponLimits { orders_max: terms.orders_max, mailbox: None }, token, now)
+            .await?;
         Ok(row.is_some_and(|row| row.order.is_none()))
     }
 
@@ -244,9 +281,12 @@ fn check_usable(row: &CouponRow, token: &HoldToken, now: UnixMillis) -> Result<(
 /// # Errors
 /// [`StoreError::Corrupt`].
 pub fn decode_terms(row: &CampaignRow) -> Result<Terms, StoreError> {
-    serde_json::from_slice(&row.campaign.terms).map_err(|error| StoreError::Corrupt {
-        what: format!("the terms of campaign {}: {error}", row.campaign.id),
-    })
+    parse_terms(&row.campaign.id, &row.campaign.terms)
+}
+
+fn parse_terms(campaign: &CampaignId, terms: &[u8]) -> Result<Terms, StoreError> {
+    serde_json::from_slice(terms)
+        .map_err(|error| StoreError::Corrupt { what: format!("the terms of campaign {campaign}: {error}") })
 }
 
 #[cfg(test)]

@@ -27,7 +27,7 @@ async fn coupons_of_an_organiser_are_for_its_own_performances(house: Option<Hous
         let token = HoldToken { performance: performance.into(), hold: HoldId(1) };
         people
             .coupons
-            .quote_coupon(coupon, &performance.into(), &token, &price, now)
+            .quote_coupon(coupon, &[performance.into()], &token, &price, now)
             .await
             .map(|quote| quote.0)
     };

@@ -1,14 +1,14 @@
 //! Finds the person whom a message is for, and copies mail about money for the account that paid.
 
-use earlybird_engine::{HoldId, OrderId, SalesChannel};
+use earlybird_engine::{HoldId, OrderId, RefundReason, SalesChannel};
 use earlybird_persistence::{MailRow, PerformanceId};
 use earlybird_proto::names;
 use earlybird_proto::v1::mail_message::Kind;
 
 use super::Mail;
 use super::error::MailError;
-use super::letter::{Letter, LetterLink, MASK};
-use super::row::{Addressee, MailDetails, kind_of, new_row};
+use super::letter::{Letter, LetterGift, LetterLink, MASK};
+use super::row::{Addressee, MailDetails, is_about_money, kind_of, new_row};
 use crate::contacts::{ContactReader, HolderContact, TicketHolder, derive_order_key, has_other_address};
 
 impl Mail {
@@ -20,13 +20,24 @@ impl Mail {
         reader: ContactReader,
     ) -> Result<HolderContact, MailError> {
         let found = self.find_contact(row, addressee).await?;
-        let is_for_account = addressee.is_some_and(|to| to.is_account)
-            || letter.kind == Kind::OrderLink && !found.has_own_address();
-        let person = found.account.as_ref().filter(|_| is_for_account).unwrap_or(&found.contact);
-        let shown = if reader == ContactReader::House { person } else { found.show_to(reader) };
+        let is_for_payer = addressee.is_some_and(|to| to.is_account)
+            || letter.kind == Kind::OrderLink && !found.has_own_address()
+            || found.giver().is_some() && is_about_money(letter.kind);
+        let person =
+            found.giver().or(found.account.as_ref()).filter(|_| is_for_payer).unwrap_or(&found.contact);
+        let shown = if reader == ContactReader::House || found.giver().is_some() {
+            person
+        } else {
+            found.show_to(reader)
+        };
+        letter.hides_prices =
+            found.holder.received_order.is_some() || found.giver().is_some() && !is_for_payer;
+        if let Some(giver) = found.giver() {
+            letter.gift = Some(LetterGift { from: giver.name.clone(), to: found.contact.name.clone() });
+        }
         (letter.name, letter.language) = (shown.name.clone(), person.language.clone());
         letter.email = if shown.email == person.email { person.email.clone() } else { MASK.to_owned() };
-        if found.is_address_removed() {
+        if found.is_address_removed() && found.giver().is_none() {
             // The account's address may be the removed one.
             letter.email.clear();
         }
@@ -48,12 +59,14 @@ impl Mail {
                 let target = names::of_order(&names::of_performance(&row.performance), row.order);
                 // An address that cannot open an account's order by a sign-in gets no secret either.
                 let is_unproven = !found.has_own_address()
+                    && found.giver().is_none()
                     && found.account.as_ref().is_some_and(|account| has_other_address(account, person));
-                letter.link = Some(LetterLink {
-                    key: derive_order_key(&target, &row.buyer),
-                    secret: if is_unproven { String::new() } else { contacts.derive_order_secret(&found) },
-                    target,
-                });
+                let secret = match (is_unproven, is_for_payer) {
+                    (true, _) => String::new(),
+                    (false, true) => contacts.derive_payer_secret(&found),
+                    (false, false) => contacts.derive_order_secret(&found),
+                };
+                letter.link = Some(LetterLink { key: derive_order_key(&target, &row.buyer), secret, target });
             }
             _ => {}
         }
@@ -91,8 +104,41 @@ impl Mail {
         Ok(self.parts.contacts.of_holder(holder).await?)
     }
 
+    /// The recipient of a gift hears of a refund or a listing only that the tickets have ended.
+    async fn tell_recipient_of_gift(&self, row: &MailRow, letter: &Letter) -> Result<(), MailError> {
+        let order = OrderId(row.order);
+        let seats = match (letter.kind, MailDetails::read(row)?) {
+            (Kind::RefundOwed | Kind::Listed, MailDetails::Seats(seats)) => seats,
+            (Kind::Refund, MailDetails::Refund(number)) => self.find_shard(row).await?.read_state(|state| {
+                // Listed seats have ended before, and a payment that came too late has made no tickets.
+                let refunds = state.refunds_of(order).filter(|refund| {
+                    refund.refund.0 == number
+                        && !matches!(refund.reason, RefundReason::Resale | RefundReason::LateCapture)
+                });
+                refunds.flat_map(|refund| refund.seats.iter().map(|seat| seat.0)).collect()
+            }),
+            _ => Vec::new(),
+        };
+        if seats.is_empty() {
+            return Ok(());
+        }
+        // A refund that was owed first has two messages, and the recipient gets one.
+        let cause = format!("{}/{order}/gift/{seats:?}", row.performance);
+        let copy = new_row(
+            &cause,
+            Kind::TransferVoid,
+            &row.performance,
+            &MailDetails::Seats(seats),
+            self.parts.clock.now(),
+        );
+        Ok(self.queue(vec![MailRow { buyer: row.buyer.clone(), order: row.order, ..copy }]).await?)
+    }
+
     /// A message that is sent again, as after a correction, makes no second copy.
     pub(super) async fn copy_for_account(&self, row: &MailRow, letter: &Letter) -> Result<(), MailError> {
+        if letter.gift.is_some() && is_about_money(letter.kind) {
+            return self.tell_recipient_of_gift(row, letter).await;
+        }
         let (occasion, hold) = match (letter.kind, letter.account_copy) {
             (
                 Kind::Confirmation | Kind::Deposit | Kind::DepositExpired | Kind::Refund | Kind::RefundOwed,

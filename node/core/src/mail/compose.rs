@@ -118,6 +118,9 @@ impl Mail {
             }
             return Ok(Letter { text: title, deadline: Some(expires_at_ms), ..letter });
         }
+        if let MailDetails::WaitsFor(titles) = details {
+            return Ok(Letter { text: titles.join(", "), ..letter });
+        }
         if let MailDetails::Ballot(news) = &details {
             letter.ballot.clone_from(news);
             if kind == Kind::BallotLost {
@@ -185,8 +188,9 @@ impl Mail {
                 if let MailDetails::EndedOrders(orders) = details {
                     letter.ended_orders = orders;
                 }
-                letter.is_free = !row.buyer.is_empty()
-                    && source.shard.read_state(|state| has_paid_nothing(state, &row.buyer));
+                letter.is_free = letter.hides_prices
+                    || !row.buyer.is_empty()
+                        && source.shard.read_state(|state| has_paid_nothing(state, &row.buyer));
                 letter.text = self.read_reason(&source.shard.performance().id, facts_by).await?
             }
             details => self.describe_order(&source, row, &details, &mut letter).await?,
@@ -196,6 +200,7 @@ impl Mail {
         {
             self.require_same_address(&letter, (row, addressee), reader).await?;
         }
+        letter.remove_hidden_prices();
         source.wait_until_durable().await?;
         Ok(letter)
     }

@@ -7,7 +7,7 @@ use earlybird_proto::v1::mail_message::Kind;
 
 use super::Mail;
 use super::error::MailError;
-use super::row::{MailDetails, new_row};
+use super::row::{Addressee, MailDetails, new_row};
 use crate::contacts::HolderContact;
 
 /// The start of `caused_by` for the reissues of a correction. They get no mail of their own, because the correction sends all tickets.
@@ -72,6 +72,20 @@ impl Mail {
         kind: Kind,
     ) -> Result<(), StoreError> {
         self.queue_for(cause, (key, order), kind, &MailDetails::None).await
+    }
+
+    /// Sends the payer of a gift the receipt again. Each `cause` has one message.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn send_receipt_again(
+        &self,
+        cause: &str,
+        key: &OrderContactKey,
+        order: OrderId,
+    ) -> Result<(), StoreError> {
+        let details = MailDetails::For(Addressee { hold: key.hold.0, is_account: true }, Box::default());
+        self.queue_for(cause, (key, order), Kind::Confirmation, &details).await
     }
 
     /// # Errors

@@ -37,6 +37,8 @@ const TYPES: [Type; 17] = [
     Type::Updated,
     Type::Waiting,
 ];
+/// Each poll costs three statements, whatever the crowd.
+const POLL_EVERY: Duration = Duration::from_millis(250);
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 /// The cursor is saved this often while no change needs mail.
 const SAVE_EVERY: Duration = Duration::from_secs(30);
@@ -108,6 +110,7 @@ impl Mail {
             }
             reader => reader?,
         };
+        reader.poll_every(POLL_EVERY);
         let mut saved_at = Instant::now();
         while let Some(ChangeBatch { changes, cursor }) =
             reader.next().await?.filter(|_| self.is_postmaster())

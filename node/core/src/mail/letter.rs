@@ -54,6 +54,9 @@ pub struct Letter {
     /// The address of the console in an invitation; may be empty.
     pub console_url: String,
     pub ballot: BallotNews,
+    pub gift: Option<LetterGift>,
+    /// Set for the recipient of a gift or a transfer. The amounts of the order are then 0.
+    pub hides_prices: bool,
     #[serde(skip)]
     pub link: Option<LetterLink>,
     /// The order's hold, if the account that paid has another address.
@@ -193,7 +196,24 @@ pub struct LetterListing {
     pub full_refunds_until: Option<u64>,
 }
 
+/// The names of a gift's payer and recipient. Each may be empty.
+#[derive(Clone, Default, Serialize)]
+pub struct LetterGift {
+    pub from: String,
+    pub to: String,
+}
+
 impl Letter {
+    /// Removes the amounts from a letter with `hides_prices`, so that no template can show them.
+    pub(super) fn remove_hidden_prices(&mut self) {
+        let Some(order) = self.order.as_mut().filter(|_| self.hides_prices) else { return };
+        for line in order.lines.iter_mut().chain(self.tickets.iter_mut().map(|ticket| &mut ticket.line)) {
+            (line.price_minor, line.paid_minor) = (0, 0);
+        }
+        let LetterOrder { name, number, booking_reference, lines, .. } = std::mem::take(order);
+        *order = LetterOrder { name, number, booking_reference, lines, ..LetterOrder::default() };
+    }
+
     /// Invented facts, for test messages and for the check of templates. The ticket's code opens no door.
     #[must_use]
     pub fn sample(kind: Kind, now_ms: u64) -> Self {
@@ -228,7 +248,12 @@ impl Letter {
             written_at: now_ms,
             performance: (!matches!(
                 kind,
-                Kind::SignIn | Kind::Invitation | Kind::BallotLost | Kind::AddressChanged | Kind::Birthday
+                Kind::SignIn
+                    | Kind::Invitation
+                    | Kind::BallotLost
+                    | Kind::AddressChanged
+                    | Kind::Birthday
+                    | Kind::ErasureRequested
             ))
             .then_some(performance),
             order: Some(order),

@@ -15,6 +15,7 @@ mod birthday;
 mod code_queue;
 mod compose;
 mod correction;
+mod erasure;
 mod error;
 mod fan_out;
 mod feed;

@@ -85,6 +85,7 @@ impl Mail {
         if letter.tickets.is_empty() {
             return Err(MailError::NoTickets);
         }
+        letter.remove_hidden_prices();
         source.wait_until_durable().await?;
         Ok(letter)
     }

@@ -64,6 +64,8 @@ pub(super) enum MailDetails {
     },
     /// From format 12 on. The copy of a cancellation, with the orders whose calendar entries its address has got.
     EndedOrders(Vec<u64>),
+    /// The titles of the performances that delay an erasure.
+    WaitsFor(Vec<String>),
 }
 
 /// The contact that the row's buyer has for a hold, or the account that paid it.
@@ -123,6 +125,11 @@ pub(super) fn queue_of(urgency: Urgency, performance: &str) -> u64 {
 pub(super) fn split_queue(queue: u64) -> (u64, Option<Bucket>) {
     let buckets = u64::from(Bucket::COUNT);
     (queue / buckets, Bucket::new((queue % buckets) as u16))
+}
+
+/// Of a gift, only the payer gets these.
+pub(super) fn is_about_money(kind: Kind) -> bool {
+    matches!(kind, Kind::Deposit | Kind::DepositExpired | Kind::Refund | Kind::RefundOwed | Kind::Listed)
 }
 
 pub(super) fn kind_of(row: &MailRow) -> Kind {

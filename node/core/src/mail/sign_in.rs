@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use data_encoding::HEXLOWER;
 use earlybird_engine::{Millis, Timestamp};
-use earlybird_persistence::{BuyerId, ContactRow, MailRow, SignInRow};
+use earlybird_persistence::{BuyerId, ContactRow, MailRow, MailState, SignInRow};
 use earlybird_proto::v1::SignInPurpose;
 use earlybird_proto::v1::mail_message::Kind;
 use earlybird_text::contacts::email_key;
@@ -108,6 +108,23 @@ impl Mail {
                 return answer(now, is_mailed);
             }
         }
+    }
+
+    /// Whether the mail server has refused the first message with the valid code.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn is_code_refused(&self, scope: &SignInScope) -> Result<bool, MailError> {
+        let id = self.identify_known_row(scope).unwrap_or_else(|| self.identify_scope(scope));
+        let Some(row) = self.parts.store.sign_in(&id).await?.filter(|row| self.is_open(row)) else {
+            return Ok(false);
+        };
+        Ok(self
+            .parts
+            .store
+            .mail(&row.mail_id)
+            .await?
+            .is_some_and(|mail| mail.progress.state == MailState::Failed))
     }
 
     /// Checks a code. Returns the buyer of the address, or none for another purpose than a buyer's sign-in.

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use earlybird_engine::OrderId;
-use earlybird_persistence::{BuyerId, MailBatch, MailRow, PerformanceId, StoreError};
+use earlybird_persistence::{BuyerId, MailBatch, MailRow, MailState, PerformanceId, StoreError};
 use earlybird_proto::names::{organiser_of, parse_transfer_token};
 use earlybird_proto::v1::mail_message::Kind;
 
 use super::Mail;
 use super::error::MailError;
-use super::row::{MailDetails, kind_of, new_row};
+use super::row::{MailDetails, id_of, kind_of, new_row};
 
 impl Mail {
     /// Whether a link can be mailed for this performance.
@@ -36,6 +36,23 @@ impl Mail {
         let details = MailDetails::TransferLink { token, email };
         let row = new_row(&cause, Kind::TransferOffered, performance, &details, self.parts.clock.now());
         self.queue(vec![MailRow { buyer: sender, order, ..row }]).await
+    }
+
+    /// The address to which a transfer's link was mailed, if the mail server has refused it.
+    ///
+    /// # Errors
+    /// The store does not answer.
+    pub async fn find_refused_link(
+        &self,
+        performance: &str,
+        token: &str,
+    ) -> Result<Option<String>, StoreError> {
+        let row = self.parts.store.mail(&id_of(&format!("{performance}/transfers/{token}"))).await?;
+        let Some(row) = row.filter(|row| row.progress.state == MailState::Failed) else { return Ok(None) };
+        Ok(match MailDetails::read(&row)? {
+            MailDetails::TransferLink { email, .. } => Some(email),
+            _ => None,
+        })
     }
 
     /// Lets a recipient's account find a performance in which they have no order, also while it is not in memory.

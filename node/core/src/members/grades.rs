@@ -1,30 +1,28 @@
-//! Looks up the grades of buyers, and caches them for a minute.
+//! Looks up the grades of buyers, and caches them until a change of members concerns them.
 //!
 //! ```text
 //!  command without a grade, presale open ──► in the cache? ──yes──► goes on at once
 //!                                              └─no──► queue (bounded) ──► one statement for many ──► cache
 //! ```
 //!
-//! In a presale most buyers who try have no grade. That is cached too, so each of them costs the store one look-up a minute,
-//! and those of many buyers share a statement.
+//! In a presale most buyers who try have no grade. That is cached too, so each of them costs the store one look-up, and
+//! those of many buyers share a statement. A session token brings its grade along, and saves even that.
 
 use std::collections::HashMap;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use earlybird_engine::Grade;
-use earlybird_persistence::BuyerId;
+use earlybird_persistence::{AccountSubject, BuyerId};
 use parking_lot::Mutex;
 use quick_cache::sync::Cache;
 use tokio::sync::{mpsc, oneshot};
-use tokio::time::Instant;
 
 use super::Members;
 
 /// Cached grades: some hundred bytes each.
 const KNOWN_MAX: usize = 200_000;
-/// How long a cached grade is used. An import through this node shows at once, one through another node after this.
-const KNOWN_FOR: Duration = Duration::from_secs(60);
+/// How long a presale goes on with cached grades while the store does not answer.
+const SILENCE_MAX: Duration = Duration::from_secs(60);
 /// Look-ups that wait; further ones are refused.
 const WAITING_MAX: usize = 32_768;
 /// Look-ups in one statement.
@@ -41,7 +39,9 @@ pub enum GradesBusy {
 #[derive(Clone)]
 struct KnownGrade {
     grade: Option<Grade>,
-    since: Instant,
+    /// The number of the last change that was known before the grade was read.
+    change: u64,
+    subject: AccountSubject,
 }
 
 type GradeResult = Result<Option<Grade>, GradesBusy>;
@@ -53,8 +53,6 @@ struct GradeRequest {
 
 pub(super) struct Grades {
     known: Cache<BuyerId, KnownGrade>,
-    /// Grows whenever cached grades are removed because of a write.
-    forgotten: AtomicU64,
     requests: mpsc::Sender<GradeRequest>,
     /// Taken by [`Members::run_grades`].
     waiting: Mutex<Option<mpsc::Receiver<GradeRequest>>>,
@@ -63,16 +61,7 @@ pub(super) struct Grades {
 impl Grades {
     pub(super) fn new() -> Self {
         let (requests, waiting) = mpsc::channel(WAITING_MAX);
-        let (known, forgotten) = (Cache::new(KNOWN_MAX), AtomicU64::new(0));
-        Self { known, forgotten, requests, waiting: Mutex::new(Some(waiting)) }
-    }
-
-    /// Removes buyers from the cache. Call it after their data was written.
-    pub(super) fn forget_buyers<'a>(&self, buyers: impl Iterator<Item = &'a BuyerId>) {
-        self.forgotten.fetch_add(1, Ordering::AcqRel);
-        for buyer in buyers {
-            self.known.remove(buyer);
-        }
+        Self { known: Cache::new(KNOWN_MAX), requests, waiting: Mutex::new(Some(waiting)) }
     }
 }
 
@@ -81,7 +70,15 @@ impl Members {
     #[must_use]
     pub fn known_grade(&self, buyer: &str) -> Option<Option<Grade>> {
         let known = self.grades.known.get(buyer)?;
-        (known.since.elapsed() < KNOWN_FOR).then_some(known.grade)
+        self.changes.is_current(known.change, &[known.subject], SILENCE_MAX).then_some(known.grade)
+    }
+
+    /// Caches a grade that was read after the change with this number, unless a grade that is current is known.
+    pub fn remember_grade(&self, buyer: &str, grade: Option<Grade>, change: u64) {
+        if self.known_grade(buyer).is_none() {
+            let subject = AccountSubject::of_buyer(buyer);
+            self.grades.known.insert(buyer.into(), KnownGrade { grade, change, subject });
+        }
     }
 
     /// Looks up the grade of a buyer; none for a member without a grade, and for buyers who are no members.
@@ -110,7 +107,7 @@ impl Members {
 
     async fn look_up_batch(&self, batch: Vec<GradeRequest>) {
         let ids: Vec<BuyerId> = batch.iter().map(|request| request.buyer.clone()).collect();
-        let (since, forgotten) = (Instant::now(), self.grades.forgotten.load(Ordering::Acquire));
+        let change = self.changes.latest_number();
         let found = match self.store.grades_of(&ids).await {
             Ok(found) => found,
             Err(error) => {
@@ -125,15 +122,8 @@ impl Members {
             found.into_iter().map(|(id, grade)| (id, grade.map(Grade))).collect();
         for GradeRequest { buyer, reply } in batch {
             let grade = grades.get(&buyer).cloned().flatten();
-            self.grades.known.insert(buyer, KnownGrade { grade: grade.clone(), since });
+            self.remember_grade(buyer.as_str(), grade.clone(), change);
             drop(reply.send(Ok(grade)));
-        }
-        // Members may have been written since the look-up, and then their old grades were just cached. This check comes
-        // after the insert, as the writer's removal comes after its write. So one of the two removes the old grade.
-        if self.grades.forgotten.load(Ordering::Acquire) != forgotten {
-            for id in &ids {
-                self.grades.known.remove(id);
-            }
         }
     }
 }

@@ -86,9 +86,6 @@ impl Members {
             MemberRow { updated_at: now, ..member.clone() }
         };
         let members = Vec::from_iter(changes.iter().map(merge));
-        let written = self.store.put_members(&members, by).await;
-        // Also after an error, since the rows may have been written.
-        self.grades.forget_buyers(members.iter().map(|member| &member.id));
-        written
+        self.changes.follow_write(self.store.put_members(&members, by)).await
     }
 }

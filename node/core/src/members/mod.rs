@@ -16,8 +16,11 @@ pub use grades::GradesBusy;
 pub use import::{FieldChange, MemberChange};
 pub use long_ids::{LONG_BUYER_BYTES_MAX, stored_buyer_id};
 
+use crate::account_changes::AccountChanges;
+
 pub struct Members {
     store: Arc<dyn MemberStore>,
+    changes: Arc<AccountChanges>,
     grades: Grades,
     /// An import reads members before it writes them, so this node's imports take turns.
     importing: Mutex<()>,
@@ -26,8 +29,8 @@ pub struct Members {
 impl Members {
     /// Grades are looked up once [`Members::run_grades`] runs.
     #[must_use]
-    pub fn new(store: Arc<dyn MemberStore>) -> Arc<Self> {
-        Arc::new(Self { grades: Grades::new(), importing: Mutex::default(), store })
+    pub fn new(store: Arc<dyn MemberStore>, changes: Arc<AccountChanges>) -> Arc<Self> {
+        Arc::new(Self { grades: Grades::new(), importing: Mutex::default(), store, changes })
     }
 
     /// Deletes a member, if there is one of that id.
@@ -35,8 +38,6 @@ impl Members {
     /// # Errors
     /// The store does not answer. The call may be repeated.
     pub async fn delete_member(&self, id: &BuyerId, by: &str) -> Result<(), StoreError> {
-        let deleted = self.store.delete_member(id, by).await;
-        self.grades.forget_buyers(std::iter::once(id));
-        deleted.map(drop)
+        self.changes.follow_write(self.store.delete_member(id, by)).await.map(drop)
     }
 }

@@ -15,6 +15,7 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use crate::access_codes::AccessCodes;
+use crate::account_changes::AccountChanges;
 use crate::audit::seals::keep_sealing;
 use crate::audit::{AuditReport, LiveAuditError, audit_live};
 use crate::ballots::{BallotParts, Ballots};
@@ -76,6 +77,7 @@ pub struct Node {
     pub deliveries: Arc<Deliveries>,
     pub members: Arc<Members>,
     pub contacts: Arc<Contacts>,
+    pub retention: Arc<ContactRetention>,
     pub mail: Arc<Mail>,
     pub access_codes: Arc<AccessCodes>,
     pub coupons: Arc<Coupons>,
@@ -124,7 +126,10 @@ impl Node {
 
         // 2. Create the parts that sell, each with those that it calls.
         let coupons = Coupons::new(store.clone(), Arc::clone(&clock), &config.coupons);
-        let contacts = Arc::new(Contacts::new(store.clone(), ticket_keys.derive_key("links to orders")));
+        let account_changes = AccountChanges::new(store.clone());
+        account_changes.start().await.context("cannot read the changes of accounts")?;
+        let link_key = ticket_keys.derive_key("links to orders");
+        let contacts = Arc::new(Contacts::new(store.clone(), link_key, Arc::clone(&account_changes)));
         let payments = Payments::new(
             gateway,
             config.payments.clone(),
@@ -199,7 +204,8 @@ impl Node {
         });
         mail.fix_cursor().await.context("cannot read the position of mail in the change feed")?;
         tasks.spawn(Arc::clone(&mail).run());
-        let members = Members::new(store.clone());
+        tasks.spawn(Arc::clone(&account_changes).keep_reading());
+        let members = Members::new(store.clone(), account_changes);
         let (grading, claiming) = (Arc::clone(&members), Arc::clone(&coupons));
         tasks.spawn(async move { grading.run_grades().await });
         tasks.spawn(async move { claiming.decide_claims().await });
@@ -229,8 +235,15 @@ impl Node {
         });
         tasks.spawn(Arc::clone(&waiting_rooms).keep_tidy());
         let reconciliation = Reconciliation::new(Arc::clone(&payments));
-        let mut kinds =
-            job_kinds(&store, &directory, &payments, &reconciliation, &cluster, &waiting_rooms, retention);
+        let mut kinds = job_kinds(
+            &store,
+            &directory,
+            &payments,
+            &reconciliation,
+            &cluster,
+            &waiting_rooms,
+            Arc::clone(&retention),
+        );
         kinds.extend(coupons.job_kinds(store.clone(), Some(mail.clone()), config));
         let id = NodeId::from(config.node.id.as_str());
         let jobs = Jobs::new(id, store.clone(), Arc::clone(&clock), config.jobs.clone(), kinds);
@@ -249,6 +262,7 @@ impl Node {
             deliveries,
             members,
             contacts,
+            retention,
             mail,
             access_codes,
             coupons,

@@ -21,6 +21,7 @@ use super::bill::read_bill;
 use super::journal::JournalOutcome;
 use super::provider_answer::{ChargeAnswer, ProviderAnswer};
 use super::tasks::TaskGuard;
+use crate::contacts::TicketHolder;
 use crate::sale::shard::Shard;
 
 /// The coupon that an order was priced with, and the hold that it is reserved for.
@@ -102,7 +103,13 @@ impl Payments {
         // 1. Lock the hold, so that no `PayHold` reserves or gives back its coupon meanwhile.
         let _hold_lock = self.coupons.lock_hold(token).await;
         // 2. Reserve the coupon for the order's hold, as when it was paid.
-        let has_coupon = self.retry_store(|| self.coupons.reserve_again(*coupon, buyer, token)).await;
+        let holder =
+            TicketHolder::of_hold(performance, earlybird_engine::HoldId(token.hold.0), buyer.as_str());
+        let checkout = self.retry_store(|| self.contacts.read_own_row(&holder)).await;
+        let owners = Vec::from_iter(
+            checkout.and_then(|row| row.payer).map(|payer| payer.id).into_iter().chain([buyer.clone()]),
+        );
+        let has_coupon = self.retry_store(|| self.coupons.reserve_again(*coupon, &owners, token)).await;
         self.clock.machine().pass_failpoint("late-reserved");
         // 3. Let the engine decide between sale and refund, knowing whether the coupon is there.
         let written = self.write_to_journal(performance, capture(has_coupon)).await;

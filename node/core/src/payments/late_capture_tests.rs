@@ -83,7 +83,7 @@ async fn declined_and_captured(
     let begun = match coupon {
         Some(coupon) => node
             .payments
-            .pay_with_coupon(shard, command(2, payment), coupon, expires_at)
+            .pay_with_coupon(shard, command(2, payment), coupon.into(), expires_at)
             .await
             .expect("it fits"),
         None => shard.submit_and_wait(command(2, payment), None).await,
@@ -176,7 +176,7 @@ async fn payment_behind_a_decline_gets_no_unreserved_coupon() {
     let expires_at = Instant::now() + Duration::from_secs(20);
     let (declined, second) = tokio::join!(
         shard.submit_and_wait(decline.into(), None),
-        node.payments.pay_with_coupon(&shard, command(3, pay("second")), coupon, expires_at)
+        node.payments.pay_with_coupon(&shard, command(3, pay("second")), coupon.into(), expires_at)
     );
     declined.expect("the payment is under way");
     assert_eq!(second.expect("it fits"), Err(Failure::Rejected(Rejection::PaymentInProgress(OrderId(1)))));

@@ -34,6 +34,7 @@ mod bill;
 mod buyer_action;
 mod changed_account;
 mod charge;
+mod checkout;
 mod compare;
 mod declines;
 mod deposit;
@@ -60,6 +61,7 @@ mod resale;
 mod review;
 mod runner;
 mod settlement;
+mod share;
 mod tasks;
 pub mod webhooks;
 mod wrong_amount;
@@ -74,10 +76,12 @@ use earlybird_persistence::{BillingStore, PerformanceId};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
+pub use checkout::{LockedCheckout, read_unpaid_deadline};
 pub use compare::{Difference, DifferenceKind};
 pub use declines::classify_decline;
 pub use deposit::read_deposit_deadline;
 pub use owed::sum_owed;
+pub use pay_with_coupon::ChosenCoupon;
 pub use provider::accounts::ProviderAccounts;
 pub use provider::gateway::{
     BankRefund, CancelRecord, CancelState, Cancellation, Charge, Confirmation, Deposit, Direction, Dispute,
@@ -97,6 +101,7 @@ pub use provider::toss::TossGateway;
 pub use provider::toss::merchant_accounts::MerchantAccounts;
 pub use reference::{order_reference, order_reference_prefix};
 pub use refunds::refund::NOT_PAID_BACK;
+pub use share::{GrantedShare, ShareError, ShareQuery};
 
 use crate::config::{Gateway, PaymentsConfig};
 use crate::contacts::Contacts;
@@ -104,6 +109,7 @@ use crate::coupons::Coupons;
 use crate::runtime::clock::Clock;
 use crate::runtime::log_limit::LogLimit;
 use crate::runtime::per_organiser::PerOrganiser;
+use crate::runtime::striped_locks::StripedLocks;
 use crate::runtime::traces;
 use crate::sale::directory::Directory;
 use crate::sale::shard::Shard;
@@ -156,6 +162,10 @@ pub struct Payments {
     clock: Arc<Clock>,
     coupons: Arc<Coupons>,
     contacts: Arc<Contacts>,
+    /// By hold. Take it before that of a mailbox.
+    checkout_locks: StripedLocks,
+    /// By performance and mailbox.
+    mailbox_locks: StripedLocks,
     started_at: Timestamp,
     tasks: Arc<RunningTasks>,
     /// The runtime that started the node. Tasks run there, also if a call of the API starts them.
@@ -194,6 +204,8 @@ impl Payments {
             clock,
             coupons,
             contacts,
+            checkout_locks: StripedLocks::default(),
+            mailbox_locks: StripedLocks::default(),
             funds_questions: tokio::sync::Mutex::default(),
             funds_warnings: LogLimit::default(),
             awaiting_accounts: Mutex::default(),

@@ -12,13 +12,27 @@
 use earlybird_engine::{Action, Answer, Command, CouponUse, HoldId, OrderId, OrderStateName, OrderView};
 use earlybird_engine::{Rejection, RequestStamp, ReservedCoupon, Ticket};
 use earlybird_persistence as store;
-use earlybird_persistence::{BuyerId, CouponId, HoldToken};
+use earlybird_persistence::{BuyerId, CouponId, HoldToken, MailboxLimit};
 use tokio::time::Instant;
 
 use super::Payments;
 use crate::coupons::{CouponError, price_seats};
 use crate::sale::reply::{Failure, Reply};
 use crate::sale::shard::Shard;
+
+/// The coupon of a payment.
+pub struct ChosenCoupon {
+    pub id: CouponId,
+    /// The ids whose coupons the payer may use; none for those of the hold's buyer.
+    pub owners: Option<Vec<BuyerId>>,
+    pub mailbox: Option<MailboxLimit>,
+}
+
+impl From<CouponId> for ChosenCoupon {
+    fn from(id: CouponId) -> Self {
+        Self { id, owners: None, mailbox: None }
+    }
+}
 
 impl Payments {
     /// Begins a payment with a coupon.
@@ -29,7 +43,7 @@ impl Payments {
         &self,
         shard: &Shard,
         mut command: Command,
-        coupon: CouponId,
+        chosen: ChosenCoupon,
         expires_at: Instant,
     ) -> Result<Reply, CouponError> {
         let (buyer, hold, tickets, reserved_coupon) = match &mut command.action {
@@ -42,12 +56,13 @@ impl Payments {
             _ => return Ok(shard.submit_and_wait(command, Some(expires_at)).await),
         };
         let (request, hold, buyer) = (command.request, *hold, BuyerId::from(&*buyer.0));
+        let coupon = chosen.id;
         let token = HoldToken { performance: shard.performance().id.clone(), hold: store::HoldId(hold.0) };
         // 1. Lock the hold, and reserve the coupon for it. The time-out covers both, since the store may not answer.
         let reserving = async {
             let hold_lock = self.coupons.lock_hold(&token).await;
             let bought = (hold, &**tickets);
-            let reserved = self.reserve_coupon(shard, request, bought, &buyer, coupon, &token).await?;
+            let reserved = self.reserve_coupon(shard, request, bought, &buyer, &chosen, &token).await?;
             Ok::<_, CouponError>((reserved, hold_lock))
         };
         let Ok(reserved) = tokio::time::timeout_at(expires_at, reserving).await else {
@@ -87,7 +102,7 @@ impl Payments {
         request: Option<RequestStamp>,
         (hold, tickets): (HoldId, &[Ticket]),
         buyer: &BuyerId,
-        coupon: CouponId,
+        chosen: &ChosenCoupon,
         token: &HoldToken,
     ) -> Result<Result<Option<ReservedCoupon>, OrderId>, CouponError> {
         let info = shard.performance();
@@ -100,7 +115,11 @@ impl Payments {
             Some(view.order.map_or_else(|| Ok(price_seats(info, view.seats, &charges)), Err))
         });
         let Some(Ok(price)) = price else { return Ok(price.transpose().map(|_| None)) };
-        Ok(Ok(Some(self.coupons.reserve_coupon(coupon, buyer, token, &price, self.clock.now()).await?)))
+        let (owners, mailbox) =
+            (chosen.owners.as_deref().unwrap_or(std::slice::from_ref(buyer)), chosen.mailbox.as_ref());
+        Ok(Ok(Some(
+            self.coupons.reserve_coupon(chosen.id, owners, mailbox, token, &price, self.clock.now()).await?,
+        )))
     }
 }
 

@@ -8,6 +8,7 @@ pub mod machine;
 pub(crate) mod panics;
 pub mod per_organiser;
 pub mod real_machine;
+pub(crate) mod striped_locks;
 pub mod time;
 pub mod traces;
 pub mod transport;

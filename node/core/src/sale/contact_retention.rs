@@ -24,7 +24,7 @@ const FIRST_REVIEW_AFTER: Duration = Duration::from_secs(5);
 const REVIEW_EVERY: Duration = Duration::from_secs(60);
 const REVIEWED_AT_ONCE_MAX: usize = 500;
 
-pub(crate) struct ContactRetention {
+pub struct ContactRetention {
     pub store: Arc<dyn OrderContactStore>,
     pub clock: Arc<Clock>,
     pub catalog: Arc<Catalog>,
@@ -80,20 +80,14 @@ impl ContactRetention {
         Ok(self.contacts.list_orders_of(row).await?.iter().map(judge_order).max().unwrap_or(Retention::Over))
     }
 
-    /// The performances in which the buyer has tickets or money, also under another buyer id. A gift from an account does not count,
-    /// because it stays with that account.
-    pub(crate) async fn find_open_business(
-        &self,
-        buyer: &BuyerId,
-    ) -> Result<BTreeSet<PerformanceId>, StoreError> {
-        let ids = self.contacts.find_account(buyer).await?.ids;
+    /// The performances in which the buyer has tickets or money, also under another buyer id or as a gift.
+    ///
+    /// # Errors
+    /// The store does not answer, or an order is damaged.
+    pub async fn find_open_business(&self, buyer: &BuyerId) -> Result<BTreeSet<PerformanceId>, StoreError> {
         let own = self.contacts.list_latest_orders(buyer).await?;
         let mut rows = self.contacts.list_order_contacts(buyer).await?;
-        rows.retain(|row| {
-            let is_gift =
-                row.payer.as_ref().is_some_and(|payer| payer.is_account && !ids.contains(&payer.id));
-            row.key.buyer != *buyer && !is_gift
-        });
+        rows.retain(|row| row.key.buyer != *buyer);
         self.find_open_orders(own, &rows).await
     }
 

@@ -41,7 +41,7 @@ use crate::runtime::time::to_store;
 
 /// The job's argument: the buyer's id.
 const BUYER: &str = "buyer";
-/// The job's optional argument: the address of one of a guest's people.
+/// The job's optional argument: the address of one of a guest's people, or of the recipient of a gift.
 const EMAIL: &str = "email";
 /// Once the name is to be erased in so many performances, no others are looked for until their owners have done that.
 const NAMED_IN_MAX: usize = 1_000;
@@ -135,6 +135,11 @@ impl JobKind for BuyerErasureJob {
         };
         // An erasure cannot be undone, so the obstacles that the store shows stop it before it begins.
         if job.progress.cursor.is_empty() {
+            if let Some(email) = arguments.get(EMAIL)
+                && self.erase_recipient(job, &buyer, email.trim()).await?
+            {
+                return Ok(Step::Done(job.progress.clone()));
+            }
             if let Some(person) = self.choose_person(job, &buyer, arguments.get(EMAIL)).await? {
                 self.erase_person_of_guest(job, person).await?;
                 return Ok(Step::Done(job.progress.clone()));
@@ -183,9 +188,9 @@ impl JobKind for BuyerErasureJob {
         // 4. After the last one, erase what is kept beside performances, unless the name is still needed.
         self.require_unneeded(&buyer, cursor.needed_in, "a ticket, a hold, an admission or a refund there")
             .await?;
-        self.store
-            .erase_person(&buyer, &new_alias(self.directory()?.machine().draw_uuid()), &job.job.id)
-            .await?;
+        let alias = new_alias(self.directory()?.machine().draw_uuid());
+        let erase = self.store.erase_person(&buyer, &alias, &job.job.id);
+        self.retention.contacts.account_changes.follow_write(erase).await?;
         Ok(Step::Done(job.progress.clone()))
     }
 }
@@ -213,6 +218,23 @@ impl BuyerErasureJob {
             return Err(StepError::Fatal(format!("{EMAIL}: the buyer is no guest with this address")));
         };
         Ok((!people.is_empty()).then_some(person))
+    }
+
+    /// Returns false if there is more to erase: the address has got no gift, or is also one of the guest's people.
+    async fn erase_recipient(&self, job: &JobRow, buyer: &BuyerId, email: &str) -> Result<bool, StepError> {
+        let ContactRetention { contacts, clock, .. } = &*self.retention;
+        let gifts = contacts.list_gifts(buyer, email).await?;
+        if gifts.is_empty() {
+            return Ok(false);
+        }
+        require_no_business(&self.retention.find_open_orders(Vec::new(), &gifts).await?, OPEN_ORDER)?;
+        let secret = clock.machine().draw_uuid().simple().to_string();
+        contacts.erase_recipient(gifts, &secret, to_store(clock.now())).await?;
+        if contacts.describe_guest(buyer).await?.people.contains_key(&email_key(email)) {
+            return Ok(false);
+        }
+        self.store.finish_erasure(&job.job.id).await?;
+        Ok(true)
     }
 
     /// The guest id stays for its other people, and nothing links it to this person any more.

@@ -24,6 +24,9 @@ impl From<CouponError> for Problem {
             CouponError::Used => Self::new(Reason::CouponUsed, message),
             CouponError::Reserved => Self::new(Reason::CouponReserved, message),
             CouponError::OutOfOrders => Self::new(Reason::CampaignOutOfStock, message),
+            CouponError::MailboxLimit { max } => {
+                Self::limit_reached("per_member_max", message).with_fact("max", max.to_string())
+            }
             CouponError::NotApplicable(_) => Self::new(Reason::CouponNotApplicable, message),
             CouponError::MinimumSpend { minimum_minor, currency } => Self::new(Reason::MinimumSpend, message)
                 .with_fact("minimum_minor", minimum_minor.to_string())

@@ -12,6 +12,7 @@
 
 mod access_code;
 mod ballot;
+mod checkout;
 mod coupon;
 mod details;
 mod failure;
@@ -27,6 +28,7 @@ use std::time::Duration;
 use earlybird_engine::SeatList;
 use tonic::{Code, Status};
 
+pub(crate) use checkout::require_answer;
 pub(crate) use details::StatusDetails;
 pub use earlybird_proto::Reason;
 pub(crate) use render::{find_status, reason_of};

@@ -44,7 +44,10 @@ impl From<Problem> for SessionError {
 }
 
 /// The metadata of a problem, with the name of an invalid field: an error of a session has no `BadRequest` for it.
-fn all_metadata(metadata: Vec<(&'static str, String)>, detail: Option<&Detail>) -> HashMap<String, String> {
+pub(super) fn all_metadata(
+    metadata: Vec<(&'static str, String)>,
+    detail: Option<&Detail>,
+) -> HashMap<String, String> {
     let field = match detail {
         Some(Detail::Field { field, .. }) => Some(("field", field.clone().into_owned())),
         _ => None,

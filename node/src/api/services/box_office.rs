@@ -107,7 +107,7 @@ async fn confirm_reservation(api: &Api, v1::Hold { name, buyer_id, .. }: &v1::Ho
         .await?
         .read_state(|state| state.hold(hold).is_some_and(|held| held.buyer.0 == **buyer_id))
     {
-        api.node.mail.confirm_reservation((id, hold), buyer_id).await?;
+        api.node.mail.confirm_reservation((id, hold), buyer_id, None).await?;
     }
     Ok(())
 }

@@ -13,6 +13,7 @@ use crate::api::viewers::Viewers;
 use crate::api::wire::time::{remaining, wire_time};
 use crate::api::wire::validate;
 
+#[derive(Clone)]
 pub(crate) struct BrowsersService {
     pub(crate) node: Arc<Node>,
     pub(crate) sessions: Arc<BrowserSessions>,
@@ -21,6 +22,11 @@ pub(crate) struct BrowsersService {
 }
 
 impl BrowsersService {
+    pub(crate) fn new(node: Arc<Node>, sessions: Arc<BrowserSessions>, config: BrowsersConfig) -> Self {
+        let viewers = Arc::new(Viewers::new(config.seat_map_streams_max, config.session_ttl));
+        Self { node, sessions, config, viewers }
+    }
+
     pub(super) async fn create_browser_session(
         &self,
         caller: &Caller,

@@ -9,17 +9,20 @@ use earlybird_proto::cluster::ReadClaimsRequest;
 use earlybird_proto::v1;
 use earlybird_text::contacts::email_key;
 
+use super::contact_fields::hide_payer;
 use super::contact_fields::{check_buyer, wire_contact, wire_order_contact};
 use super::coupons::wire_coupon;
 use super::guest_export::{choose_person, limit_export};
 use super::mail::{END_OF_TIME, wire_mail};
 use super::members::show_member;
+use super::order::hide_prices;
 use super::order::{hide_payment, listed_order};
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::Problem;
 use crate::api::wire::names;
 use crate::api::wire::time::wire_time;
+use earlybird_persistence::{ContactRow, OrderContactRow};
 
 impl Api {
     pub(super) async fn list_claims(
@@ -49,12 +52,58 @@ impl Api {
     ) -> Result<v1::BuyerExport, Problem> {
         caller.may_act_for(&request.buyer_id)?;
         let buyer = check_buyer(request.buyer_id)?;
+        let gifts = self.node.contacts.list_gifts(&buyer, &request.email).await?;
+        if !gifts.is_empty()
+            && !self
+                .node
+                .contacts
+                .describe_guest(&buyer)
+                .await?
+                .people
+                .contains_key(&email_key(&request.email))
+        {
+            return self.export_recipient(caller, &gifts).await;
+        }
         // The people are read last, so one who has bought meanwhile is among them.
         let all = self.export_buyer_id(caller, &buyer).await?;
         Ok(match choose_person(self.node.contacts.describe_guest(&buyer).await?, &request.email)? {
             Some((address, person)) => limit_export(all, &address, &person),
             None => all,
         })
+    }
+
+    /// The recipient of a gift has only a name, an address and tickets. All else is the payer's.
+    async fn export_recipient(
+        &self,
+        caller: &Caller,
+        gifts: &[OrderContactRow],
+    ) -> Result<v1::BuyerExport, Problem> {
+        let mut export = v1::BuyerExport::default();
+        for row in gifts.iter().filter(|row| caller.sees(row.key.performance.as_str())) {
+            let v1::OrderContact { name, details, update_time, .. } = wire_order_contact(row);
+            export.order_contacts.push(v1::OrderContact { name, details, update_time, ..Default::default() });
+            export.other_orders.extend(self.export_orders_of(row, true).await?);
+        }
+        Ok(export)
+    }
+
+    /// Orders under another buyer's id.
+    async fn export_orders_of(
+        &self,
+        row: &OrderContactRow,
+        hides_prices: bool,
+    ) -> Result<Vec<v1::Order>, Problem> {
+        let mut orders = Vec::new();
+        for order in self.node.contacts.list_orders_of(row).await? {
+            let mut order = listed_order(&self.node, &order).await?;
+            if hides_prices {
+                hide_prices(&mut order)
+            } else {
+                hide_payment(&mut order)
+            }
+            orders.push(v1::Order { buyer_id: String::new(), ..order });
+        }
+        Ok(orders)
     }
 
     async fn export_buyer_id(&self, caller: &Caller, buyer: &BuyerId) -> Result<v1::BuyerExport, Problem> {
@@ -120,12 +169,20 @@ impl Api {
         let account = self.node.contacts.find_account(buyer).await?;
         for row in rows.iter().filter(|row| caller.sees(row.key.performance.as_str())) {
             let mut contact = wire_order_contact(row);
+            let has_address = |contact: &ContactRow| account.email_key() == Some(&email_key(&contact.email));
+            let is_payer = row.payer.as_ref().is_none_or(|payer| account.ids.contains(&payer.id))
+                || has_address(row.payer_contact());
             // Somebody else has paid the buyer's offer.
-            if row.payer.as_ref().is_some_and(|payer| !account.ids.contains(&payer.id))
-                && account.email_key() != Some(&email_key(&row.contact.email))
-            {
+            if !is_payer && !has_address(&row.contact) {
                 own_orders.iter_mut().filter(|order| order.hold == contact.name).for_each(hide_payment);
                 continue;
+            }
+            if !is_payer {
+                hide_payer(&mut contact);
+            } else if let Some(details) =
+                contact.details.as_mut().filter(|_| !row.typed_email.is_empty() && !has_address(&row.contact))
+            {
+                details.email.clone_from(&row.typed_email);
             }
             [&mut contact.buyer_id, &mut contact.payer_id]
                 .into_iter()
@@ -133,11 +190,7 @@ impl Api {
                 .for_each(String::clear);
             contacts.push(contact);
             if row.key.buyer != *buyer && row.received_order.is_none() {
-                for order in self.node.contacts.list_orders_of(row).await? {
-                    let mut order = listed_order(&self.node, &order).await?;
-                    hide_payment(&mut order);
-                    orders.push(v1::Order { buyer_id: String::new(), ..order });
-                }
+                orders.extend(self.export_orders_of(row, !is_payer).await?);
             }
         }
         Ok((contacts, orders))
@@ -199,5 +252,9 @@ impl Api {
 }
 
 pub(super) fn wire_erasure_request((buyer, at): (BuyerId, UnixMillis)) -> v1::ErasureRequest {
-    v1::ErasureRequest { buyer_id: buyer.to_string(), create_time: Some(wire_time(from_store(at))) }
+    v1::ErasureRequest {
+        buyer_id: buyer.to_string(),
+        create_time: Some(wire_time(from_store(at))),
+        waits_for: Vec::new(),
+    }
 }

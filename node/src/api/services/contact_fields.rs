@@ -73,6 +73,7 @@ pub(super) fn wire_contact(row: ContactRow) -> v1::Contact {
         language,
         update_time: Some(wire_time(from_store(updated_at))),
         order_contact: String::new(),
+        gift_recipient: false,
     }
 }
 
@@ -86,6 +87,12 @@ pub(super) fn name_order_contact(key: &OrderContactKey) -> String {
     if key.hold == OrderContactKey::WAITLIST { performance } else { names::of_hold(&performance, key.hold.0) }
 }
 
+/// For the recipient of a gift, who gets only the name of its payer.
+pub(super) fn hide_payer(contact: &mut v1::OrderContact) {
+    let name = contact.payer_details.take().map(|payer| payer.name);
+    contact.payer_details = name.map(|name| v1::ContactDetails { name, ..Default::default() });
+}
+
 pub(super) fn wire_order_contact(row: &OrderContactRow) -> v1::OrderContact {
     v1::OrderContact {
         name: name_order_contact(&row.key),
@@ -93,6 +100,7 @@ pub(super) fn wire_order_contact(row: &OrderContactRow) -> v1::OrderContact {
         details: Some(wire_details(&row.contact)),
         source: v1::order_contact::Source::Own.into(),
         payer_id: row.payer.as_ref().map(|payer| payer.id.to_string()).unwrap_or_default(),
+        payer_details: row.giver.as_ref().map(wire_details),
         terms_version: row.terms_version.clone(),
         update_time: Some(wire_time(from_store(row.contact.updated_at))),
         ..Default::default()

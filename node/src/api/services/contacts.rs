@@ -2,11 +2,13 @@
 
 use earlybird_core::contacts::{AddressChange, ContactFilter, ContactPage, FoundContact, TicketHolder};
 use earlybird_core::runtime::time::to_store;
+use earlybird_persistence::PerformanceId;
 use earlybird_persistence::{BuyerId, ContactPlace, ContactRow};
 use earlybird_proto::v1;
 use earlybird_text::buyers::is_random_id;
 use earlybird_text::contacts::email_key;
 use earlybird_text::search::BuyerSearch;
+use std::collections::BTreeSet;
 use tonic::Request;
 
 use super::buyer_export::wire_erasure_request;
@@ -20,7 +22,7 @@ use crate::api::auth::Caller;
 use crate::api::errors::{Problem, Reason};
 use crate::api::forwarding::Origin;
 use crate::api::wire::page::Listing;
-use crate::api::wire::validate;
+use crate::api::wire::{names, validate};
 
 const CONTACTS: Listing = Listing { name: "contacts", size_default: 50, size_max: 1_000 };
 const ERASURE_REQUESTS: Listing = Listing { name: "erasure requests", ..CONTACTS };
@@ -151,7 +153,10 @@ impl Api {
                     .await?
             }
         };
+        let keys = Vec::from_iter(page.contacts.iter().filter_map(|found| found.key.clone()));
+        let gifts = self.node.contacts.find_gifts(&keys).await?;
         let wire_found = |FoundContact { contact, key }| v1::Contact {
+            gift_recipient: gifts.iter().any(|gift| Some(&gift.key) == key.as_ref()),
             order_contact: key.as_ref().map(name_order_contact).unwrap_or_default(),
             ..wire_contact(contact)
         };
@@ -181,7 +186,25 @@ impl Api {
         let (buyer, node) = (check_buyer(request.buyer_id)?, &self.node);
         self.require_customer(caller, &buyer).await?;
         let at = node.store.request_erasure(&buyer, to_store(node.clock.now())).await?;
-        Ok(wire_erasure_request((buyer, at)))
+        let waits_for = node.retention.find_open_business(&buyer).await?;
+        node.mail.confirm_erasure_request((&buyer, at), &waits_for).await?;
+        Ok(v1::ErasureRequest {
+            waits_for: name_visible(caller, &waits_for),
+            ..wire_erasure_request((buyer, at))
+        })
+    }
+
+    pub(super) async fn get_erasure_request(
+        &self,
+        caller: &Caller,
+        request: v1::GetErasureRequestRequest,
+    ) -> Result<v1::ErasureRequest, Problem> {
+        let (buyer, node) = (check_buyer(request.buyer_id)?, &self.node);
+        let found =
+            node.store.erasure_requests(buyer.as_str(), 1).await?.pop().filter(|(other, _)| *other == buyer);
+        let Some(found) = found else { return Ok(v1::ErasureRequest::default()) };
+        let waits_for = name_visible(caller, &node.retention.find_open_business(&buyer).await?);
+        Ok(v1::ErasureRequest { waits_for, ..wire_erasure_request(found) })
     }
 
     pub(super) async fn list_erasure_requests(
@@ -242,4 +265,8 @@ impl Api {
             "the buyer is not a customer of this organiser; ask the house",
         ))
     }
+}
+
+fn name_visible(caller: &Caller, performances: &BTreeSet<PerformanceId>) -> Vec<String> {
+    performances.iter().filter(|id| caller.sees(id.as_str())).map(names::of_performance).collect()
 }

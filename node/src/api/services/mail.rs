@@ -3,7 +3,7 @@
 use earlybird_core::mail::{MailError, SmtpOutcome};
 use earlybird_core::runtime::time::{from_store, to_store};
 use earlybird_core::sale::directory::ActivateError;
-use earlybird_persistence::{MailFilter, MailRow, MailState, PerformanceId, UnixMillis};
+use earlybird_persistence::{MailFilter, MailRow, MailState, OrderId, PerformanceId, UnixMillis};
 use earlybird_proto::v1;
 use earlybird_proto::v1::mail_message::{Kind, State};
 
@@ -21,6 +21,20 @@ const TEXT_CHARS_MAX: usize = 2_000;
 pub(super) const END_OF_TIME: UnixMillis = UnixMillis(u64::MAX);
 
 impl Api {
+    async fn keep_counter_mail(&self, rows: Vec<MailRow>) -> Result<Vec<MailRow>, Problem> {
+        let mut kept = Vec::new();
+        for row in rows {
+            let order = match row.order {
+                0 => None,
+                number => self.node.store.order(&row.performance.as_str().into(), OrderId(number)).await?,
+            };
+            let is_of_counter = row.kind == v1::mail_message::Kind::Reservation.as_str_name()
+                || order.is_some_and(|order| order.details.channel.is_some());
+            kept.extend(is_of_counter.then_some(row));
+        }
+        Ok(kept)
+    }
+
     pub(super) async fn list_mail(
         &self,
         caller: &Caller,
@@ -28,6 +42,10 @@ impl Api {
     ) -> Result<v1::ListMailResponse, Problem> {
         let state = State::try_from(request.state)
             .map_err(|_| Problem::invalid_field("state", "must be a state of a message, such as FAILED"))?;
+        let is_for_counter = state == State::Failed && caller.require_admin().is_err();
+        if !is_for_counter {
+            caller.require_admin()?;
+        }
         let mut filter = MailFilter {
             state: state.as_str_name().parse::<MailState>().ok(),
             organiser: caller.organiser().unwrap_or_default().to_owned(),
@@ -50,6 +68,9 @@ impl Api {
             self.node.store.list_mail(&filter, before.unwrap_or((END_OF_TIME, "")), size + 1).await?;
         let next_page_token =
             MAIL.cut_page(&list, &mut rows, size, |row| format!("{} {}", row.created_at, row.id));
+        if is_for_counter {
+            rows = self.keep_counter_mail(rows).await?;
+        }
         Ok(v1::ListMailResponse {
             messages: rows.into_iter().map(wire_mail).collect(),
             next_page_token,

@@ -103,6 +103,11 @@ impl Import {
         }
         let cause = self.origin.caller.name_as_cause(None);
         self.progress.written += node.members.import(&changes, to_store(now), cause).await?;
+        let births = changes.iter().filter_map(|change| match change.birth {
+            FieldChange::Set(birth) => Some(birth.day),
+            FieldChange::Keep | FieldChange::Clear => None,
+        });
+        node.coupons.catch_up_on_birthdays(&node.jobs, births).await?;
         metrics::counter!("earlybird_members_imported_total").increment(changes.len() as u64);
         Ok(())
     }

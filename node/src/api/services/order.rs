@@ -241,6 +241,42 @@ pub(super) fn hide_payment(order: &mut v1::Order) {
         .for_each(String::clear);
 }
 
+/// Keeps what the recipient of a gift needs. The fields are listed, so that a new one is hidden by default.
+pub(super) fn hide_prices(order: &mut v1::Order) {
+    let all = std::mem::take(order);
+    let charges = all.charges.into_iter().map(
+        |v1::SeatCharge { seat, category, ticket_type, entry_number, .. }| v1::SeatCharge {
+            seat,
+            category,
+            ticket_type,
+            entry_number,
+            ..Default::default()
+        },
+    );
+    let refunds = all.refunds.into_iter().map(|v1::Refund { seats, state, .. }| v1::Refund {
+        seats,
+        state,
+        ..Default::default()
+    });
+    *order = v1::Order {
+        name: all.name,
+        buyer_id: all.buyer_id,
+        hold: all.hold,
+        state: all.state,
+        seats: all.seats,
+        seats_left: all.seats_left,
+        transferred_seats: all.transferred_seats,
+        booking_reference: all.booking_reference,
+        currency_code: all.currency_code,
+        create_time: all.create_time,
+        update_time: all.update_time,
+        pay_time: all.pay_time,
+        charges: charges.collect(),
+        refunds: refunds.collect(),
+        ..Default::default()
+    };
+}
+
 #[cfg(test)]
 mod tests {
     use std::time::Duration;

@@ -1,6 +1,7 @@
 //! Writes the actions that are open to an order's buyer.
 
 use earlybird_core::changes::seat_numbers;
+use earlybird_core::contacts::OrderRights;
 use earlybird_core::sale::shard::Shard;
 use earlybird_engine::{LineActions, OpenAction, OrderId, Rejection, State};
 use earlybird_proto::v1;
@@ -8,20 +9,19 @@ use earlybird_proto::v1;
 use crate::api::errors::{Problem, Reason};
 use crate::api::wire::time::wire_time;
 
-/// Only the payer may move the order's money.
-pub(super) fn read_actions(shard: &Shard, order: OrderId, is_payer: bool) -> Option<v1::OrderActions> {
+pub(super) fn read_actions(shard: &Shard, order: OrderId, rights: OrderRights) -> Option<v1::OrderActions> {
     let read =
         |state: &State| Some((state.list_actions(shard.now(), order)?, state.list_entered_seats(order)));
     let (actions, entered) = shard.read_state(read)?;
     let denied =
         v1::OrderAction { reason: Reason::PermissionDenied.as_str_name().into(), ..Default::default() };
-    let for_payer = |action| Some(if is_payer { wire_action(action) } else { denied.clone() });
+    let offer = |action, has_right| Some(if has_right { wire_action(action) } else { denied.clone() });
     let wire_line = |LineActions { seat, refund, exchange, transfer, resale }| v1::LineActions {
         seat: seat.0,
-        refund: for_payer(refund),
-        exchange: Some(wire_action(exchange)),
-        transfer: Some(wire_action(transfer)),
-        resale: for_payer(resale),
+        refund: offer(refund, rights.may_refund),
+        exchange: offer(exchange, rights.may_change),
+        transfer: offer(transfer, rights.may_change),
+        resale: offer(resale, rights.may_refund),
         entered: entered.contains(&seat),
     };
     Some(v1::OrderActions {

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use earlybird_core::changes::{seat_numbers, sum_taxes};
+use earlybird_core::contacts::OrderRights;
 use earlybird_core::payments::{NOT_PAID_BACK, PaymentOutcome, RefundOutcome};
 use earlybird_core::sale::shard::{Shard, tax_details};
 use earlybird_engine::{OrderId, RefundBy, RefundId, State};
@@ -116,7 +117,7 @@ impl Api {
         caller.may_read_orders(&message.buyer_id)?;
         let mut message = self.refresh_order(caller, &shard, order, message).await?;
         if request.with_actions {
-            message.actions = read_actions(&shard, order, true);
+            message.actions = read_actions(&shard, order, OrderRights::OF_PAYER);
         }
         Ok(message)
     }

@@ -139,5 +139,7 @@ async fn write_campaign(node: &Node, mut changed: CampaignRow) -> Result<bool, P
     let request = ChangeRequest { id, fingerprint: Fingerprint(0), at: to_store(node.clock.now()) };
     let read_at = changed.updated_at;
     changed.updated_at = changed.next_update_time(request.at);
-    changes::is_made(node.store.update_campaign(&request, &changed, read_at, &[]).await?)
+    let outcome = node.store.update_campaign(&request, &changed, read_at, &[]).await;
+    node.coupons.forget_open_campaigns();
+    changes::is_made(outcome?)
 }

@@ -56,6 +56,7 @@ impl Api {
         let (size, last) = TICKETS.check_page(&list, page_size, &page_token)?;
         let first = last.and_then(|last| last.parse::<u32>().ok()).map_or(0, |last| last.saturating_add(1));
         let mut buyer = validate::buyer_if_named(buyer_id)?;
+        let is_for_holder = buyer.is_some();
 
         let shard = self.find_shard(id).await?;
         if let Some(order) = order {
@@ -79,7 +80,8 @@ impl Api {
             let read_price = |state: &State| {
                 Some(
                     state
-                        .order(order)?
+                        .order(order)
+                        .filter(|order| !is_for_holder || *order.buyer.0 == *ticket.buyer_id)?
                         .lines
                         .iter()
                         .find(|line| line.seat.0 == ticket.seat)?

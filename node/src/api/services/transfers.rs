@@ -78,6 +78,11 @@ impl Api {
                 .map(|transfer| wire_transfer(&shard.performance().name, transfer))
                 .collect()
         };
-        Ok(v1::ListTransfersResponse { transfers: self.read_durably(&shard, list).await? })
+        let mut transfers: Vec<v1::TicketTransfer> = self.read_durably(&shard, list).await?;
+        for transfer in &mut transfers {
+            transfer.undeliverable_email =
+                self.node.mail.find_refused_link(id, &transfer.token).await?.unwrap_or_default();
+        }
+        Ok(v1::ListTransfersResponse { transfers })
     }
 }

@@ -1,19 +1,21 @@
-//! Commands that wait for the grade of a buyer, or for the redemption of an access code.
+//! Commands that wait for the grade of a buyer, the redemption of an access code, or the check of a payer's mailbox.
 //!
 //! ```text
 //!  hold by ann ── her grade is looked up ──┐
 //!  hold by ben ── his grade is known ──────┴─► shard, in the order sent
 //! ```
 //!
-//! The look-ups run side by side. Payments, refunds and releases wait only if they need a grade themselves:
+//! The look-ups run side by side. Payments, refunds and releases wait only if they need a look-up themselves:
 //! they may overtake holds anyway.
 
 use std::collections::VecDeque;
 
+use earlybird_core::sale::shard::ShareClaim;
 use tokio::time::Instant;
 
 use super::RouteIndex;
 use super::Session;
+use super::background::FoundFacts;
 use crate::api::code_reservation::PendingReservation;
 use crate::api::errors::Problem;
 use crate::api::grade::FoundGrade;
@@ -40,10 +42,10 @@ impl AwaitingGrade {
         self.0.push_back(command);
     }
 
-    fn set_grade(&mut self, slot: u32, grade: FoundGrade) -> Option<Box<PendingReservation>> {
+    fn set_grade(&mut self, slot: u32, grade: Option<FoundGrade>) -> Option<Box<PendingReservation>> {
         let command = self.0.iter_mut().find(|command| command.slot == slot)?;
         command.is_ready = true;
-        grade.complete_request(&mut command.checked)
+        grade?.complete_request(&mut command.checked)
     }
 
     fn remove(&mut self, slot: u32) {
@@ -61,11 +63,18 @@ impl Session {
         &mut self,
         index: RouteIndex,
         slot: u32,
-        grade: Result<FoundGrade, Problem>,
+        found: Result<FoundFacts, Problem>,
     ) {
         let Some(route) = self.routes.get_mut(index) else { return };
-        match grade {
-            Ok(grade) => {
+        match found {
+            Ok(FoundFacts { grade, claim }) => {
+                let ended = match self.in_flight.get_mut(slot) {
+                    Some(command) => {
+                        std::mem::replace(&mut command.claim, claim.map(Box::new)).map(|earlier| *earlier)
+                    }
+                    None => claim,
+                };
+                ended.iter().for_each(ShareClaim::end);
                 // A command that a closed shard has refused is looked up again, and still has the reservation of then.
                 if let Some(reservation) = route.awaiting_grade.set_grade(slot, grade)
                     && let Some(command) = self.in_flight.get_mut(slot)

@@ -1,4 +1,4 @@
-//! Background tasks of a session: searches for owners, look-ups of grades, and settlements. Other commands go on
+//! Background tasks of a session: searches for owners, look-ups of grades and mailboxes, and settlements. Other commands go on
 //! meanwhile.
 
 use std::panic::resume_unwind;
@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 
 use earlybird_core::runtime::traces;
+use earlybird_core::sale::shard::ShareClaim;
 use earlybird_proto::v1;
 use futures::StreamExt as _;
 use tokio::time::Instant;
@@ -20,10 +21,18 @@ use crate::api::Api;
 use crate::api::errors::{Problem, is_owner_change};
 use crate::api::grade::{FoundGrade, GradeQuery};
 use crate::api::owner::PerformanceOwner;
+use crate::api::share::ShareLookup;
 
 /// A background task. There are at most as many as commands in flight. They are dropped with the session, but a settlement
 /// itself goes on in the node.
 pub(super) type BackgroundTask = Pin<Box<dyn Future<Output = Completed> + Send>>;
+
+#[derive(Default)]
+pub(super) struct FoundFacts {
+    /// None if the command needed no look-up of its grade.
+    pub(super) grade: Option<FoundGrade>,
+    pub(super) claim: Option<ShareClaim>,
+}
 
 /// The result of a background task.
 pub(super) enum Completed {
@@ -34,7 +43,7 @@ pub(super) enum Completed {
     GradeLookup {
         route: RouteIndex,
         slot: u32,
-        grade: Result<FoundGrade, Problem>,
+        found: Result<FoundFacts, Problem>,
     },
     /// Of a payment or a refund.
     Settlement {
@@ -59,13 +68,31 @@ pub(super) fn find_owner(
     })
 }
 
-pub(super) fn look_up_grade(
+/// Looks up what a command needs before its shard decides. The mailbox comes first, so that its refusal leaves no
+/// tickets of a code reserved.
+pub(super) fn look_up_facts(
     api: Arc<Api>,
-    route: RouteIndex,
-    slot: u32,
-    query: GradeQuery,
+    (route, slot): (RouteIndex, u32),
+    grade: Option<GradeQuery>,
+    share: Option<Box<ShareLookup>>,
+    expires_at: Instant,
 ) -> BackgroundTask {
-    Box::pin(async move { Completed::GradeLookup { route, slot, grade: api.look_up_grade(query).await } })
+    let look_up = async move {
+        let mut found = FoundFacts::default();
+        if let Some(lookup) = share {
+            // The check takes locks, which must not depend on a client that reads.
+            let api = Arc::clone(&api);
+            found.claim = run_beside(async move { api.claim_share_for_payment(&lookup, expires_at).await })
+                .await?
+                .claim;
+        }
+        if let Some(query) = grade {
+            let grade = api.look_up_grade(query).await;
+            found.grade = Some(grade.inspect_err(|_| found.claim.iter().for_each(ShareClaim::end))?);
+        }
+        Ok(found)
+    };
+    Box::pin(async move { Completed::GradeLookup { route, slot, found: look_up.await } })
 }
 
 /// Waits for the settlement of a payment or a refund.
@@ -96,7 +123,7 @@ impl Session {
         while let Poll::Ready(Some(finished)) = self.background.poll_next_unpin(context) {
             match finished {
                 Completed::OwnerSearch { route, owner } => self.end_owner_search(route, owner),
-                Completed::GradeLookup { route, slot, grade } => self.end_grade_lookup(route, slot, grade),
+                Completed::GradeLookup { route, slot, found } => self.end_grade_lookup(route, slot, found),
                 Completed::AdminRefund(reply) => {
                     self.admin_refunds_in_flight -= 1;
                     self.ready.push_back(reply);

@@ -37,6 +37,7 @@ use crate::api::errors::{Problem, Reason};
 use crate::api::grade::{GradeLookup, GradeQuery};
 use crate::api::metrics::CommandKind;
 use crate::api::request::CheckedRequest;
+use crate::api::share::ShareLookup;
 use crate::api::wire::deadline;
 use crate::api::wire::fingerprint::Fingerprinter;
 
@@ -258,6 +259,7 @@ impl Session {
             may_be_executed: false,
             span,
             reservation: None,
+            claim: None,
             buyer: None,
         })
     }
@@ -363,7 +365,7 @@ impl Session {
         self.check_command(decode_request(&message.ok_or_else(lost)?)?.command)
     }
 
-    /// Adds a command to the batch of its shard, after a look-up of the buyer's grade if it matters.
+    /// Adds a command to the batch of its shard, after a look-up of the buyer's grade or mailbox if it matters.
     fn batch_command(
         &mut self,
         index: RouteIndex,
@@ -378,13 +380,16 @@ impl Session {
         route.add_undecided(command.kind);
         let kind = command.kind;
         let Some(shard) = route.shard.as_ref() else { return };
-        let is_ready = matches!(self.api.fill_grade(&mut checked, shard), GradeLookup::NotNeeded);
+        let needs_grade = matches!(self.api.fill_grade(&mut checked, shard), GradeLookup::Needed);
+        let share = ShareLookup::of_request(&checked, shard);
+        let is_ready = !needs_grade && share.is_none();
         if is_ready && (route.awaiting_grade.is_empty() || may_overtake_holds(kind)) {
             return self.batch_complete_command(index, slot, checked, expires_at);
         }
-        if !is_ready && let Some(query) = GradeQuery::new(&checked, shard) {
-            let api = Arc::clone(&self.api);
-            self.background.push(background::look_up_grade(api, index, slot, query));
+        if !is_ready {
+            let (api, grade) =
+                (Arc::clone(&self.api), needs_grade.then(|| GradeQuery::new(&checked, shard)).flatten());
+            self.background.push(background::look_up_facts(api, (index, slot), grade, share, expires_at));
         }
         route.awaiting_grade.push(CommandAwaitingGrade { slot, checked, expires_at, is_ready });
     }

@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use earlybird_core::runtime::traces::Span;
+use earlybird_core::sale::shard::ShareClaim;
 use earlybird_engine::BuyerId;
 use tokio::time::Instant;
 
@@ -32,6 +33,8 @@ pub(super) struct InFlightCommand {
     pub(super) span: Span,
     /// The tickets that its access code has reserved for it.
     pub(super) reservation: Option<Box<PendingReservation>>,
+    /// Counts a payment for its mailbox until the reply.
+    pub(super) claim: Option<Box<ShareClaim>>,
     /// For the reply. It is set when the command goes to a shard.
     pub(super) buyer: Option<BuyerId>,
 }
@@ -152,6 +155,7 @@ mod tests {
             may_be_executed: false,
             span: Span::default(),
             reservation: None,
+            claim: None,
             buyer: None,
         }
     }

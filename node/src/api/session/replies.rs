@@ -103,10 +103,22 @@ impl Session {
     /// Frees the slot of a command that gets its reply. Commands that waited for its decision are sent. None if the client has heard of
     /// a time-out instead.
     fn free_slot(&mut self, slot: u32) -> Option<AnsweredCommand> {
-        let &InFlightCommand { tag, route, kind, timed_since, stage, is_timed_out, ref reservation, .. } =
-            self.in_flight.get(slot)?;
+        let &InFlightCommand {
+            tag,
+            route,
+            kind,
+            timed_since,
+            stage,
+            is_timed_out,
+            ref reservation,
+            ref claim,
+            ..
+        } = self.in_flight.get(slot)?;
         if let Some(pending) = reservation {
             self.api.settle_reservation(pending);
+        }
+        if let Some(claim) = claim {
+            claim.end();
         }
         self.in_flight.remove(slot);
         self.routes.count_answered(route, kind);

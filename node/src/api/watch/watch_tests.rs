@@ -23,7 +23,9 @@ use tokio_util::sync::CancellationToken;
 use tonic::{Request, Status};
 
 use super::KnownOffers;
+use crate::api::auth::BrowserSessions;
 use crate::api::forwarding::Origin;
+use crate::api::services::browsers::BrowsersService;
 use crate::api::wire::names;
 use crate::api::{Api, Services};
 
@@ -34,7 +36,10 @@ type WatchStream<T> = BoxStream<'static, Result<T, Status>>;
 async fn start(house: &House) -> (Arc<Api>, Arc<Node>, Arc<Shard>) {
     let shard = ShardConfig { tick: Duration::from_millis(10), ..ShardConfig::default() };
     let (node, shard) = house.start(&Config { shard, ..Config::default() }).await;
-    let Services(api) = Services::new(Arc::clone(&node), GrpcConfig::default(), CancellationToken::new());
+    let sessions = Arc::new(BrowserSessions::new(None, Arc::clone(&node.clock)));
+    let browsers = BrowsersService::new(Arc::clone(&node), sessions, Config::default().browsers);
+    let Services(api) =
+        Services::new(Arc::clone(&node), GrpcConfig::default(), browsers, CancellationToken::new());
     (api, node, shard)
 }
 

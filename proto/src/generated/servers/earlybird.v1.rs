@@ -5973,6 +5973,14 @@ pub mod sign_in_server {
             tonic::Response<crate::v1::CompleteSignInResponse>,
             tonic::Status,
         >> + Send;
+        /// Tells whether the mail server has refused the message with the valid code.
+        fn get_sign_in_delivery(
+            &self,
+            request: tonic::Request<crate::v1::GetSignInDeliveryRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::SignInDelivery>,
+            tonic::Status,
+        >> + Send;
         /// Returns the buyer of an identity that the caller has verified, such as one of OpenID Connect. At its first sign-in, an identity gets
         /// the buyer of its `verified_email`, or a new one. It keeps that buyer. If that has no address, it gets a later one that no other
         /// account has. The call needs no mail server.
@@ -5983,7 +5991,8 @@ pub mod sign_in_server {
             tonic::Response<crate::v1::CompleteSignInResponse>,
             tonic::Status,
         >> + Send;
-        /// Checks a session that a shop keeps, and returns its present buyer ids. Reuse the answer for less than a minute.
+        /// Checks a session that a shop keeps, and returns its present buyer ids. With a `session_token` it usually reads no
+        /// table, so call it for each page. A change of the account reaches every node within five seconds.
         ///
         /// Errors: `FAILED_PRECONDITION` (`SESSION_ENDED`).
         fn check_session(
@@ -6001,8 +6010,8 @@ pub mod sign_in_server {
             tonic::Response<crate::v1::EndSessionsResponse>,
             tonic::Status,
         >> + Send;
-        /// Moves an account and the orders of its address to a new address, tells the former one, and ends all sessions. Returns a new session.
-        /// If the response is lost, sign in again.
+        /// Moves an account to a new address, with the orders that it has paid or received, and the named orders of guests.
+        /// Tells the former address, ends all sessions, and returns a new one. If the response is lost, sign in again.
         ///
         /// Errors: `FAILED_PRECONDITION` (`SESSION_ENDED`, `SIGN_IN_CODE_INVALID`); `ALREADY_EXISTS` (`ADDRESS_TAKEN`).
         fn change_address(
@@ -6101,6 +6110,12 @@ pub mod sign_in_server {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
                         crate::unary::encode_reply(<T as SignIn>::complete_sign_in(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.SignIn/GetSignInDelivery" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as SignIn>::get_sign_in_delivery(inner, request).await)
                     }))
                 }
                 "/earlybird.v1.SignIn/SignInWithIdentity" => {
@@ -6422,7 +6437,8 @@ pub mod mail_server {
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with MailServer.
     pub trait Mail: std::marker::Send + std::marker::Sync + 'static {
-        /// Lists the messages that wait, and those of the last 30 days, the newest first.
+        /// Lists the messages that wait, and those of the last 30 days, the newest first. Needs the role `admin`. With the
+        /// `state` `FAILED`, the role `cashier` gets the messages about the sales and reservations of the counter.
         fn list_mail(
             &self,
             request: tonic::Request<crate::v1::ListMailRequest>,
@@ -6672,7 +6688,15 @@ pub mod contacts_server {
             &self,
             request: tonic::Request<crate::v1::ExportBuyerRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::BuyerExport>, tonic::Status>> + Send;
-        /// Records that a buyer wants to be erased. An administrator confirms it by starting the job `buyer-erasure`. A repetition returns the
+        /// Returns a buyer's open request for erasure. Without one, the response is empty.
+        fn get_erasure_request(
+            &self,
+            request: tonic::Request<crate::v1::GetErasureRequestRequest>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<crate::v1::ErasureRequest>,
+            tonic::Status,
+        >> + Send;
+        /// Records that a buyer wants to be erased, and confirms that by mail. An administrator confirms it by starting the job `buyer-erasure`. A repetition returns the
         /// first request. A token that names an organiser can do it only for that organiser's customers.
         fn request_erasure(
             &self,
@@ -6808,6 +6832,12 @@ pub mod contacts_server {
                         crate::unary::encode_reply(<T as Contacts>::export_buyer(inner, request).await)
                     }))
                 }
+                "/earlybird.v1.Contacts/GetErasureRequest" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Contacts>::get_erasure_request(inner, request).await)
+                    }))
+                }
                 "/earlybird.v1.Contacts/RequestErasure" => {
                     crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
                         let request = crate::unary::decode_request(request)?;
@@ -6899,7 +6929,7 @@ pub mod order_contacts_server {
             tonic::Response<crate::v1::OrderContact>,
             tonic::Status,
         >> + Send;
-        /// Changes the contact of an order, ends its links, tells the former address, and mails the tickets again. Needs the role `cashier` or
+        /// Changes the contact of an order or a reservation, ends its links, tells the former address, and mails the tickets again. Needs the role `cashier` or
         /// `admin`, or the role `bff` with a `visitor`. An order remembers the request ids of its last 20 corrections.
         ///
         /// Replacing or removing an address also voids the codes of this holder's tickets, and issues new ones. A removed
@@ -6950,8 +6980,8 @@ pub mod order_contacts_server {
             tonic::Response<crate::v1::SendOrderLinkResponse>,
             tonic::Status,
         >> + Send;
-        /// Checks the seat limit and the coupon of a hold against the other orders of the payer's mailbox. Call it after `SetOrderContact`, right
-        /// before each payment. The hold then counts for ten seconds, in which its payment must begin. A hold without its own contact passes.
+        /// Checks the seat limit and the coupon of a hold against the other orders of the payer's mailbox, as each payment does.
+        /// Call it after `SetOrderContact` to refuse a buyer early. A hold without its own contact passes.
         ///
         /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PAYMENT_IN_PROGRESS`; `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `seats_per_buyer_max`,
         /// `per_member_max`; with the metadata `guest_orders` if `disown_guest_orders` would help, and `open_payments` if only payments that have
@@ -7160,6 +7190,197 @@ pub mod order_contacts_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "earlybird.v1.OrderContacts";
     impl<T> tonic::server::NamedService for OrderContactsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated server implementations.
+pub mod checkouts_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+        clippy::double_must_use,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with CheckoutsServer.
+    pub trait Checkouts: std::marker::Send + std::marker::Sync + 'static {
+        /// Returns what the page with the seat map or the queue needs: the buyer id under which the visitor goes on, its grade
+        /// and admission, and a token for the browser. A repetition is harmless.
+        ///
+        /// Errors: `NOT_FOUND` (`PERFORMANCE_NOT_FOUND`); those of `CreateBrowserSession`.
+        fn open_sale(
+            &self,
+            request: tonic::Request<crate::v1::OpenSaleRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Sale>, tonic::Status>> + Send;
+        /// Prices a choice, and returns the form and the coupons to show. A lapsed hold or a refused choice is its part's
+        /// `problem`.
+        ///
+        /// Errors: `PERMISSION_DENIED` (`NOT_HOLDER`).
+        fn open_checkout(
+            &self,
+            request: tonic::Request<crate::v1::OpenCheckoutRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Checkout>, tonic::Status>> + Send;
+        /// Stores the valid fields of the form, applies a code or a campaign, and checks the limits of the payer's mailbox.
+        /// Call it before a provider's window opens. What would stop a payment is in `Checkout.problem`.
+        ///
+        /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PERMISSION_DENIED` (`NOT_HOLDER`); `PAYMENT_IN_PROGRESS`.
+        fn update_checkout(
+            &self,
+            request: tonic::Request<crate::v1::UpdateCheckoutRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Checkout>, tonic::Status>> + Send;
+        /// Stores the valid fields of the form, checks it and the limits, and pays. Each part of the response has only its
+        /// `order`. A retry gets the first answer, and stores nothing.
+        ///
+        /// Errors: those of `UpdateCheckout`; each `Checkout.problem`; those of `PayHold`, `BeginPayment` or `SellHold`.
+        fn submit_checkout(
+            &self,
+            request: tonic::Request<crate::v1::SubmitCheckoutRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<crate::v1::Checkout>, tonic::Status>> + Send;
+    }
+    /// A purchase, with one call for each page of a shop. The caller says who its visitor is and what was typed, and the
+    /// node applies all rules.
+    ///
+    /// A call with a `visitor` needs the role `bff`. A till leaves it out, needs the role `cashier`, and acts for the hold's
+    /// buyer. Each call fails with `FAILED_PRECONDITION` (`SESSION_ENDED`) if the visitor's session has ended.
+    #[derive(Debug)]
+    pub struct CheckoutsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> CheckoutsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for CheckoutsServer<T>
+    where
+        T: Checkouts,
+        B: Body<Data = Bytes> + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/earlybird.v1.Checkouts/OpenSale" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Checkouts>::open_sale(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Checkouts/OpenCheckout" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Checkouts>::open_checkout(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Checkouts/UpdateCheckout" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Checkouts>::update_checkout(inner, request).await)
+                    }))
+                }
+                "/earlybird.v1.Checkouts/SubmitCheckout" => {
+                    crate::unary::serve(req, self.max_decoding_message_size, &self.inner, |inner, request| Box::pin(async move {
+                        let request = crate::unary::decode_request(request)?;
+                        crate::unary::encode_reply(<T as Checkouts>::submit_checkout(inner, request).await)
+                    }))
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for CheckoutsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "earlybird.v1.Checkouts";
+    impl<T> tonic::server::NamedService for CheckoutsServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

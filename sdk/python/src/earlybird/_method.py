@@ -17,6 +17,7 @@ REPEATABLE = {
     "earlybird.v1.CheckIns.CheckIn",
     "earlybird.v1.CheckIns.UndoCheckIn",
     "earlybird.v1.CheckIns.RevokeScanner",
+    "earlybird.v1.Checkouts.OpenSale",
     "earlybird.v1.OrderContacts.SetOrderContact",
     "earlybird.v1.OrderContacts.SendOrderLink",
     "earlybird.v1.OrderContacts.ClaimShare",

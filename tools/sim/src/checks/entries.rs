@@ -247,7 +247,7 @@ impl Decision<'_> {
                 let mut places = state.hall.seats_of_waitlist(seat.0);
                 let is_served = places.any(|place| {
                     self.after.owner_of(place) == Some(&buyer.0)
-                        || self.after.is_free(place) && self.after.is_barred(&buyer.0, place, at)
+                        || self.after.is_free(place) && self.after.is_passed_over(&buyer.0, place, at)
                 });
                 require!(is_asked_for || is_served, "I6: a buyer loses a position");
             }

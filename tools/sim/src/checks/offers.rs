@@ -21,7 +21,7 @@ pub(super) fn check_offer(decision: &Decision<'_>, state: &SaleModel, event: &Ev
         deadline.0 == find_offer_deadline(state, &[seat], at),
         "I5: the offer has another deadline than the terms give"
     );
-    let is_barred = |waiter: &str| hall.area_of(seat).is_some() && state.is_barred(waiter, seat, at);
+    let is_barred = |waiter: &str| hall.area_of(seat).is_some() && state.is_passed_over(waiter, seat, at);
     require!(!is_barred(buyer) || !state.knows_paces(at), "I7: the waiter has just given this place back");
     let Some(draw) = draw else {
         let first =
@@ -84,7 +84,7 @@ pub(super) fn check_group_offer(
         "I5: the offer has another deadline than the terms give"
     );
     require!(
-        !state.knows_paces(at) || seats.iter().all(|seat| !state.is_barred(buyer, *seat, at)),
+        !state.knows_paces(at) || seats.iter().all(|seat| !state.is_passed_over(buyer, *seat, at)),
         "I7: the group has just given these seats back"
     );
     let skipped = state.groups[..state.find_group(buyer, category).unwrap_or(0)].iter().find(|group| {
@@ -92,7 +92,7 @@ pub(super) fn check_group_offer(
             && state.may_have(&group.buyer_id, group.count)
             && run
                 .get(..group.count as usize)
-                .is_some_and(|own| own.iter().all(|seat| !state.is_barred(&group.buyer_id, *seat, at)))
+                .is_some_and(|own| own.iter().all(|seat| !state.is_passed_over(&group.buyer_id, *seat, at)))
     });
     require!(
         offer.is_drawn || skipped.is_none() || !state.knows_paces(at),
@@ -179,7 +179,7 @@ pub(super) fn find_skipped_waiter(decision: &Decision<'_>) -> Checked {
                 is_open(seat)
                     && after.hall.seat(seat).category == after.hall.seat(waitlist).category
                     && !was_own
-                    && !after.is_barred(waiter, seat, at)
+                    && !after.is_passed_over(waiter, seat, at)
             };
             require!(!is_drawn || !before.claims.iter().any(is_missed), "I7: the draw has skipped {waiter}");
         }

@@ -26,6 +26,7 @@ impl Client {
     pub(super) async fn visit(&self, favourite_seat: u32) -> Step {
         for _ in 0..self.dice.between(1..=3) {
             let credentials = self.draw_credentials();
+            self.open_sale().await?;
             // Some buyers skip the queue, or rely on an earlier admission.
             if self.sale.is_behind_room(self.performance) && self.dice.roll(0.85) {
                 self.queue(&credentials).await?;

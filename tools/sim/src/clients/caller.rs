@@ -11,6 +11,7 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 use super::Crowd;
 use super::board::Board;
 use super::rare::count_situations;
+use super::shopper::write_checkout;
 use crate::describe::describe_attempt;
 use crate::dice::Dice;
 use crate::methods::{Request, Rpc};
@@ -51,6 +52,8 @@ pub(crate) struct Client {
     pub(super) is_hasty: bool,
     /// The scanner whose token its next request carries.
     pub(super) scanner: Mutex<Option<v1::Scanner>>,
+    /// Set once the buyer has signed in at the shop.
+    pub(super) visitor: Mutex<Option<v1::Visitor>>,
     /// Whether it sends commands through a session, and whether that is a `BatchSession`.
     session_kind: Option<bool>,
     /// An idle session, with its node.
@@ -78,6 +81,7 @@ impl Client {
             end,
             is_hasty: false,
             scanner: Mutex::default(),
+            visitor: Mutex::default(),
             session_kind,
             session: Mutex::default(),
         }
@@ -212,6 +216,8 @@ impl Client {
         let encoded = request.encode();
         let is_named = |name: &str| encoded.windows(name.len()).any(|part| part == name.as_bytes());
         let performance = self.sale.performances.iter().position(|terms| is_named(&terms.name));
+        let checkout =
+            self.visitor.lock().as_ref().and_then(|visitor| write_checkout(&request, visitor)).map(Arc::new);
         let (request, scanner, calls) =
             (Arc::new(request), self.scanner.lock().take().map(Arc::new), &mut self.told.lock().calls);
         calls.push(Call {
@@ -219,6 +225,7 @@ impl Client {
             performance,
             request,
             scanner,
+            checkout,
             first_sent,
             attempts: Vec::new(),
         });
@@ -247,11 +254,11 @@ impl Client {
         node: Option<usize>,
         patience: Duration,
     ) -> Outcome {
-        let (request, scanner) = {
+        let (request, scanner, checkout) = {
             let call = &self.told.lock().calls[index];
-            (Arc::clone(&call.request), call.scanner.clone())
+            (Arc::clone(&call.request), call.scanner.clone(), call.checkout.clone())
         };
-        let command = self.session_kind.zip(to_command(&request));
+        let command = self.session_kind.zip(to_command(&request)).filter(|_| checkout.is_none());
         let session = if command.is_some() { self.session.lock().take() } else { None };
         let node = session.as_ref().map(|(node, _)| *node).or(node).unwrap_or_else(|| self.draw_node());
         // A deadline before the time-out lets the client hear the node's own answer to it.
@@ -259,7 +266,16 @@ impl Client {
         let answer = timeout(patience, async {
             let Some((is_batched, command)) = command else {
                 let headers = Headers { deadline, token: scanner.as_ref().map(|scanner| &*scanner.token) };
-                return Ok(send(self.world().connect(node), &request, headers).await);
+                let Some(checkout) = checkout else {
+                    return Ok(send(self.world().connect(node), &request, headers).await);
+                };
+                let checkout = Request::from(v1::SubmitCheckoutRequest::clone(&checkout));
+                let outcome = send(self.world().connect(node), &checkout, headers).await;
+                let Ok(mut paid) = outcome.read::<v1::Checkout>() else { return Ok(outcome) };
+                self.world().count_answered(checkout.method());
+                return Ok(Outcome::of_reply(
+                    &paid.parts.pop().and_then(|part| part.order).unwrap_or_default(),
+                ));
             };
             let mut stream = match session {
                 Some((_, stream)) => stream,

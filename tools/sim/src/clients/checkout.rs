@@ -117,6 +117,7 @@ impl Client {
 
     /// Tries again if a payment is declined.
     pub(super) async fn pay(&self, hold: &v1::Hold, credentials: &Credentials) -> Step<Option<v1::Order>> {
+        self.open_checkout(hold).await?;
         for _ in 0..3 {
             let (quote, amount_minor) = self.choose_tickets(hold, &self.name, credentials).await?;
             let v1::QuotePriceRequest { hold: name, buyer_id, coupon, tickets, grade, access_code } = quote;

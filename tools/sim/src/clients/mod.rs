@@ -22,6 +22,7 @@ mod readers;
 mod repeater;
 mod scenes;
 mod season;
+mod shopper;
 mod trader;
 mod usher;
 

@@ -85,9 +85,23 @@ impl SaleModel {
         since.is_some_and(|since| now < since + self.terms.hold_again_ms())
     }
 
+    fn has_listed(&self, buyer: &str, seat: u32) -> bool {
+        self.sellers
+            .get(&seat)
+            .and_then(|order| self.orders.get(order))
+            .is_some_and(|order| order.wire.buyer_id == buyer)
+    }
+
+    /// A seller can hold their own listed seat, but is not offered it.
+    pub(crate) fn is_passed_over(&self, buyer: &str, seat: u32, now: u64) -> bool {
+        self.is_barred(buyer, seat, now) || self.has_listed(buyer, seat)
+    }
+
     pub(crate) fn has_barred_seats(&self, buyer: &str, now: u64) -> bool {
         let mut seats = self.paces.get(buyer).into_iter().flat_map(|pace| pace.given_back.keys());
-        !self.knows_paces(now) || seats.any(|seat| self.is_barred(buyer, *seat, now))
+        !self.knows_paces(now)
+            || seats.any(|seat| self.is_barred(buyer, *seat, now))
+            || self.sellers.keys().any(|seat| self.has_listed(buyer, *seat))
     }
 
     /// The product forgets a buyer's record at some entry after a day, and the model at the first.

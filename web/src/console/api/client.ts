@@ -12,6 +12,7 @@ import { BoxOffice } from "../../../api/earlybird/v1/box_office_pb.js";
 import { Catalog } from "../../../api/earlybird/v1/catalog_pb.js";
 import { Changes } from "../../../api/earlybird/v1/changes_pb.js";
 import { CheckIns } from "../../../api/earlybird/v1/check_ins_pb.js";
+import { Checkouts } from "../../../api/earlybird/v1/checkouts_pb.js";
 import { Cluster } from "../../../api/earlybird/v1/cluster_pb.js";
 import { Contacts } from "../../../api/earlybird/v1/contacts_pb.js";
 import { Coupons } from "../../../api/earlybird/v1/coupons_pb.js";
@@ -53,6 +54,7 @@ export const api = {
   jobs: client(Jobs),
   mail: client(Mail),
   members: client(Members),
+  checkouts: client(Checkouts),
   orderContacts: client(OrderContacts),
   orders: client(Orders),
   payments: client(Payments),

@@ -34,6 +34,8 @@ async function findCustomers(text: string, signal: AbortSignal): Promise<Custome
     people.map(async rows => {
       const own = rows.find(row => !row.orderContact);
       const { buyerId, name, phone, email } = own?.name ? own : (rows.find(row => row.name) ?? rows[0]);
+      // The id of a customer at the counter has no contact but those of its orders.
+      if (buyerId.startsWith("counter-")) return { name, phone, email, buyerId };
       // An order may be a gift. Its recipient must not join the account of the payer.
       const account = own ?? (await findContact(buyerId, signal));
       return { name, phone, email, buyerId: account?.email === email ? buyerId : "" };

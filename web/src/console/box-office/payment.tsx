@@ -1,19 +1,19 @@
 // The second step of a sale: the seats are held, and the cashier takes the money.
 
 import { timestampFromMs } from "@bufbuild/protobuf/wkt";
+import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { PriceQuote } from "../../../api/earlybird/v1/coupons_pb.js";
 import { SalesChannel } from "../../../api/earlybird/v1/orders_pb.js";
-import { api } from "../api/client";
 import { Refusal } from "../api/problem";
-import { useRead } from "../api/reads";
 import { clock } from "../text/format";
 import { Action } from "../ui/action";
 import { Button } from "../ui/button";
 import { LineField } from "../ui/fields";
 import { useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
+import { openCheckout } from "./checkout";
 import { type Counter, isHoldGone, type PayStep, readCustomer } from "./counter-state";
 import { ContactFields } from "./customer-fields";
 import { focusMain, onEnter, useFirstFocus } from "./focus";
@@ -30,7 +30,14 @@ export function Payment({ counter, step }: { counter: Counter; step: PayStep }):
   const { types, coupon } = form.values;
   const tickets = step.seats.map(seat => ({ seat, ticketType: types[seat] ?? "" })).filter(each => each.ticketType);
   const polling = { refetchInterval: REFRESH_MS, enabled: !till.isLocked };
-  const { data: quote, error } = useRead(api.coupons.quotePrice, { hold, buyerId, tickets, coupon }, polling);
+  const { data: checkout, error } = useQuery({
+    queryKey: ["till-checkout", hold, tickets, coupon],
+    queryFn: ({ signal }) => openCheckout({ hold, tickets, coupon }, signal),
+    ...polling,
+  });
+  const quote = checkout?.quote;
+  // A reservation has an address of its own, which the cashier should read out before the tickets go there.
+  const address = step.isReservation ? checkout?.contact?.email : "";
   // The last quote keeps the ticket types on the page, so that a refused choice can be undone.
   const shown = useRef<PriceQuote | undefined>(undefined);
   shown.current = quote ?? shown.current;
@@ -65,6 +72,7 @@ export function Payment({ counter, step }: { counter: Counter; step: PayStep }):
           {[words.payment, form.text("name") || form.values.known].filter(Boolean).join(": ")}
         </h2>
         <p class="hint">{words.heldUntil(clock(timestampFromMs(step.untilMs), date.timeZone))}</p>
+        {address && !form.text("email") && <p dir="auto">{words.ticketsGoTo(address)}</p>}
         {step.isApart && <p class="danger">{words.apart}</p>}
         {form.values.hasLostChoices && !tickets.length && !coupon && <p class="danger">{words.lostChoices}</p>}
       </div>

@@ -3,7 +3,6 @@
 import type { JSX } from "preact";
 import type { PriceQuote } from "../../../api/earlybird/v1/coupons_pb.js";
 import type { SeatCharge } from "../../../api/earlybird/v1/orders_pb.js";
-import { api } from "../api/client";
 import { Refusal, unless } from "../api/problem";
 import { joinFacts, money } from "../text/format";
 import { Action } from "../ui/action";
@@ -11,6 +10,7 @@ import { Button } from "../ui/button";
 import { Field, Options } from "../ui/fields";
 import type { RootForm } from "../ui/form";
 import { Status } from "../ui/notices";
+import { applyCode } from "./checkout";
 import type { Counter, PayStep } from "./counter-state";
 import { focusMain } from "./focus";
 import { OwnError } from "./own-error";
@@ -117,14 +117,10 @@ export function PromoCode({
   /** The cashier wanted to take money while the typed code was not applied. */
   isMissed: boolean;
 }): JSX.Element {
-  const { hold, buyerId } = step;
   const apply = async (requestId: string): Promise<void> => {
     const code = typed.text("code");
-    const claim = { promoCode: code, performance: date.performance.name, memberId: buyerId, requestId };
-    const coupon = (await unless(api.coupons.claimCoupon(claim), "PROMO_CODE_INVALID"))?.name;
+    const coupon = await unless(applyCode({ hold: step.hold, tickets, coupon: "" }, code, requestId), "PROMO_CODE_INVALID");
     if (!coupon) throw new Refusal(words.noSuchCode, "code");
-    // A valid code may still not fit these seats.
-    await api.coupons.quotePrice({ hold, buyerId, tickets, coupon });
     form.set({ coupon, code });
     focusMain();
   };

@@ -4,8 +4,8 @@ import { timestampFromMs } from "@bufbuild/protobuf/wkt";
 import type { Order, SalesChannel } from "../../../api/earlybird/v1/orders_pb.js";
 import type { Hold } from "../../../api/earlybird/v1/seating_pb.js";
 import { api } from "../api/client";
-import { findContact } from "../api/queries";
 import { joinFacts } from "../text/format";
+import { submitCheckout } from "./checkout";
 import { words } from "./words";
 
 /** Named seats, or else the best `count`. */
@@ -42,7 +42,7 @@ export type Answer = Hold | Order;
 export const describeRequest = ({ does, contact }: TillRequest): string =>
   joinFacts([words.requests[does], contact.name]);
 
-function call(performance: string, request: TillRequest, requestId: string): Promise<Answer> {
+export function callNode(performance: string, request: TillRequest, requestId: string): Promise<Answer> {
   const { buyerId, contact } = request;
   const common = { performance, buyerId, contact, requestId };
   switch (request.does) {
@@ -61,7 +61,7 @@ function call(performance: string, request: TillRequest, requestId: string): Pro
     case "release":
       return api.seating.releaseHold({ name: request.hold, buyerId, requestId });
     case "sell":
-      return api.boxOffice.sellHold({ ...request, amountMinor: BigInt(request.amountMinor), requestId });
+      return submitCheckout(request, requestId);
     case "exchange":
       return api.orders.exchangeSeats({
         name: request.order,
@@ -70,18 +70,4 @@ function call(performance: string, request: TillRequest, requestId: string): Pro
         requestId,
       });
   }
-}
-
-/** Only a customer who has no contact yet keeps the typed one for later sales. */
-async function keepContact({ does, buyerId, contact }: TillRequest): Promise<void> {
-  if (!["reserve", "give", "sell"].includes(does) || !Object.values(contact).some(Boolean)) return;
-  if (await findContact(buyerId)) return;
-  await api.contacts.updateContact({ contact: { ...contact, buyerId } });
-}
-
-export async function callNode(performance: string, request: TillRequest, requestId: string): Promise<Answer> {
-  const answer = await call(performance, request, requestId);
-  // The order has its own contact, so a failure here must not look like a failed sale.
-  await keepContact(request).catch(() => {});
-  return answer;
 }

@@ -61,6 +61,7 @@ export const words = {
   email: t("E-mail for the tickets (optional)", "티켓을 받을 이메일(선택)"),
 
   payment: t("Payment", "결제"),
+  ticketsGoTo: (address: string) => t(`The tickets go to ${address}.`, `티켓은 ${address} 주소로 발송됩니다.`),
   heldUntil: (time: string): string => t(`Held until ${time}`, `${time}까지 선점`),
   apart: t("The seats are not side by side.", "좌석이 붙어 있지 않습니다."),
   holdOver: t(

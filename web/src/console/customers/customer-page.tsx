@@ -8,16 +8,15 @@ import { api } from "../api/client";
 import { suggestId } from "../api/ids";
 import { Refusal, unless } from "../api/problem";
 import type { PageProps } from "../frame/route";
-import { ContactFields, pickDetails, readDetails } from "../orders/order-contact";
 import { isErased } from "../orders/order-state";
 import { words as orderWords } from "../orders/words";
 import { joinFacts } from "../text/format";
 import { Action } from "../ui/action";
 import { download } from "../ui/download";
-import { useForm } from "../ui/form";
 import { Loaded } from "../ui/loaded";
 import { Page, Section } from "../ui/page";
 import { Claims } from "./claims";
+import { EditContact } from "./correction";
 import { type DatedOrder, type Person, useCustomer } from "./customer";
 import { CustomerOrders } from "./customer-orders";
 import { Erase, findAddressInBrowser, OtherNames } from "./erasure";
@@ -25,25 +24,8 @@ import { ChangeGrade, useMember } from "./grade";
 import { customerPath } from "./matches";
 import { words } from "./words";
 
-function EditContact({ person: { buyerId, details } }: { person: Person }): JSX.Element {
-  const form = useForm(`contact ${buyerId}`, pickDetails(details));
-  const run = (): Promise<unknown> =>
-    api.contacts.updateContact({
-      contact: { buyerId, ...readDetails(form) },
-      updateMask: { paths: ["name", "email", "phone"] },
-    });
-  return (
-    <Action opener={words.editContact} label={words.save} form={form} run={run} done={words.saved}>
-      <ContactFields form={form} />
-      <p class="hint">{words.contactNote}</p>
-    </Action>
-  );
-}
-
-function Account({ person }: { person: Person }): JSX.Element {
-  const { buyerId, contact, details } = person;
-  // A new contact would change nothing for such an order, which has its own correction.
-  const isNamedByOrder = !contact && person.orders.length > 0 && !!(details.name || details.email);
+function Account({ person, orders }: { person: Person; orders: DatedOrder[] }): JSX.Element {
+  const { buyerId, contact } = person;
   const separate = async (): Promise<void> => {
     if (!(await unless(api.orderContacts.separateAccount({ buyerId }), "INVALID_FIELD")))
       throw new Refusal(words.noDuplicate);
@@ -52,7 +34,7 @@ function Account({ person }: { person: Person }): JSX.Element {
     <Section title={words.account}>
       <p class="hint">{words.customerId(buyerId)}</p>
       <div class="acts">
-        {!isNamedByOrder && <EditContact person={person} />}
+        <EditContact person={person} orders={orders} />
         {caller.isOperator && <ChangeGrade buyerId={buyerId} />}
         {contact?.email && !caller.organiser && (
           <Action label={words.separate} confirm={words.askSeparate} run={separate} done={words.saved} />
@@ -114,7 +96,7 @@ export function CustomerPage({ params, query }: PageProps): JSX.Element {
             )}
             <CustomerOrders key={hold} orders={orders} hold={hold} />
             <Claims claims={person.claims} />
-            {!isErased(buyerId) && !person.recipient && <Account person={person} />}
+            {!isErased(buyerId) && !person.recipient && <Account person={person} orders={orders} />}
             {caller.isAdmin && !isErased(buyerId) && !person.recipient && (
               <PersonalData person={person} orders={orders} />
             )}

@@ -47,11 +47,12 @@ export async function readPerson(buyerId: string, hold = ""): Promise<Person> {
     (!contact || order?.hold === hold) && request.name
       ? await unless(api.orderContacts.getOrderContact(request), "HOLD_NOT_FOUND", "TICKET_NOT_FOUND")
       : null;
-  const details = pickDetails(contact ?? found?.details);
+  const details = pickDetails(contact ?? found?.payerDetails ?? found?.details);
   const title = details.name || details.email || order?.bookingReference || words.unnamed;
   const onOrder = pickDetails(found?.details);
   const differs = (field: keyof Details): boolean => onOrder[field].toLowerCase() !== details[field].toLowerCase();
-  const recipient = found && differs("name") && differs("email") ? onOrder : undefined;
+  const isGift = !!found?.payerDetails || (differs("name") && differs("email"));
+  const recipient = found && isGift && order?.hold === hold ? onOrder : undefined;
   return { buyerId, title, details, contact, orders, claims, recipient };
 }
 

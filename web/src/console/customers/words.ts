@@ -33,12 +33,13 @@ export const words = {
 
   account: t("Account", "계정"),
   editContact: t("Edit contact", "연락처 수정"),
+  reservation: t("Reservation", "예약"),
   contactNote: t(
-    "A new address voids the tickets that went to the old one, and gets new ones. An order from the shop " +
-      "keeps its address: change that with “Correct the address” on the order. A listed member also signs in with " +
-      "the new address, if an administrator saves it.",
-    "주소를 바꾸면 이전 주소로 보낸 티켓은 무효가 되고 새 티켓이 발송됩니다. 온라인 주문의 주소는 해당 주문의 ‘주소 정정’에서 수정하세요. " +
-      "관리자가 저장하면 회원 명단에 있는 회원의 로그인 주소도 바뀝니다.",
+    "The ticked bookings are corrected too. A new address voids the tickets that went to the old one, and gets new " +
+      "ones. The recipient of a gift stays. A member whose address comes from a list also signs in with the new " +
+      "one, if an administrator saves it.",
+    "선택한 예매도 함께 수정됩니다. 주소를 바꾸면 이전 주소로 보낸 티켓은 무효가 되고 새 티켓이 발송됩니다. 선물 받는 분의 정보는 바뀌지 않습니다. " +
+      "관리자가 저장하면 회원 명단에서 가져온 로그인 주소도 바뀝니다.",
   ),
   isPayer: (recipient: string, payer: string): string =>
     t(

@@ -34,7 +34,7 @@ const READS: [name: string, Right, () => Promise<Task[]>][] = [
   ["jobs", "isOperator", findFailedJobs],
   ["erasures", "isOperator", findErasures],
   // It is last, so that the button to resend stands below it.
-  ["mail", "isAdmin", findFailedMail],
+  ["mail", "isCashier", findFailedMail],
 ];
 
 async function findFailedJobs(): Promise<Task[]> {
@@ -105,7 +105,7 @@ export function Attention({ dates }: { dates: ShowingDate[] }): JSX.Element {
           <TaskGroup key={kind} tasks={tasks} />
         ))}
       </ul>
-      {hasFailedMail && (
+      {hasFailedMail && caller.isAdmin && (
         <Action
           label={text.resend}
           confirm={text.askResend}

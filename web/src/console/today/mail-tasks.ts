@@ -50,6 +50,7 @@ async function toTask({ name: key, kind, order, buyerId, createTime }: MailMessa
     };
   }
   if (!buyerId) return null;
+  if (kind === Kind.RESERVATION) return toReservationTask(key, buyerId, toMs(createTime));
   const contact = await findContact(buyerId);
   if (toMs(contact?.updateTime) > toMs(createTime)) return null;
   return {
@@ -58,6 +59,17 @@ async function toTask({ name: key, kind, order, buyerId, createTime }: MailMessa
     path: `/customers/${encodeURIComponent(buyerId)}`,
     about: contact?.name,
   };
+}
+
+/** Null once the reservation has ended or was corrected. */
+async function toReservationTask(key: string, buyerId: string, sentMs: number): Promise<Task | null> {
+  for (const { name, performance } of (await api.contacts.listBuyerClaims({ buyerId })).holds) {
+    const contact = await unless(api.orderContacts.getOrderContact({ name }), "HOLD_NOT_FOUND");
+    if (!contact?.details?.email || toMs(contact.updateTime) > sentMs) continue;
+    const { email, name: about } = contact.details;
+    return { key, title: text.mailFailed(email), path: `/customers/${encodeURIComponent(buyerId)}`, about, date: performance };
+  }
+  return null;
 }
 
 /** The API does not report the server's health, so a message that has waited for long stands for it. */

@@ -102,6 +102,10 @@ impl Ledger {
             !is_returned || !self.may_be_barred(buyer) || self.settings.is_sale_over(self.at),
             || format!("{seats:?} are offered to {}, who has just given them back", name.0),
         );
+        let is_own = self.list_own_listings(buyer).any(|seat| seats.contains(&seat));
+        findings.require(Rule::NobodyPassedOver, !is_own || self.settings.is_sale_over(self.at), || {
+            format!("{seats:?} are offered to {}, who has listed one of them", name.0)
+        });
         let draws = self.settings.returns.is_drawn;
         let is_drawn_rightly = if offer.is_drawn {
             draws
@@ -173,6 +177,7 @@ impl Ledger {
                 .given_back
                 .get(&buyer)
                 .is_some_and(|(since, _)| self.at < since.plus(pause).plus(self.settings.returns.rest_ms_max))
+            || self.list_own_listings(buyer).next().is_some()
     }
 
     fn require_no_earlier_group(&self, run: &[SeatIndex], joining: u64, findings: &mut Findings) {

@@ -205,6 +205,14 @@ impl Ledger {
         });
     }
 
+    /// The seats that a buyer has on sale, if they are no longer offered to that buyer, as from format 12 on.
+    pub(super) fn list_own_listings(&self, buyer: BuyerNumber) -> impl Iterator<Item = SeatIndex> {
+        let is_own = move |order| {
+            self.form >= Form::V12 && self.order(order).is_some_and(|order| order.buyer == buyer)
+        };
+        self.resales.sellers.iter().filter(move |(_, order)| is_own(**order)).map(|(seat, _)| *seat)
+    }
+
     /// Checks, after an entry, that a listed seat which it has sold is resold, and that one which it has freed too late is back.
     pub(super) fn require_sellers_served(&mut self, findings: &mut Findings) {
         for seat in take(&mut self.resales.to_review) {

@@ -57,6 +57,8 @@ impl Ledger {
         self.form >= Form::V10
             && pause > Millis(0)
             && self.returns.places_given_back.get(&(buyer, place)).is_some_and(is_recent)
+            || self.layout.standing_area_of(place).is_some()
+                && self.list_own_listings(buyer).any(|seat| seat == place)
     }
 
     /// Checks that a standing place is not offered to the buyer who gives it back in this entry. The engine may have evicted older

@@ -19,6 +19,7 @@ mod admissions;
 mod coupon_changes;
 mod figures;
 mod free_seats;
+mod hold_contacts;
 pub mod inbox;
 mod message;
 pub mod offers;
@@ -53,6 +54,8 @@ use tokio::time::Instant;
 
 pub use figures::SaleFigures;
 pub use free_seats::FreeSeats;
+use hold_contacts::HoldContacts;
+pub use hold_contacts::ShareClaim;
 pub use inbox::QueuedCommand;
 use inbox::{Inbox, InboxRefusal};
 pub use message::ShardMessage;
@@ -120,6 +123,7 @@ pub struct Shard {
     commands: AtomicU64,
     rate: Mutex<CommandRate>,
     figures: SaleFigures,
+    contacts: HoldContacts,
     snapshots: SnapshotPace,
     scanner_table: Arc<tokio::sync::Mutex<ScannerTable>>,
     scanner_contacts: Mutex<BTreeMap<u32, Timestamp>>,
@@ -139,6 +143,7 @@ impl Shard {
         let durable = DurablePosition { sequence: state.sequence(), holds_accepted: state.holds_accepted() };
         Self {
             figures: SaleFigures::new(state.capacity()),
+            contacts: HoldContacts::new(state.next_hold()),
             seat_map: SeatMapFeed::new(&state, generation, clock.node.machine().count_cores()),
             performance,
             epoch,

@@ -56,7 +56,9 @@ impl Api {
         let row = CampaignRow { campaign: new, issued: 0, updated_at: now };
         self.check_code_is_free(&row.campaign).await?;
         self.check_code_is_no_access_code(&row.campaign, None).await?;
-        match self.node.store.create_campaign(&row.campaign).await? {
+        let outcome = self.node.store.create_campaign(&row.campaign).await;
+        self.node.coupons.forget_open_campaigns();
+        match outcome? {
             CreateOutcome::Created => {
                 let created = wire_campaign(&row)?;
                 catch_up(&self.node, &created.show, &created.performances).await?;

@@ -14,6 +14,7 @@ pub(super) use campaign::{is_unlimited, lacks_order_limit, new_campaign, normali
 pub(super) use coupon::wire_coupon;
 pub(super) use organiser::{check_own_performances, confine_campaign};
 pub(super) use promo_code::{describe_access_clash, find_access_key, list_promo_codes};
+pub(super) use quote::QuotedPayer;
 pub(super) use select::select_campaigns;
 pub(super) use update::{FIELDS as CAMPAIGN_FIELDS, change_fields};
 

@@ -4,17 +4,29 @@ use crate::api::auth::Role;
 use earlybird_core::catalog::PerformanceInfo;
 use earlybird_core::changes::{sum_taxes, sum_taxes_of_line};
 use earlybird_core::coupons::price_seats;
-use earlybird_core::sale::shard::tax_details;
-use earlybird_engine::{Chooser, SeatCharge, SeatIndex, Settings, apply_coupon, sum_tax_free_minor};
-use earlybird_persistence::{HoldId, HoldToken};
+use earlybird_core::sale::shard::{Shard, tax_details};
+use earlybird_engine::{Chooser, Grade, SeatCharge, SeatIndex, Settings, apply_coupon, sum_tax_free_minor};
+use earlybird_persistence::{BuyerId, HoldId, HoldToken};
 use earlybird_proto::v1;
 
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::code_reservation::CountedSeats;
-use crate::api::errors::{Problem, Reason};
+use crate::api::errors::{Problem, Reason, require_answer};
 use crate::api::response::wire_ticket_types;
 use crate::api::wire::{names, validate};
+
+/// The person who pays a hold online, who need not have its buyer id.
+pub(in crate::api::services) struct QuotedPayer {
+    pub(in crate::api::services) coupon_owners: Vec<BuyerId>,
+    /// The id whose grade counts; none for a guest.
+    pub(in crate::api::services) member: Option<BuyerId>,
+}
+
+pub(in crate::api::services) struct PayerGrade {
+    pub(in crate::api::services) grade: Option<Grade>,
+    pub(in crate::api::services) is_of_code: bool,
+}
 
 impl Api {
     pub(in crate::api::services) async fn quote_price(
@@ -26,6 +38,16 @@ impl Api {
         if caller.require_role(Role::Cashier).is_err() {
             caller.may_act_for(&request.buyer_id)?;
         }
+        self.quote_hold(caller, request, None).await
+    }
+
+    /// The price for the hold's buyer, or for a `payer` who buys online.
+    pub(in crate::api::services) async fn quote_hold(
+        &self,
+        caller: &Caller,
+        request: v1::QuotePriceRequest,
+        payer: Option<&QuotedPayer>,
+    ) -> Result<v1::PriceQuote, Problem> {
         let (id, hold) = names::hold("hold", &request.hold)?;
         let coupon = match request.coupon.as_str() {
             "" => None,
@@ -45,7 +67,9 @@ impl Api {
             }
             let charges = state.price_tickets(hold, view.seats, &tickets).map_err(refused)?;
             // Buyers pay reservations and wins online too, and then have only their own types.
-            let is_at_counter = if state.ballot_turn(&view).is_some() {
+            let is_at_counter = if payer.is_some() {
+                false
+            } else if state.ballot_turn(&view).is_some() {
                 caller.subject().is_some() && caller.is_staff()
             } else {
                 state.is_box_office_hold(hold) && caller.require_role(Role::Cashier).is_ok()
@@ -57,19 +81,25 @@ impl Api {
         let settings = terms.settings_of(hold);
         let asks_for_grade =
             settings.ticket_types.iter().any(|known| settings.ticket_asks_for_grade(&known.name));
-        let grade = if asks_for_grade && !is_box_office {
-            let is_needed = charges.iter().any(|charge| settings.ticket_asks_for_grade(&charge.ticket_type));
-            let counted = is_needed.then(|| CountedSeats::of_payment(hold, &shard)).flatten();
-            match self
-                .resolve_grade(caller, &info.name, &buyer, request.grade, &request.access_code, counted)
-                .await
-            {
-                // As in a payment, a code that was revoked after the hold does not stop tickets that need no grade.
-                Err(problem) if problem.reason == Reason::AccessCodeInvalid && !is_needed => None,
-                resolved => resolved?,
+        let is_needed = charges.iter().any(|charge| settings.ticket_asks_for_grade(&charge.ticket_type));
+        let grade = match payer {
+            _ if !asks_for_grade || is_box_office => None,
+            Some(payer) => {
+                self.find_payer_grade(caller, (&shard, hold, &buyer), payer, &request.access_code, is_needed)
+                    .await?
+                    .grade
             }
-        } else {
-            None
+            None => {
+                let counted = is_needed.then(|| CountedSeats::of_payment(hold, &shard)).flatten();
+                match self
+                    .resolve_grade(caller, &info.name, &buyer, request.grade, &request.access_code, counted)
+                    .await
+                {
+                    // As in a payment, a code that was revoked after the hold does not stop tickets that need no grade.
+                    Err(problem) if problem.reason == Reason::AccessCodeInvalid && !is_needed => None,
+                    resolved => resolved?,
+                }
+            }
         };
         let chooser = if is_box_office { Chooser::BoxOffice } else { Chooser::Buyer(grade.as_ref()) };
         settings.check_choice(chooser, &seats, &charges).map_err(refused)?;
@@ -77,8 +107,9 @@ impl Api {
         // 3. Take off what the coupon is worth.
         if let Some(coupon) = coupon {
             let token = HoldToken { performance: info.id.clone(), hold: HoldId(hold.0) };
-            let (buyer, price) = ((&*buyer.0).into(), price_seats(info, &seats, &charges));
-            let reserved = self.node.coupons.quote_coupon(coupon, &buyer, &token, &price, now).await?.0;
+            let (buyer, price) = ([(&*buyer.0).into()], price_seats(info, &seats, &charges));
+            let owners = payer.map_or(&buyer[..], |payer| &payer.coupon_owners);
+            let reserved = self.node.coupons.quote_coupon(coupon, owners, &token, &price, now).await?.0;
             apply_coupon(&info.layout, &seats, &mut charges, &reserved).map_err(refused)?;
         }
         let payable_minor: i64 = charges.iter().map(SeatCharge::paid_minor).sum();
@@ -101,6 +132,37 @@ impl Api {
             taxes: sum_taxes(&taxes),
             tax_free_minor,
         })
+    }
+
+    /// The grade of the access code, or else the member's. A refused code fails only if the tickets need it.
+    pub(in crate::api::services) async fn find_payer_grade(
+        &self,
+        caller: &Caller,
+        (shard, hold, buyer): (&Shard, earlybird_engine::HoldId, &earlybird_engine::BuyerId),
+        payer: &QuotedPayer,
+        access_code: &str,
+        is_needed: bool,
+    ) -> Result<PayerGrade, Problem> {
+        let mut refusal = None;
+        if !access_code.is_empty() {
+            let (name, counted) = (
+                &shard.performance().name,
+                is_needed.then(|| CountedSeats::of_payment(hold, shard)).flatten(),
+            );
+            match require_answer(
+                self.resolve_grade(caller, name, buyer, String::new(), access_code, counted).await,
+            )? {
+                Ok(grade) => return Ok(PayerGrade { grade, is_of_code: true }),
+                Err(problem) => refusal = Some(problem),
+            }
+        }
+        let grade = match &payer.member {
+            Some(member) => self.look_up_member_grade(member.as_str()).await?,
+            None => None,
+        };
+        refusal
+            .filter(|_| is_needed && grade.is_none())
+            .map_or(Ok(PayerGrade { grade, is_of_code: false }), Err)
     }
 }
 

@@ -151,6 +151,7 @@ impl Api {
             self.check_code_is_no_access_code(&changed.campaign, Some(&present.campaign)).await?;
             let answer = self.show_campaign(&changed).await?.encode_to_vec();
             let outcome = store.update_campaign(change, &changed, present.updated_at, &answer).await;
+            self.node.coupons.forget_open_campaigns();
             if changes::is_made(outcome?)? {
                 return self.read_answer(name, change).await;
             }

@@ -14,6 +14,7 @@ use prost::Message as _;
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::correct_details::{DetailsChange, add_record, clear_fields};
 use super::find::{OrderHolders, order_not_found};
 use super::set::changes_address;
 use crate::api::Api;
@@ -23,7 +24,6 @@ use crate::api::services::contact_fields::{CONTACT_FIELDS, check_details, check_
 use crate::api::services::order::read_durable_order;
 use crate::api::wire::{names, validate};
 
-const REQUESTS_KEPT_MAX: usize = 20;
 /// In the record of a correction, it stands before the time at which that has voided the codes.
 const VOIDED_AT: &str = " voided ";
 
@@ -44,7 +44,13 @@ impl Api {
     ) -> Result<v1::CorrectOrderContactResponse, Problem> {
         caller.require_role(if request.visitor.is_some() { Role::Bff } else { Role::Cashier })?;
         // The performance is loaded before the lock is taken.
-        self.find_visible_shard(caller, names::order("name", &request.name)?.0).await?;
+        let reservation = names::hold("name", &request.name).ok().filter(|_| request.visitor.is_none());
+        let id = match reservation {
+            Some((id, _)) => id,
+            None => names::order("name", &request.name)?.0,
+        };
+        let (shard, reservation) =
+            (self.find_visible_shard(caller, id).await?, reservation.map(|(_, hold)| hold));
         let request_id =
             Uuid::from_bytes(validate::stored_request_id(&std::mem::take(&mut request.request_id))?.0)
                 .to_string();
@@ -64,11 +70,22 @@ impl Api {
         }
 
         let _changing = self.node.contacts.lock_changes().await;
+        if let Some(hold) = reservation {
+            return self
+                .correct_reservation(&shard, hold, DetailsChange { typed, mask, request_id, record })
+                .await;
+        }
         let holders = self.find_holders(caller, &request.name).await?;
         let (found, order) = (
             holders.choose(recipient.as_ref())?,
             read_durable_order(&self.node, &holders.shard, holders.order).await?,
         );
+        if request.for_payer && found.is_for_other_person() {
+            caller.require_role(Role::Cashier)?;
+            return self
+                .correct_giver(found, holders.order, DetailsChange { typed, mask, request_id, record })
+                .await;
+        }
         let mut row = found.draft_row();
         let mut is_address_removed = found.is_address_removed();
         match row.corrections.lines().enumerate().find(|(_, line)| line.starts_with(&request_id)) {
@@ -80,7 +97,9 @@ impl Api {
                 if visitor.is_some() {
                     let visitor = self.check_visitor(visitor).await?;
                     self.node.contacts.may_open(&visitor, found).then_some(()).ok_or_else(order_not_found)?;
-                    if !self.may_correct(&visitor, found, &order) {
+                    if !self.may_correct(&visitor, found, &order)
+                        && !self.may_correct_receipt(&visitor, found, &holders)
+                    {
                         let message = "only the payer can correct the contact, five times and within 30 minutes; staff can always do it";
                         return Err(Problem::new(Reason::CorrectionNotAllowed, message));
                     }
@@ -96,6 +115,10 @@ impl Api {
                     submit_all(caller, &holders, |state| list_cancellations(state, &holders)).await?;
                 }
                 let voids_codes = request.reissue_tickets || loses_address && !request.keep_codes;
+                self.correct_counter_contact(found, &typed).await?;
+                if loses_address {
+                    row.typed_email.clear();
+                }
                 row = self.apply_correction(row, Correction { typed, cleared, record, voids_codes });
                 self.node.store.put_order_contact(&row).await?;
             }
@@ -126,21 +149,10 @@ impl Api {
         clear_fields(&mut row.contact, |name| cleared.contains(&name));
         row.cleared_fields.extend(cleared.into_iter().map(String::from));
         let record = if voids_codes { format!("{record}{VOIDED_AT}{}", now.0) } else { record };
-        let records: Vec<&str> =
-            [&*record].into_iter().chain(row.corrections.lines()).take(REQUESTS_KEPT_MAX).collect();
         OrderContactRow {
             secret: self.node.clock.machine().draw_uuid().simple().to_string(),
-            corrections: records.join("\n"),
+            corrections: add_record(&row.corrections, &record),
             ..row
-        }
-    }
-}
-
-fn clear_fields(contact: &mut ContactRow, is_chosen: impl Fn(&'static str) -> bool) {
-    let fields = [&mut contact.name, &mut contact.email, &mut contact.phone, &mut contact.language];
-    for (name, field) in CONTACT_FIELDS.into_iter().zip(fields) {
-        if is_chosen(name) {
-            field.clear();
         }
     }
 }

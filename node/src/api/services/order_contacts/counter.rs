@@ -1,12 +1,12 @@
 //! Stores the contact that comes with a sale, a gift or a reservation at the counter.
 
 use earlybird_core::contacts::{TicketHolder, fill_gaps};
+use earlybird_core::payments::read_unpaid_deadline;
 use earlybird_engine::{LONG_HOLD_MAX, State};
 use earlybird_persistence::{ContactRow, OrderContactRow};
 use earlybird_proto::v1;
 use tonic::{Request, Status};
 
-use super::set::find_unpaid_deadline;
 use crate::api::Api;
 use crate::api::auth::{Caller, Role};
 use crate::api::errors::Problem;
@@ -41,16 +41,15 @@ impl CounterContact {
             (names::hold("hold", &request.hold)?, validate::buyer(request.buyer_id.clone())?);
         let shard = api.find_visible_shard(&self.caller, id).await?;
         let is_buyers = |state: &State| state.hold(hold).is_some_and(|hold| *hold.buyer == buyer);
-        let deadline = find_unpaid_deadline(api, &shard, hold).await;
-        let (Ok(deadline), true) = (deadline, shard.read_state(is_buyers)) else { return Ok(()) };
-        let row = api
-            .node
-            .contacts
-            .of_holder(TicketHolder::of_hold(&shard.performance().id, hold, &buyer.0))
-            .await?
-            .draft_row();
+        if read_unpaid_deadline(&shard, hold).is_err() || !shard.read_state(is_buyers) {
+            return Ok(());
+        }
+        let mut checkout = api.node.payments.lock_checkout(&shard, hold, &buyer.0).await?;
+        let row = checkout.draft_row();
         let contact = fill_gaps(self.contact, Some(&row.contact));
-        api.store_order_contact(OrderContactRow { contact, payer: None, ..row }, deadline).await.map(drop)
+        let _left_to_engine =
+            checkout.store_row(OrderContactRow { contact, giver: None, payer: None, ..row }).await?;
+        Ok(())
     }
 
     /// For a hold that the request has made. A retry keeps a later correction, and stores nothing after an erasure.
@@ -67,9 +66,11 @@ impl CounterContact {
                 state.hold(hold).is_some_and(|held| held.buyer.0 == buyer)
                     || state.orders_of(&buyer.into()).any(|order| order.hold == hold)
             };
-            if found.own.is_some() || !api.find_shard(id).await?.read_state(is_buyers) {
+            let shard = api.find_shard(id).await?;
+            if found.own.is_some() || !shard.read_state(is_buyers) {
                 return Ok(());
             }
+            shard.mark_contact(hold);
             let row = OrderContactRow { contact: self.contact, ..found.draft_row() };
             api.store_order_contact(row, api.node.clock.now().plus(LONG_HOLD_MAX)).await.map(drop)
         };

@@ -142,15 +142,20 @@ impl Api {
                 "is a member or the first account of its mailbox, and so no duplicate",
             ));
         }
-        self.node.store.set_separate(&address.email_key, !request.undo).await?;
+        contacts
+            .account_changes
+            .follow_write(self.node.store.set_separate(&address.email_key, !request.undo))
+            .await?;
         Ok(v1::SeparateAccountResponse {})
     }
 }
 
 /// An organiser does not learn the address with which the payer signs in.
 fn list_keys(found: &HolderContact, reader: ContactReader) -> BTreeSet<String> {
-    let (contact, account) =
-        (found.show_to(reader), found.account.as_ref().filter(|_| reader == ContactReader::House));
+    let (contact, account) = (
+        found.giver().unwrap_or(found.show_to(reader)),
+        found.account.as_ref().filter(|_| reader == ContactReader::House),
+    );
     let mailboxes = account.into_iter().chain([contact]).map(|contact| mailbox_key(&contact.email));
     mailboxes.chain([phone_key(&contact.phone)]).filter(|key| !key.is_empty()).collect()
 }

@@ -1,15 +1,14 @@
-//! Finds the visitor, the order and the contacts that a request names.
+//! Finds the order and the contacts that a request names.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use earlybird_core::contacts::{HolderContact, TicketHolder, Visitor};
+use earlybird_core::contacts::{HolderContact, TicketHolder};
 use earlybird_core::mail::is_for_order_address;
 use earlybird_core::sale::shard::Shard;
 use earlybird_engine::{HoldId, OrderId, Rejection};
 use earlybird_persistence::{self as store, MailFilter, MailState};
 use earlybird_proto::v1::{self, order_contact::Source};
-use earlybird_text::contacts::{email_key, parse_email};
 
 use crate::api::Api;
 use crate::api::auth::Caller;
@@ -18,7 +17,6 @@ use crate::api::services::contact_fields::{check_optional_buyer, wire_details, w
 use crate::api::services::mail::END_OF_TIME;
 use crate::api::wire::names;
 
-const LINK_SECRETS_MAX: usize = 32;
 const MESSAGES_READ_MAX: usize = 100;
 
 /// An order, with the contact of its buyer and then those of its recipients.
@@ -41,35 +39,16 @@ pub(super) fn order_not_found() -> Problem {
     Problem::new(Reason::OrderNotFound, "no such order")
 }
 
-pub(super) fn reject(shard: &Shard, rejection: Rejection) -> Problem {
+pub(in crate::api::services) fn reject(shard: &Shard, rejection: Rejection) -> Problem {
     Problem::from_rejection(rejection, &shard.performance().name)
 }
 
 impl Api {
-    pub(super) async fn check_visitor(&self, wire: Option<v1::Visitor>) -> Result<Visitor, Problem> {
-        let v1::Visitor { account_id, verified_email, guest_id, link_secrets } = wire.unwrap_or_default();
-        if link_secrets.len() > LINK_SECRETS_MAX {
-            return Err(Problem::invalid_field(
-                "visitor.link_secrets",
-                format!("at most {LINK_SECRETS_MAX} values"),
-            ));
-        }
-        let email = parse_email(&verified_email)
-            .map_err(|what| Problem::invalid_field("visitor.verified_email", what))?;
-        let guest = check_optional_buyer("visitor.guest_id", guest_id)?;
-        let account_ids = match check_optional_buyer("visitor.account_id", account_id)? {
-            Some(id) => self.node.contacts.find_account(&id).await?.ids,
-            None => Vec::new(),
-        };
-        Ok(Visitor {
-            account_ids,
-            email_key: (!email.is_empty()).then(|| email_key(&email)),
-            guest,
-            link_secrets,
-        })
-    }
-
-    pub(super) async fn find_visible_shard(&self, caller: &Caller, id: &str) -> Result<Arc<Shard>, Problem> {
+    pub(in crate::api::services) async fn find_visible_shard(
+        &self,
+        caller: &Caller,
+        id: &str,
+    ) -> Result<Arc<Shard>, Problem> {
         caller.may_see(id)?;
         self.find_shard(id).await
     }
@@ -164,7 +143,10 @@ impl Api {
 }
 
 /// The buyer of a hold, also after it has become an order.
-pub(super) fn find_holder_of_hold(shard: &Shard, hold: HoldId) -> Result<TicketHolder, Problem> {
+pub(in crate::api::services) fn find_holder_of_hold(
+    shard: &Shard,
+    hold: HoldId,
+) -> Result<TicketHolder, Problem> {
     let id = &shard.performance().id;
     let holder = shard.read_state(|state| {
         let of_order =

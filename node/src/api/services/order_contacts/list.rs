@@ -54,13 +54,10 @@ impl Api {
         let holders: Vec<_> =
             candidates.iter().map(|row| TicketHolder::of_row(row, row.buyer.as_str())).collect();
         for (row, found) in candidates.iter().zip(self.node.contacts.of_holders(&holders).await?) {
-            if self.node.contacts.may_open(&visitor, &found) {
-                orders.push(self.grant_order(
-                    &visitor,
-                    &found,
-                    listed_order(&self.node, row).await?,
-                    self.show_contact(caller, &found),
-                ));
+            if let Some(rights) = self.node.contacts.find_rights(&visitor, &found) {
+                let (order, contact) =
+                    (listed_order(&self.node, row).await?, self.show_contact(caller, &found));
+                orders.extend(self.grant_order((&visitor, rights), &found, order, contact));
             }
         }
         let mut claims = v1::BuyerClaims::default();
@@ -108,7 +105,9 @@ impl Api {
         claims: &mut v1::BuyerClaims,
     ) -> Result<(), Problem> {
         let contacts = &self.node.contacts;
-        if !visitor.has_id(buyer) {
+        let has_id = visitor.has_id(buyer);
+        // The waitlists of a guest id may be another person's than the one who has signed in since.
+        if !has_id || visitor.is_signed_in() && !visitor.account_ids.contains(buyer) {
             let entries =
                 all.waitlist_entries.iter().chain(&all.group_entries).map(|entry| &entry.performance);
             let mut open = BTreeSet::new();
@@ -120,7 +119,7 @@ impl Api {
                     contacts.may_open(visitor, &contacts.of_holder(waiter).await?).then(|| name.clone()),
                 );
             }
-            all.holds.retain(|hold| hold.offer && open.contains(&hold.performance));
+            all.holds.retain(|hold| if hold.offer { open.contains(&hold.performance) } else { has_id });
             all.waitlist_entries.retain(|entry| open.contains(&entry.performance));
             all.group_entries.retain(|entry| open.contains(&entry.performance));
         }
@@ -163,8 +162,8 @@ impl Api {
         {
             let is_own_row = match &row.payer {
                 Some(payer) if payer.is_account => visitor.account_ids.contains(&payer.id),
-                _ if row.contact.email.is_empty() => is_own.get(&row.key.buyer) == Some(&true),
-                _ => is_own_address(&row.contact.email),
+                _ if row.payer_contact().email.is_empty() => is_own.get(&row.key.buyer) == Some(&true),
+                _ => is_own_address(&row.payer_contact().email),
             };
             for id in row.payer.map(|payer| payer.id).into_iter().chain([row.key.buyer]) {
                 *is_own.entry(id).or_insert(true) &= is_own_row;

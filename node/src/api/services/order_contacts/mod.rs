@@ -1,11 +1,13 @@
 //! The `OrderContacts` service. The rule for access is in the core's `contacts/access.rs`.
 
 mod correct;
+mod correct_details;
 pub(super) mod counter;
 mod duplicates;
-mod find;
+pub(super) mod find;
 pub(super) mod follow_buyer;
+pub(super) mod hold;
 mod list;
-mod open;
-mod set;
+pub(super) mod open;
+pub(super) mod set;
 mod share;

@@ -1,6 +1,7 @@
 //! Stores what a visitor has typed for a hold, a waitlist or a transfer.
 
 use earlybird_core::contacts::{HolderContact, TicketHolder};
+use earlybird_core::payments::{LockedCheckout, read_unpaid_deadline};
 use earlybird_core::runtime::time::to_store;
 use earlybird_core::sale::contact_retention::REVIEW_AFTER;
 use earlybird_core::sale::shard::Shard;
@@ -34,23 +35,26 @@ impl Api {
         let payer = visitor
             .as_payer()
             .ok_or_else(|| Problem::invalid_field("visitor", "needs an account_id or a guest_id"))?;
-        let (found, deadline) = if let Some(hold) = hold {
-            let found = self.reach_hold(&shard, hold, &visitor).await?.0;
-            (found, find_unpaid_deadline(self, &shard, hold).await?)
+        let fill_row =
+            |row| OrderContactRow { contact, giver: None, payer: Some(payer), terms_version, ..row };
+        let row = if let Some(hold) = hold {
+            let mut checkout = self.lock_live_hold(&shard, hold).await?;
+            self.require_payer(&shard, hold, checkout.stored(), &visitor).await?;
+            let row = fill_row(checkout.draft_row());
+            self.store_checkout(&shard, &mut checkout, row).await?;
+            checkout.draft_row()
         } else {
             let buyer = Some(check_buyer(buyer_id)?).filter(|buyer| visitor.has_id(buyer));
             let buyer = buyer
                 .ok_or_else(|| Problem::invalid_field("buyer_id", "must be one of the visitor's ids"))?;
-            (
-                self.node
-                    .contacts
-                    .of_holder(TicketHolder::of_waiter(&shard.performance().id, buyer.as_str()))
-                    .await?,
+            let waiter = TicketHolder::of_waiter(&shard.performance().id, buyer.as_str());
+            let stored = self.node.contacts.read_own_row(&waiter).await?;
+            self.store_order_contact(
+                fill_row(stored.unwrap_or_else(|| waiter.draft_blank_row())),
                 shard.now(),
             )
+            .await?
         };
-        let row = OrderContactRow { contact, payer: Some(payer), terms_version, ..found.draft_row() };
-        let row = self.store_order_contact(row, deadline).await?;
         // With an address, the row takes nothing from other contacts, so the answer needs no further reads.
         if !row.contact.email.is_empty() {
             return Ok(v1::OrderContact {
@@ -58,7 +62,7 @@ impl Api {
                 ..wire_order_contact(&row)
             });
         }
-        Ok(self.show_contact(caller, &self.node.contacts.of_holder(found.holder).await?))
+        Ok(self.show_contact(caller, &self.node.contacts.of_holder(TicketHolder::of_key(&row.key)).await?))
     }
 
     /// Stores the contact of a transfer that is about to be accepted. A transfer that is not open is left to the engine.
@@ -96,21 +100,37 @@ impl Api {
             .map(drop)
     }
 
-    /// Stores a row for a hold that ends at `deadline`, and returns it.
+    /// Stores a row that no payment reads, and returns it. It is reviewed some days after `deadline`.
     pub(super) async fn store_order_contact(
         &self,
-        mut row: OrderContactRow,
+        row: OrderContactRow,
         deadline: Timestamp,
     ) -> Result<OrderContactRow, Problem> {
-        let clock = &self.node.clock;
-        row.contact.buyer = row.key.buyer.clone();
-        row.contact.updated_at = to_store(clock.now());
-        if row.secret.is_empty() {
-            row.secret = clock.machine().draw_uuid().simple().to_string();
+        let row = OrderContactRow { review_at: Some(to_store(deadline.plus(REVIEW_AFTER))), ..row };
+        Ok(self.node.contacts.put_own_row(row, &self.node.clock).await?)
+    }
+
+    pub(in crate::api::services) async fn lock_live_hold<'c>(
+        &'c self,
+        shard: &'c Shard,
+        hold: HoldId,
+    ) -> Result<LockedCheckout<'c>, Problem> {
+        let buyer =
+            shard.read_state(|state| Some(state.live_hold(shard.now(), state.hold(hold)?)?.buyer.clone()));
+        let buyer = buyer.ok_or_else(|| reject(shard, Rejection::HoldNotFound))?;
+        Ok(self.node.payments.lock_checkout(shard, hold, &buyer.0).await?)
+    }
+
+    pub(in crate::api::services) async fn store_checkout(
+        &self,
+        shard: &Shard,
+        checkout: &mut LockedCheckout<'_>,
+        row: OrderContactRow,
+    ) -> Result<(), Problem> {
+        match checkout.store_row(row).await? {
+            Ok(()) => Ok(()),
+            Err(rejection) => Err(reject_durably(self, shard, rejection).await),
         }
-        row.review_at = Some(to_store(deadline.plus(REVIEW_AFTER)));
-        self.node.store.put_order_contact(&row).await?;
-        Ok(row)
     }
 }
 
@@ -119,18 +139,23 @@ pub(super) fn changes_address(found: &HolderContact, typed: &ContactRow) -> bool
     !found.contact.email.is_empty() && email_key(&found.contact.email) != email_key(&typed.email)
 }
 
-pub(super) async fn find_unpaid_deadline(
+pub(in crate::api::services) async fn find_unpaid_deadline(
     api: &Api,
     shard: &Shard,
     hold: HoldId,
 ) -> Result<Timestamp, Problem> {
-    match shard.read_state(|state| {
-        state.live_hold(shard.now(), state.hold(hold)?).map(|hold| (hold.order, hold.deadline))
-    }) {
-        Some((None, deadline)) => Ok(deadline),
-        Some((Some(order), _)) => {
-            Err(reject(shard, api.read_durably(shard, |_| Rejection::PaymentInProgress(order)).await?))
-        }
-        None => Err(reject(shard, Rejection::HoldNotFound)),
+    match read_unpaid_deadline(shard, hold) {
+        Ok(deadline) => Ok(deadline),
+        Err(rejection) => Err(reject_durably(api, shard, rejection).await),
     }
+}
+
+/// An error must not name a payment that a crash could take back.
+async fn reject_durably(api: &Api, shard: &Shard, rejection: Rejection) -> Problem {
+    if matches!(rejection, Rejection::PaymentInProgress(_))
+        && let Err(problem) = api.read_durably(shard, |_| ()).await
+    {
+        return problem;
+    }
+    reject(shard, rejection)
 }

@@ -46,7 +46,9 @@ impl Client {
 
         let tagged = address_of(&format!("{guest}+2"));
         let hold = self.check_out(&performance, vec![2], as_guest(&self.draw_spare_id()), &tagged).await?;
-        self.demand_refusal(message!(ClaimShareRequest { name: hold.name }), Reason::LimitReached).await?;
+        self.demand_refusal(message!(ClaimShareRequest { name: hold.name.clone() }), Reason::LimitReached)
+            .await?;
+        self.demand_refusal(self.draft_payment(&hold, ""), Reason::LimitReached).await?;
         self.buy_as_owner_of_mailbox(&performance, &email).await?;
 
         let search = message!(SearchContactsRequest { text: guest.to_uppercase() });

@@ -6,7 +6,7 @@ use data_encoding::BASE64URL_NOPAD;
 use earlybird_proto::v1;
 use tokio::time::timeout;
 
-use super::coupons::keep_promo_code;
+use super::promo_code::keep_promo_code;
 use crate::answer::Answer;
 use crate::catalogue::{list_coming_phases, performance_of};
 use crate::cookies::{YEAR_S, hash};
@@ -25,13 +25,11 @@ const REFUSALS: [&str; 3] = ["ACCESS_CODE_INVALID", "ACCESS_CODE_USED", "INVALID
 #[derive(Default)]
 pub(super) struct Access {
     pub(super) code: String,
-    /// That of the code, or else of the member.
-    pub(super) grade: String,
     pub(super) is_withdrawn: bool,
 }
 
 /// Whether a code can open a presale, an allotment or a ticket type of the performance.
-pub(super) fn takes_codes(performance: &v1::Performance) -> bool {
+fn takes_codes(performance: &v1::Performance) -> bool {
     performance.phases.iter().any(|phase| !phase.grades.is_empty()) || asks_for_grade(performance)
 }
 
@@ -57,34 +55,64 @@ pub(super) async fn has_useful_codes(visit: &Visit, performance: &v1::Performanc
         }
 }
 
-pub(super) async fn find_access(
+/// The code that this browser has for a performance.
+#[derive(Default)]
+pub(super) struct KeptCode {
+    /// Empty for none.
+    pub(super) text: String,
+    /// The visitor's id that has entered it; may be empty. A personal code works for no other.
+    pub(super) redeemer: String,
+    /// False for the latest code of another date. That gets one try, so a buyer types a code once for all dates of a show.
+    pub(super) is_own: bool,
+}
+
+impl KeptCode {
+    pub(super) fn read(visit: &Visit, performance: &v1::Performance) -> Self {
+        let codes = read_codes(visit);
+        let own = codes.iter().find(|(name, _)| *name == performance.name);
+        let code = own.or_else(|| codes.iter().find(|(_, code)| !code.is_empty()));
+        let Some((_, text)) = code.filter(|(_, code)| !code.is_empty() && takes_codes(performance)) else {
+            return Self::default();
+        };
+        let redeemer =
+            visit.buyers().into_iter().find(|own| visit.cookies.get("redeemer") == Some(&hash(own)));
+        Self { text: text.clone(), redeemer: redeemer.unwrap_or_default().to_owned(), is_own: own.is_some() }
+    }
+
+    /// Updates the cookie after the node has tried the code for a buyer, in the performance of the path.
+    pub(super) fn settle(self, visit: &Visit, buyer: &str, refusal: Option<&str>) -> Access {
+        let performance = performance_of(visit.name());
+        match refusal {
+            _ if self.text.is_empty() => Access::default(),
+            None => {
+                keep_code(visit, performance, &self.text);
+                Access { code: self.text, is_withdrawn: false }
+            }
+            // The code stays for the id that has entered it.
+            Some(_) if !self.redeemer.is_empty() && self.redeemer != buyer => Access::default(),
+            Some(reason) if REFUSALS.contains(&reason) => {
+                keep_code(visit, performance, "");
+                Access { code: String::new(), is_withdrawn: self.is_own }
+            }
+            Some(_) => {
+                Access { code: if self.is_own { self.text } else { String::new() }, is_withdrawn: false }
+            }
+        }
+    }
+}
+
+/// The kept code, if it still works for this buyer. Empty otherwise.
+pub(in crate::pages) async fn find_working_code(
     visit: &Visit,
     buyer: &str,
     performance: &v1::Performance,
-) -> Outcome<Access> {
-    if !takes_codes(performance) {
-        return Ok(Access::default());
+) -> Outcome<String> {
+    let code = KeptCode::read(visit, performance);
+    let mut refusal = None;
+    if !code.text.is_empty() {
+        refusal = require_answer(redeem(visit, buyer, &code.text).await)?.err().map(|error| error.reason);
     }
-    let mut access = check_kept_code(visit, buyer, &performance.name).await?;
-    if access.grade.is_empty() && buyer != visit.guest && asks_for_grade(performance) {
-        access.grade = read_grade(visit, buyer).await?;
-    }
-    Ok(access)
-}
-
-/// Empty for a buyer who is no member.
-pub(super) async fn read_grade(visit: &Visit, buyer: &str) -> Outcome<String> {
-    let member = visit.shop.node.ask(v1::GetMemberRequest { member_id: buyer.into() }).await?;
-    Ok(member.map(|member| member.grade).unwrap_or_default())
-}
-
-/// Whether this browser has a code for the performance that this id has entered. A personal code works for no other.
-pub(super) fn has_entered_code(visit: &Visit, buyer: &str, performance: &v1::Performance) -> bool {
-    let codes = read_codes(visit);
-    takes_codes(performance)
-        && visit.cookies.get("redeemer") == Some(&hash(buyer))
-        && codes.iter().any(|(_, code)| !code.is_empty())
-        && !codes.contains(&(performance.name.clone(), String::new()))
+    Ok(code.settle(visit, buyer, refusal.as_deref()).code)
 }
 
 /// Keeps the code of the form if it is an access code or a promo code. An empty code removes the kept one.
@@ -117,54 +145,24 @@ pub(super) async fn enter_code_as(visit: &Visit, buyer: &str) -> Outcome<Answer>
     Ok(Answer::go_to(&add_query(&format!("/{performance}"), &[("failure", failure)])))
 }
 
-/// Redeems and keeps a code for the performance in the path.
-pub(super) async fn apply_access_code(visit: &Visit, buyer: &str, code: &str) -> Outcome<()> {
-    let performance = performance_of(visit.name());
-    redeem(visit, buyer, performance, code).await?;
-    keep_code(visit, performance, code);
+async fn apply_access_code(visit: &Visit, buyer: &str, code: &str) -> Outcome<()> {
+    redeem(visit, buyer, code).await.inspect(|()| keep_redeemed_code(visit, buyer, code))
+}
+
+/// For the performance in the path.
+pub(super) fn keep_redeemed_code(visit: &Visit, buyer: &str, code: &str) {
+    keep_code(visit, performance_of(visit.name()), code);
     visit.cookies.set("redeemer", &hash(buyer), YEAR_S);
-    Ok(())
 }
 
-/// The code may have been revoked. A performance without an entry gets one try with the latest code, so a buyer types a code once for all
-/// dates of a show.
-async fn check_kept_code(visit: &Visit, buyer: &str, performance: &str) -> Outcome<Access> {
-    let codes = read_codes(visit);
-    let own = codes.iter().find(|(name, _)| name == performance);
-    let Some((_, code)) =
-        own.or_else(|| codes.iter().find(|(_, code)| !code.is_empty())).filter(|(_, code)| !code.is_empty())
-    else {
-        return Ok(Access::default());
-    };
-    Ok(match require_answer(redeem(visit, buyer, performance, code).await)? {
-        Ok(grade) => {
-            keep_code(visit, performance, code);
-            Access { code: code.clone(), grade, is_withdrawn: false }
-        }
-        // The code stays for the id that has entered it.
-        Err(_)
-            if visit
-                .buyers()
-                .iter()
-                .any(|own| *own != buyer && visit.cookies.get("redeemer") == Some(&hash(own))) =>
-        {
-            Access::default()
-        }
-        Err(error) if REFUSALS.contains(&error.reason.as_str()) => {
-            keep_code(visit, performance, "");
-            Access { is_withdrawn: own.is_some(), ..Access::default() }
-        }
-        Err(_) => Access { code: own.map(|(_, code)| code.clone()).unwrap_or_default(), ..Access::default() },
-    })
-}
-
-async fn redeem(visit: &Visit, buyer: &str, performance: &str, code: &str) -> Outcome<String> {
-    let request = v1::RedeemAccessCodeRequest {
-        performance: performance.into(),
-        buyer_id: buyer.into(),
-        code: code.into(),
-    };
-    Ok(visit.shop.node.call(request).await?.grade)
+async fn redeem(visit: &Visit, buyer: &str, code: &str) -> Outcome<()> {
+    let performance = performance_of(visit.name()).into();
+    visit
+        .shop
+        .node
+        .call(v1::RedeemAccessCodeRequest { performance, buyer_id: buyer.into(), code: code.into() })
+        .await
+        .map(drop)
 }
 
 /// The code of each performance, the latest first. An empty code means that the buyer has none for it.

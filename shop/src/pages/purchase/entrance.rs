@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use earlybird_proto::time::duration_ms;
 use earlybird_proto::v1;
+use earlybird_text::buyers::is_guest_id;
 use http::StatusCode;
 use minijinja::context;
 use serde_json::json;
@@ -22,12 +23,12 @@ const SIGN_IN_REQUIRED: &str = "SIGN_IN_REQUIRED";
 const MANY_GUESTS: &str = "MANY_GUESTS";
 const DUPLICATE_ACCOUNT: &str = "DUPLICATE_ACCOUNT";
 
-pub(super) fn requires_sign_in(visit: &Visit, performance: &v1::Performance) -> bool {
+pub(in crate::pages) fn requires_sign_in(visit: &Visit, performance: &v1::Performance) -> bool {
     performance.sign_in_required || visit.shop.settings.sign_in == SignInRule::Required
 }
 
 /// Refuses a guest, and the second account of a mailbox.
-pub(super) fn require_person(visit: &Visit) -> Outcome<()> {
+pub(in crate::pages) fn require_person(visit: &Visit) -> Outcome<()> {
     match &visit.account {
         None => Err(ShopError::refused(SIGN_IN_REQUIRED)),
         Some(account) if account.first_email.is_some() => Err(ShopError::refused(DUPLICATE_ACCOUNT)),
@@ -36,9 +37,13 @@ pub(super) fn require_person(visit: &Visit) -> Outcome<()> {
 }
 
 /// Checks that the visitor may act under one of their ids.
-pub(super) async fn admit_buyer(visit: &Visit, buyer: &str, performance: &v1::Performance) -> Outcome<()> {
+pub(in crate::pages) async fn admit_buyer(
+    visit: &Visit,
+    buyer: &str,
+    performance: &v1::Performance,
+) -> Outcome<()> {
     if requires_sign_in(visit, performance) {
-        return if buyer == visit.guest {
+        return if is_guest_id(buyer) {
             Err(ShopError::refused(SIGN_IN_REQUIRED))
         } else {
             require_person(visit)
@@ -60,7 +65,7 @@ async fn spend_budget(
 ) -> Outcome<bool> {
     let owner = match (visit.client, require_person(visit)) {
         (Some(client), Err(_)) => BudgetOwner::Client(client),
-        (Some(_), Ok(())) if buyer == visit.guest => BudgetOwner::Account(visit.buyer().into()),
+        (Some(_), Ok(())) if is_guest_id(buyer) => BudgetOwner::Account(visit.buyer().into()),
         _ => return Ok(true),
     };
     let hold_ms =
@@ -76,7 +81,7 @@ async fn has_no_claims(visit: &Visit, buyer_id: String) -> Outcome<bool> {
 }
 
 /// With this token a page acts for an admitted buyer, in this performance, for some minutes.
-pub(super) async fn open_session(
+pub(in crate::pages) async fn open_session(
     visit: &Visit,
     buyer: &str,
     performance: &v1::Performance,
@@ -86,7 +91,19 @@ pub(super) async fn open_session(
         buyer_id: buyer.into(),
         origin: visit.shop.settings.url.clone(),
     };
-    let session = visit.shop.node.call(request).await?;
+    show_session(visit, buyer, performance, visit.shop.node.call(request).await?).await
+}
+
+/// Hands a token to a buyer whom [`admit_buyer`] has admitted.
+pub(super) async fn show_session(
+    visit: &Visit,
+    buyer: &str,
+    performance: &v1::Performance,
+    session: v1::BrowserSession,
+) -> Outcome<serde_json::Value> {
+    if buyer == visit.guest {
+        visit.mark_guest_as_active();
+    }
     let remaining = session.remaining.unwrap_or_default();
     spend_budget(visit, buyer, performance, duration_ms(&remaining)).await?;
     Ok(json!({"buyer": buyer, "token": session.token, "lastsS": remaining.seconds}))

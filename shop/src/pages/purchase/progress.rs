@@ -4,9 +4,8 @@
 use earlybird_proto::v1::{self, order::State};
 use minijinja::context;
 
-use super::checkout::return_to_checkout;
+use super::links::{is_at_provider, link_to_outcome, link_to_retry, return_to_checkout};
 use super::payment::point_to_own_browser;
-use super::payment_links::{is_at_provider, link_to_outcome, link_to_retry};
 use crate::access::{find_order_of_hold, read_order_as_payer};
 use crate::answer::Answer;
 use crate::catalogue::performance_of;
@@ -26,7 +25,7 @@ pub(crate) async fn show_payment(visit: &Visit) -> Outcome<Answer> {
         Ok(Some(order)) => return Ok(Answer::go_to(&link_to_outcome(&order))),
         Ok(None) if attempt.is_none() => return point_to_own_browser(visit, "return_to_browser"),
         Ok(None) if visit.form.text("until").parse().unwrap_or(0) <= now_ms() => {
-            return Ok(return_to_checkout(visit, visit.form.text("coupon"), "PAYMENT_NOT_STARTED"));
+            return Ok(return_to_checkout(visit, "PAYMENT_NOT_STARTED"));
         }
         Err(error) if !error.is_unanswered() => return Err(error),
         // The page goes on asking while the node is busy or restarts.

@@ -1,0 +1,1 @@
+UPDATE last_account_change SET number = max(number + 1, CAST(unixepoch('subsec') * 1000 AS INTEGER))
