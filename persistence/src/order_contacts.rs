@@ -96,9 +96,11 @@ pub struct HolderRows {
 pub enum OrderContactFilter<'f> {
     /// By key.
     Keys(&'f [OrderContactKey]),
-    /// The rows whose buyer or payer is one of the ids, or whose holder or giver has this address. The latest change comes first.
+    /// The rows whose buyer or payer is one of the ids, or whose holder or giver has this address. The latest change
+    /// comes first.
     Person { ids: &'f [BuyerId], email_key: Option<&'f str> },
-    /// The rows whose payer is one of the ids, or whose holder or giver has this mailbox. The latest change comes first.
+    /// The rows whose payer is one of the ids, or whose holder or giver has this mailbox. The latest change comes
+    /// first.
     Mailbox { payers: &'f [BuyerId], mailbox_key: Option<&'f str> },
     /// By key.
     After(&'f OrderContactKey),

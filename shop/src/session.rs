@@ -142,7 +142,8 @@ impl Visit {
         self.cookies.get("active").map(|_| self.guest.clone()).unwrap_or_default()
     }
 
-    /// Gives a second person at this browser an id of their own, and returns it. The browser keeps the first one's orders.
+    /// Gives a second person at this browser an id of their own, and returns it. The browser keeps the first one's
+    /// orders.
     pub(crate) fn start_second_guest(&self) -> String {
         let earlier = self.cookies.get("guests").into_iter().flat_map(|secrets| secrets.split('.'));
         let former =

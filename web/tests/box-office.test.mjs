@@ -100,10 +100,10 @@ async function sellUnheard(seat, name) {
   await press(page, "Hold 1 seat");
   await total("₩51,000");
   await nameField().fill(name);
-  await page.route("**/SellHold", route => route.abort());
+  await page.route("**/SubmitCheckout", route => route.abort());
   await press(page, "Paid in cash");
   await shows("the result is unknown");
-  await page.unroute("**/SellHold");
+  await page.unroute("**/SubmitCheckout");
 }
 
 async function add(seats) {
@@ -497,7 +497,7 @@ test("requests whose replies are lost happen once, also after a reload", async (
   // The hold stays on the counter through a reload.
   await page.reload();
   await total("₩102,000");
-  let restore = await loseReplies(page, "SellHold");
+  let restore = await loseReplies(page, "SubmitCheckout");
   await press(page, "Paid in cash");
   await shows("the result is unknown");
   assert.deepEqual(await page.locator(".counter button").allTextContents(), ["Try again"]);

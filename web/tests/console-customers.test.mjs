@@ -169,6 +169,27 @@ test("a refused address is shown with its cause, and is corrected and resent", a
   assert.deepEqual(page.faults, []);
 });
 
+test("one form corrects a caller's reservation and order, after their mail has come back", async () => {
+  const [{ api }, performance, buyerId] = [house, await open(house, "misheard", "Misheard"), "counter-5a1f09c2"];
+  const contact = { name: "Hal Mayer", email: "gone@example.net" };
+  const order = await sellAtCounter(performance, [0], contact, buyerId);
+  await api.boxOffice.createLongHold({ performance, buyerId, seats: [1], expireTime: inDays(2), contact });
+  const page = await openHouse("");
+  await eventually("both failures", async () => (await api.mail.listMail({ performance, state: 3 })).messages.length === 2);
+  await page.reload();
+  await page.locator(`a[href="#/customers/${buyerId}"]`, { hasText: "Mail did not reach gone@example.net" }).click();
+  await press(page, "Edit contact");
+  assert.ok(await page.getByLabel(/^Reservation · Misheard/).isChecked());
+  await fill(page, { Name: "Hal Meier", "E-mail address": "hal@example.net" });
+  await press(page, "Save");
+  await showsCustomer(page, "Hal Meier");
+  await house.inbox.take("hal@example.net", /Your reservation/);
+  await house.inbox.take("hal@example.net", /Your booking/);
+  assert.deepEqual((await api.contacts.searchContacts({ text: "Mayer" })).contacts, []);
+  assert.equal((await api.orderContacts.getOrderContact({ name: order.name })).payerDetails, undefined);
+  assert.deepEqual(page.faults, []);
+});
+
 test("the export and the erasure of a guest cover only the person who was searched for", async () => {
   const [performance, buyerId] = [await open(house, "library", "Library"), "guest-0123456789abcdef0123"];
   const orders = [];

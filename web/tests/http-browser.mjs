@@ -23,11 +23,13 @@ async function readLiveSettings(folder) {
 }
 
 /** Opens a shop with optional sign-in, terms and mail. `more` is added to its settings file. */
-export async function openMailingShop({ nodeSettings = {}, signIn = "optional", isLive = false, more = "", ...settings } = {}) {
+export async function openMailingShop({
+  nodeSettings = {}, signIn = "optional", isLive = false, cacheMs = 0, more = "", ...settings
+} = {}) {
   const [folder, inbox] = [await mkdtemp(join(tmpdir(), "earlybird-people-")), await openInbox()];
   await writeFile(join(folder, "secret"), SHOP_SECRET);
   await writeFile(join(folder, "terms.md"), "No resale.");
-  const base = isLive ? await readLiveSettings(join(folder, "live")) : `cache_ms = 0\nsign_in = "${signIn}"`;
+  const base = isLive ? await readLiveSettings(join(folder, "live")) : `cache_ms = ${cacheMs}\nsign_in = "${signIn}"`;
   const config = `${base}\nsecret_file = "${folder}/secret"\nfiles_dir = "${folder}"\n${more}`;
   const house = await openShopHouse({ config, nodeSettings: url => ({ ...inbox.nodeSettings(url), ...nodeSettings }), ...settings });
   return {
@@ -232,8 +234,8 @@ export class HttpBrowser {
   }
 
   /** Returns the order's name. */
-  async pay(hold, email) {
-    await this.open(`pay/${hold}`, await this.fillCheckout(hold, email));
+  async pay(hold, email, more = {}) {
+    await this.open(`pay/${hold}`, { ...(await this.fillCheckout(hold, email)), ...more });
     const { path, text } = await this.waitForPayment(await this.open(`pay/${hold}`));
     assert.match(path, /\/orders\/\d+$/, text);
     return path;
@@ -253,15 +255,16 @@ export class HttpBrowser {
     return this;
   }
 
-  async changeAddress(email) {
+  /** `orders` are the orders of guests to tick. */
+  async changeAddress(email, orders = []) {
     await this.open("account", { buyerName: "Moved", email });
-    return this.open("account/address", { code: await this.takeCode(email) });
+    return this.open("account/address", [["code", await this.takeCode(email)], ...orders.map(name => ["order", name])]);
   }
 }
 
-export async function importMember({ api }, memberId, email, grade = "gold") {
+export async function importMember({ api }, memberId, email, grade = "gold", more = {}) {
   async function* messages() {
-    yield { members: [{ memberId, grade, contact: { email } }] };
+    yield { members: [{ memberId, grade, contact: { email }, ...more }] };
   }
   for await (const { rejected } of api.members.importMembers(messages())) assert.equal(Number(rejected), 0);
 }

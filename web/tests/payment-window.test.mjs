@@ -154,8 +154,12 @@ test("the provider's window waits for the guest's address, and for a node that i
   await page.getByLabel("Name", { exact: true }).fill("Ann");
   await page.getByLabel("E-mail for the tickets").fill("ann");
   await page.getByLabel("I accept the terms").check();
+  await page.getByRole("link", { name: "한국어" }).click();
+  await page.getByRole("link", { name: "English" }).click();
+  await page.getByText("By card").waitFor();
   await page.getByRole("button", { name: /^Pay ₩/ }).click();
   await page.getByRole("alert").getByText("Please enter an e-mail address").waitFor();
+  await page.locator("[name=email][aria-invalid]:focus").waitFor();
   await page.getByLabel("E-mail for the tickets").fill("ann@example.com");
   const duringOutage = act => shop.withoutNode(() => Promise.all([page.waitForResponse(answer => answer.status() === 503), act()]));
   await duringOutage(() => page.getByLabel("Ticket").first().selectOption("Child: ₩101,000"));

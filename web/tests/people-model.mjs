@@ -1,11 +1,14 @@
 // Predicts who can open and change each order, and who gets which mail. It knows nothing of the node's tables.
 
 export class PeopleModel {
-  /** By address: `{ id, former, isMember }`. */
+  /** By address: `{ id, former, guests, isMember }`. `guests` are the ids that sign-ins have brought along. */
   accounts = new Map();
-  /** Each is `{ guest, address, links }`. A browser that is signed in has an address. */
+  /** Each is `{ guest, formerGuests, isActive, address, links }`. A browser that is signed in has an address. */
   browsers = [];
-  /** Each has a `name`, its payer's `share` and perhaps a `received` one. A share is `{ buyer, payer, address, link }`. */
+  /**
+   * Each has a `name`, its payer's `share` and perhaps a `received` one. A share is `{ buyer, payer, address, link }`.
+   * That of a gift has the recipient's address, and a `giver` with the payer's `address` and `link`.
+   */
   orders = [];
   /** Pairs of an address and a subject that have not arrived yet, some with the link that they must have. */
   mail = [];
@@ -16,7 +19,22 @@ export class PeopleModel {
   }
 
   clear(browser) {
-    return Object.assign(browser, { guest: this.drawId("guest"), address: null, links: new Set() });
+    return Object.assign(browser, { formerGuests: [], address: null, links: new Set() }, this.drawGuest());
+  }
+
+  drawGuest() {
+    return { guest: this.drawId("guest"), isActive: false };
+  }
+
+  /** The account gets the browser's guest id, unless another person has used it. */
+  signIn(browser, address) {
+    if (!this.accounts.has(address)) this.accounts.set(address, { id: this.drawId("account"), guests: [] });
+    browser.address = address;
+    const used = this.shares.filter(share => [share.buyer, share.payer].includes(browser.guest));
+    const isOwn = share => [null, address].includes(this.findAccountAddress(share) ?? this.findPayer(share).address);
+    if (!browser.isActive || !used.every(isOwn)) return;
+    this.accounts.get(address).guests.unshift(browser.guest);
+    Object.assign(browser, this.drawGuest());
   }
 
   endSessions(address, except) {
@@ -36,36 +54,74 @@ export class PeopleModel {
     return this.orders.flatMap(order => [order.share, order.received]).filter(Boolean);
   }
 
+  findPayer(share) {
+    return share.giver ?? share;
+  }
+
+  findAccountAddress(share) {
+    return [...this.accounts.keys()].find(address => this.listIds(address).includes(share.payer));
+  }
+
+  /** A guest id counts for a person who has signed in only if it has paid with their address. */
   hasPaid(browser, share) {
-    return [browser.guest, ...this.listIds(browser.address)].includes(share.payer);
+    const brought = this.accounts.get(browser.address)?.guests.slice(0, 4) ?? [];
+    const isOwnAddress = !browser.address || [null, browser.address].includes(this.findPayer(share).address);
+    const hasGuest = [browser.guest, ...browser.formerGuests, ...brought].includes(share.payer);
+    return this.listIds(browser.address).includes(share.payer) || (hasGuest && isOwnAddress);
   }
 
-  lists(browser, share) {
-    return Boolean(share && !share.isVoid) && (this.hasPaid(browser, share) || (share.address !== null && share.address === browser.address));
-  }
-
-  opens(browser, share) {
-    return this.lists(browser, share) || (Boolean(share && !share.isVoid) && browser.links.has(share.link));
+  /** A link gives no right to exchange, transfer or return. */
+  changes(browser, share) {
+    return this.hasPaid(browser, share) || (browser.address !== null && browser.address === this.findPayer(share).address);
   }
 
   refunds(browser, share) {
-    return share.payer.startsWith("guest") ? this.opens(browser, share) : this.hasPaid(browser, share);
+    return share.payer.startsWith("guest") ? this.changes(browser, share) : this.hasPaid(browser, share);
   }
 
-  /** The order's address, and that of the account that paid. */
-  listMoneyAddresses(share) {
-    return [...new Set([share.address, ...[...this.accounts.keys()].filter(address => this.listIds(address).includes(share.payer))])];
+  seesPrices(browser, share) {
+    return this.changes(browser, share) || browser.links.has(this.findPayer(share).link);
+  }
+
+  lists(browser, share) {
+    if (!share || share.isVoid) return false;
+    return this.changes(browser, share) || (browser.address !== null && browser.address === share.address);
+  }
+
+  opens(browser, share) {
+    if (!share || share.isVoid) return false;
+    return this.lists(browser, share) || this.seesPrices(browser, share) || browser.links.has(share.link);
+  }
+
+  /** The order's address, and that of its giver or of the account that paid. */
+  listAddresses(share) {
+    const payer = share.giver ? share.giver.address : this.findAccountAddress(share);
+    return [...new Set([share.address, payer])].filter(Boolean);
   }
 
   expectConfirmation(share) {
-    const [own, account] = this.listMoneyAddresses(share);
-    this.mail.push([own, /^Your booking/, share.link]);
-    if (account && !share.hasCopy) this.mail.push([account, /^Your booking/]);
-    share.hasCopy ||= Boolean(account);
+    const [own, payer] = this.listAddresses(share);
+    this.mail.push([own, share.giver ? /^A gift/ : /^Your booking/, share.link]);
+    if (payer && !share.hasCopy) this.mail.push([payer, /^Your booking/, share.giver?.link]);
+    share.hasCopy ||= Boolean(payer);
   }
 
+  /** The recipient of a gift hears nothing of money. */
   expectRefund(share) {
-    for (const address of this.listMoneyAddresses(share)) this.mail.push([address, /^Refund for/]);
+    const told = share.giver ? [share.giver.address] : this.listAddresses(share);
+    for (const address of told.filter(Boolean)) this.mail.push([address, /^Refund for/]);
+    if (share.giver && share.address) this.mail.push([share.address, /no longer valid/]);
+  }
+
+  /** Moves what the account has paid or received, and the ticked orders of guests. */
+  moveShares(old, address, ticked) {
+    for (const order of this.orders) {
+      const { share, received } = order;
+      const hasPaid = this.listIds(old).includes(share.payer) || ticked.includes(order);
+      const isGift = Boolean(share.giver) || /^(account|member)/.test(share.payer);
+      const moved = [(hasPaid || isGift) && share, hasPaid && share.giver, received];
+      for (const each of moved) if (each && each.address === old) this.readdress(each, address);
+    }
   }
 
   readdress(share, address) {
@@ -75,7 +131,8 @@ export class PeopleModel {
   /** The account's ids, and the guests who have bought for nobody else. */
   listErasedIds(address) {
     const ids = this.listIds(address);
-    const isOwn = share => (share.payer.startsWith("guest") ? share.address === address : ids.includes(share.payer));
+    const isOwn = share =>
+      share.payer.startsWith("guest") ? this.findPayer(share).address === address : ids.includes(share.payer);
     const guests = this.shares.map(share => share.buyer).filter(id => id.startsWith("guest"));
     return [...ids, ...guests.filter(id => this.shares.every(share => share.buyer !== id || isOwn(share)))];
   }

@@ -15,17 +15,28 @@ async function signIn({ model, browser, address, codes }) {
   if (browser.address || codes.filter(each => each === address).length >= CODES_MAX) return;
   codes.push(address);
   await browser.real.signIn(address);
-  if (!model.accounts.has(address)) model.accounts.set(address, { id: model.drawId("account") });
-  browser.address = address;
+  model.signIn(browser, address);
 }
 
-async function buy({ model, browser, performance }, address, beforePayment) {
+/** `interrupt` runs before one of the steps of the purchase, and `recipient` makes it a gift. */
+async function buy({ model, browser, performance, pick }, address, { interrupt, recipient = address } = {}) {
   if (model.orders.length >= ORDERS_MAX) return;
-  const [buyer, seats] = [model.findBuyer(browser), [0, 1, 2].map(seat => seat + 3 * model.orders.length)];
-  const hold = await browser.real.hold(performance, seats);
-  await beforePayment?.();
-  const share = { buyer, payer: model.findBuyer(browser), address, link: {}, corrections: 0 };
-  model.orders.push({ name: await browser.real.pay(hold, address), seats, share });
+  const [moment, seats] = [pick(["hold", "form", "payment"]), [0, 1, 2].map(seat => seat + 3 * model.orders.length)];
+  const reach = async step => step === moment && (await interrupt?.());
+  const gift = recipient === address ? {} : { recipientName: "Friend", recipientEmail: recipient };
+  await browser.real.open(performance);
+  browser.isActive ||= !browser.address;
+  await reach("hold");
+  const [buyer, hold] = [model.findBuyer(browser), await browser.real.hold(performance, seats)];
+  const share = { buyer, payer: buyer, address: recipient, link: {}, corrections: 0 };
+  if (recipient !== address) share.giver = { address, link: {} };
+  await reach("form");
+  await browser.real.open(`choice/${hold}`, { ...(await browser.real.fillCheckout(hold, address)), ...gift });
+  const order = { seats, share: Object.assign(share, { payer: model.findBuyer(browser) }) };
+  model.orders.push(order);
+  await reach("payment");
+  share.payer = model.findBuyer(browser);
+  order.name = await browser.real.pay(hold, address, gift);
   model.expectConfirmation(share);
 }
 
@@ -43,8 +54,9 @@ const readSettled = (api, name) => eventually("settled order", async () => {
 
 export const STEPS = {
   buy: world => buy(world, world.browser.address ?? world.address),
-  give: world => buy(world, world.address),
-  signInHalfway: world => buy(world, world.pick(world.addresses), () => signIn(world)),
+  typeOtherAddress: world => buy(world, world.address),
+  give: world => buy(world, world.browser.address ?? world.pick(world.addresses), { recipient: world.address }),
+  signInHalfway: world => buy(world, world.pick(world.addresses), { interrupt: () => signIn(world) }),
   signIn,
   async changeUser(world) {
     await STEPS.leave(world);
@@ -70,13 +82,15 @@ export const STEPS = {
     await browser.real.open(link.url);
     browser.links.add(link);
   },
-  async changeAddress({ model, browser, addAddress }) {
+  async changeAddress({ model, browser, addAddress, pick }) {
     if (!browser.address) return;
     const [old, address] = [browser.address, addAddress()];
-    await browser.real.changeAddress(address);
+    const isGuests = ({ share }) => share.payer.startsWith("guest") && model.findPayer(share).address === old;
+    const ticked = model.orders.filter(order => isGuests(order) && pick([true, false]));
+    await browser.real.changeAddress(address, ticked.map(order => order.name));
     model.endSessions(old, browser);
+    model.moveShares(old, address, ticked);
     model.accounts.set(address, { ...model.accounts.get(old), hasChosenAddress: true }).delete(old);
-    for (const share of model.shares) if (share.address === old) model.readdress(share, address);
     model.mail.push([old, CHANGED]);
     browser.address = address;
   },
@@ -84,15 +98,15 @@ export const STEPS = {
     const account = model.accounts.get(address);
     if (!account?.isMember) {
       const id = model.drawId(`member ${seed}`);
-      model.accounts.set(address, { id, former: account?.id, isMember: true });
+      model.accounts.set(address, { id, former: account?.id, guests: account?.guests ?? [], isMember: true });
       return importMember(house, id, address);
     }
     // The list had the wrong address.
     const right = addAddress();
     if (account.hasChosenAddress) return importMember(house, account.id, right);
     model.endSessions(address);
-    model.accounts.set(right, { id: account.id, isMember: true }).delete(address);
-    if (account.former) model.accounts.set(address, { id: account.former });
+    model.accounts.set(right, { id: account.id, guests: [], isMember: true }).delete(address);
+    if (account.former) model.accounts.set(address, { id: account.former, guests: account.guests });
     model.mail.push([address, CHANGED]);
     return importMember(house, account.id, right);
   },
@@ -127,14 +141,18 @@ export const STEPS = {
     if (order.hasRefund) model.expectRefund(order.share);
   },
   async transfer({ house, model, browser, order, address, performance, pick }) {
-    const taker = order && !order.received && pick(model.browsers.filter(each => model.findBuyer(each) !== order.share.buyer));
-    if (!taker) return;
+    const taker = order && !order.received && pick(model.browsers);
+    const isSender = taker && model.findBuyer(taker) === order.share.buyer;
+    if (!taker || (isSender && [taker.address, model.findPayer(order.share).address].includes(address))) return;
     await browser.real.open(`transfer/${order.name}`, { seat: order.seats[1], request: randomUUID() });
     const { transfers: [transfer] } = await house.api.tickets.listTransfers({ order: order.name });
-    assert.equal(Boolean(transfer), model.opens(browser, order.share));
+    assert.equal(Boolean(transfer), model.changes(browser, order.share));
     if (!transfer) return;
     await taker.real.open(`${performance}/transfers/${transfer.token}`, { buyerName: "Taker", email: address, request: randomUUID() });
-    order.received = { buyer: model.findBuyer(taker), payer: model.findBuyer(taker), address, link: {} };
+    // A second person at the sender's computer gets an id of their own.
+    if (isSender) Object.assign(taker, { formerGuests: [taker.guest, ...taker.formerGuests] }, model.drawGuest());
+    const buyer = isSender ? taker.guest : model.findBuyer(taker);
+    order.received = { buyer, payer: buyer, address, link: {} };
     model.mail.push([address, /^Your tickets for/, order.received.link], [order.share.address, /transfer was accepted/]);
   },
   async postpone({ house, model, performance: name }) {
@@ -145,7 +163,7 @@ export const STEPS = {
       correction: true,
     });
     for (const order of model.orders.filter(each => !each.isOver)) {
-      const addresses = [...model.listMoneyAddresses(order.share), order.received?.address];
+      const addresses = [...model.listAddresses(order.share), order.received?.address];
       for (const address of new Set(addresses.filter(Boolean))) model.mail.push([address, /^New date/]);
     }
   },
@@ -153,7 +171,8 @@ export const STEPS = {
     const { address } = browser;
     if (!address) return;
     const ids = model.listErasedIds(address);
-    const isTouched = share => share && (ids.includes(share.buyer) || ids.includes(share.payer) || share.address === address);
+    const isOwn = share => ids.includes(share.buyer) || ids.includes(share.payer);
+    const isTouched = share => share && (isOwn(share) || [share.address, share.giver?.address].includes(address));
     // A valid ticket prevents the erasure.
     for (const order of model.orders.filter(each => !each.isOver && (isTouched(each.share) || isTouched(each.received)))) {
       const { refunds } = await api.orders.refundOrder({ name: order.name, reason: "erasure" });
@@ -177,7 +196,7 @@ export const STEPS = {
       });
     }
     for (const share of model.shares.filter(isTouched)) {
-      model.readdress(share, null);
+      for (const each of [share, share.giver]) if (each && (isOwn(share) || each.address === address)) model.readdress(each, null);
       for (const role of ["buyer", "payer"]) if (ids.includes(share[role])) share[role] = "erased";
     }
     model.endSessions(address);

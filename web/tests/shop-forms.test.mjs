@@ -75,3 +75,58 @@ test("a guest is found by some words of the name, and by the national form of th
     assert.deepEqual((await house.api.contacts.searchContacts({ text })).contacts.map(contact => contact.orderContact), [hold]);
   }
 });
+
+const createCampaign = (campaignId, terms) => house.api.coupons.createCampaign({
+  campaignId,
+  campaign: {
+    displayName: campaignId,
+    discount: { case: "percentBasisPoints", value: 1000 },
+    currencyCode: "KRW",
+    validDays: 1,
+    perMemberMax: 1,
+    ...terms,
+  },
+});
+
+test("a refused code leaves the ticket types, and a way back to the map leaves the code", async () => {
+  await createCampaign("large", { promoCode: "LARGE", claimable: true, spendMinMinor: 350_000n });
+  await createCampaign("small", { promoCode: "SMALL", claimable: true });
+  const [performance, browser] = ["performances/late-set", new HttpBrowser(house)];
+  const checkout = await browser.checkOut(performance, [0, 1]);
+  const ticket = ["0:child", "1:standard"];
+  const refused = await browser.press(checkout, "Use code", { ticket, promo: "LARGE" });
+  assert.deepEqual([readField(refused, "amount"), readField(refused, "promo")], ["301000", "LARGE"]);
+  assert.match(refused.alert, /minimum/);
+  const reduced = readField(await browser.press(refused, "Use code", { promo: "SMALL" }), "amount");
+  assert.equal(reduced, "271300");
+  assert.equal(readField(await browser.press(await browser.open(checkout.path), "Use code", { promo: "LARGE" }), "amount"), reduced);
+  await browser.open(performance);
+  assert.equal(readField(await browser.open(checkout.path), "amount"), reduced);
+});
+
+test("a declined payment keeps the form and the terms, and a returning account finds its name", async () => {
+  const [performance, browser] = [await house.sellDate(), await new HttpBrowser(house).signIn("eva@example.org")];
+  const checkout = await browser.checkOut(performance, [0]);
+  const typed = { buyerName: "Eva Berg", phone: "555 0101", terms: readField(checkout, "terms") };
+  const wrong = await browser.press(checkout, /^Pay /, { ...typed, recipientName: "Son" });
+  assert.ok("autofocus" in wrong.list("input").find(({ attributes }) => attributes.name === "recipientEmail").attributes);
+  await browser.pressPay(wrong, { recipientEmail: "son@example.org", paymentKey: "sim.KRW.REJECT_CARD_PAYMENT.1" });
+  const again = await browser.prefer("ko").open(checkout.path);
+  const fields = Object.fromEntries(again.listFields());
+  assert.deepEqual(fields, { ...fields, ...typed, recipientName: "Son", recipientEmail: "son@example.org" });
+  await browser.pressPay(await browser.prefer("en").open(checkout.path));
+  const next = await browser.checkOut(performance, [1]);
+  assert.deepEqual([readField(next, "buyerName"), readField(next, "recipientName")], ["Eva Berg", ""]);
+});
+
+test("a coupon is offered also after fifty later ones for another date", async () => {
+  const [performance, other] = [await house.sellDate(), await house.sellDate()];
+  await importMember(house, "1003", "zoe@example.org");
+  await createCampaign("tonight", { performances: [performance] });
+  await createCampaign("later", { performances: [other], perMemberMax: 50 });
+  const issue = id => house.api.coupons.issueCoupon({ campaign: `campaigns/${id}`, memberId: "1003" });
+  await issue("tonight");
+  await Promise.all(Array.from({ length: 50 }, () => issue("later")));
+  const checkout = await (await new HttpBrowser(house).signIn("zoe@example.org")).checkOut(performance, [0]);
+  assert.deepEqual(checkout.list("p", "offer").map(offer => offer.listWords("b")[0]).sort(), ["Welcome: 10% off", "tonight"]);
+});

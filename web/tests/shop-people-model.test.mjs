@@ -24,7 +24,9 @@ async function compareReach(model) {
     const listed = [];
     for (const { name, share, received, isOver, isCash } of model.orders) {
       const [page, what] = [await browser.real.open(name), `browser ${index} and ${name}`];
-      assert.equal(page.status === 200 && page.path === name, model.opens(browser, share), `opening: ${what}`);
+      const shown = model.opens(browser, share) && (model.seesPrices(browser, share) ? name : `tickets/${name}`);
+      assert.equal(page.status === 200 && !page.path.startsWith("received/") && page.path, shown, `opening: ${what}`);
+      if (shown !== name) assert.doesNotMatch(page.words, /₩\d/, `prices: ${what}`);
       assert.equal(page.text.includes("Refund this ticket"), !isOver && !isCash && model.refunds(browser, share), `refunding: ${what}`);
       if (received) assert.equal(await browser.real.canOpen(`received/${name}`), model.opens(browser, received), `received: ${what}`);
       if (model.lists(browser, share)) listed.push(name);
@@ -54,7 +56,7 @@ async function playSeed(house, seed) {
   }
   try {
     while (played.length < STEPS_PER_SEED) {
-      const step = pick(played.length < 6 ? ["buy", "give", "signIn", "signInHalfway"] : Object.keys(STEPS));
+      const step = pick(played.length < 6 ? ["buy", "give", "typeOtherAddress", "signIn", "signInHalfway"] : Object.keys(STEPS));
       const [browser, address, order] = [pick(model.browsers), pick(addresses), pick(model.orders.filter(each => !each.isOver))];
       played.push(`${step}: browser ${model.browsers.indexOf(browser)}, ${address}, ${order?.name}`);
       await STEPS[step]({ house, model, seed, performance, browser, address, order, addresses, links, codes, pick, addAddress, receiveMail });

@@ -21,7 +21,7 @@ impl JsonFields for Contact {
             ("update_time", json!(write_utc(self.update_time))),
         ];
         fields.extend((!self.order_contact.is_empty()).then(|| ("order_contact", json!(self.order_contact))));
-        fields.extend(self.gift_recipient.then(|| ("gift_recipient", json!(true))));
+        fields.extend(self.gift_recipient.then_some(("gift_recipient", json!(true))));
         fields
     }
 }

@@ -470,7 +470,8 @@ impl<'s> Promotion<'s> {
         }
     }
 
-    /// Whether `hold_again_after` or their own listing keeps a waiter from a standing place, by an earlier entry or by this one.
+    /// Whether `hold_again_after` or their own listing keeps a waiter from a standing place, by an earlier entry or by
+    /// this one.
     fn is_barred(&self, slot: BuyerSlot, seat: SeatIndex) -> bool {
         self.state.layout.standing_area_of(seat).is_some() && self.must_leave_to_others(slot, seat)
     }

@@ -373,7 +373,7 @@ class Sale:
             case "ListMail":
                 assert self.message
                 return {"buyerId": "", "performance": self.performance}
-            case "SendTestMail" | "BeginSignIn" | "BeginStaffSignIn":
+            case "SendTestMail" | "BeginSignIn" | "GetSignInDelivery" | "BeginStaffSignIn":
                 return {"email": f"{new_id()}@example.com"}
             case "SignInWithIdentity":
                 return {"issuer": "https://id.example", "subject": new_id()}
@@ -385,6 +385,12 @@ class Sale:
                 return {"session": session} | proof
             case "SetOrderContact":
                 return {"name": self.hold, "visitor": VISITOR, "contact": {"email": "bob@example.com"}}
+            case "OpenSale":
+                return {"visitor": VISITOR, "origin": "", "accessCode": ""}
+            case "OpenCheckout" | "UpdateCheckout":
+                return {"parts": [{"hold": self.hold}], "visitor": VISITOR}
+            case "SubmitCheckout":
+                return {"parts": [{"hold": self.hold}], "visitor": VISITOR, "own": {"paymentKey": new_id()}}
             case "ClaimShare":
                 return {"name": self.hold, "visitor": VISITOR}
             case "ListDuplicates":

@@ -193,7 +193,8 @@ with_own_statements!(
                 let mut transaction = connection.begin().await?;
                 let add = sqlx::query(sql).bind(guest.as_str()).bind(buyer.as_str()).bind(saturating(at.0));
                 add.execute(&mut *transaction).await?;
-                account_changes::add_account_changes(&mut transaction, &[AccountSubject::of_buyer(buyer.as_str())]).await?;
+                let subject = AccountSubject::of_buyer(buyer.as_str());
+                account_changes::add_account_changes(&mut transaction, &[subject]).await?;
                 transaction.commit().await.map_err(StoreError::from)
             })
         }

@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says where")]
 
 mod access_codes;
+mod account_changes;
 mod admin_changes;
 mod api_keys;
 mod append;
@@ -147,7 +148,13 @@ conformance! {
             address_has_one_buyer_until_an_import_or_an_erasure,
             address_remembers_its_account_while_it_is_a_members,
         },
+        account_changes::{
+            each_change_of_an_account_has_a_higher_number,
+            pruned_changes_outdate_everybody_who_has_missed_them,
+            guest_id_belongs_to_one_account_until_that_is_erased,
+        },
         order_contacts::{
+            gift_is_found_by_both_people_and_loses_only_the_erased_one,
             order_contacts_are_found_by_person_and_erased,
             review_leaves_a_contact_that_has_changed,
             store_and_program_agree_on_the_mailbox_of_an_address,

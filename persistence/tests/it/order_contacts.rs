@@ -53,6 +53,26 @@ pub(crate) async fn order_contacts_are_found_by_person_and_erased(fixture: &Fixt
     assert_eq!(left, rows[3..]);
 }
 
+pub(crate) async fn gift_is_found_by_both_people_and_loses_only_the_erased_one(fixture: &Fixture) {
+    let (store, mut gift) = (&*fixture.store, build_row("guest", "other", "son@x.example"));
+    gift.giver = Some(ContactRow { email: "ann@x.example".into(), ..gift.contact.clone() });
+    store.put_order_contact(&gift).await.unwrap();
+    store.claim_address("other@x.example", &"other".into()).await.unwrap();
+    for email in ["son@x.example", "ann@x.example"] {
+        let person = OrderContactFilter::Person { ids: &[], email_key: Some(email) };
+        assert_eq!(store.order_contacts(person, 9).await.unwrap(), [gift.clone()], "{email}");
+    }
+    let found = store.holder_rows(&gift.key).await.unwrap();
+    assert_eq!((found.own, found.addresses.len()), (vec![gift.clone()], 1));
+    let details = store.details_of_account(&"other".into(), "", "").await.unwrap();
+    assert_eq!(details.latest_checkout.unwrap().email, "ann@x.example");
+
+    store.claim_address("ann@x.example", &"ann".into()).await.unwrap();
+    store.erase_person(&"ann".into(), &"erased-1".into(), &"job".into()).await.unwrap();
+    let left = store.holder_rows(&gift.key).await.unwrap().own.remove(0);
+    assert_eq!([left.contact.email, left.giver.unwrap().email], ["son@x.example", ""]);
+}
+
 pub(crate) async fn review_leaves_a_contact_that_has_changed(fixture: &Fixture) {
     let (store, old) = (&*fixture.store, build_row("ann", "ann", "ann@x.example"));
     let count_due =

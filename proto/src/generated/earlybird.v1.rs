@@ -14660,8 +14660,8 @@ pub struct Contact {
     /// The `name` of an `OrderContact` that `SearchContacts` has found; empty for a buyer's contact.
     #[prost(string, tag = "8")]
     pub order_contact: ::prost::alloc::string::String,
-    /// Set in a search: whether this is the recipient of a gift. `buyer_id` is then the payer's, so an export or an erasure
-    /// of the recipient needs `email` too.
+    /// Set in a search: whether this is the recipient of a gift. `buyer_id` is then the payer's, so an export or an
+    /// erasure of the recipient needs `email` too.
     #[prost(bool, tag = "9")]
     pub gift_recipient: bool,
 }
@@ -15048,8 +15048,9 @@ pub mod contacts_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.Contacts/GetErasureRequest", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Records that a buyer wants to be erased, and confirms that by mail. An administrator confirms it by starting the job `buyer-erasure`. A repetition returns the
-        /// first request. A token that names an organiser can do it only for that organiser's customers.
+        /// Records that a buyer wants to be erased, and confirms that by mail. An administrator confirms it by starting the
+        /// job `buyer-erasure`. A repetition returns the first request. A token that names an organiser can do it only for
+        /// that organiser's customers.
         pub async fn request_erasure(
             &mut self,
             request: impl tonic::IntoRequest<super::RequestErasureRequest>,
@@ -15206,7 +15207,8 @@ pub struct OrderAccess {
     /// Whether the visitor may move the order's money: refund, resell, or cancel its payment. The terms of the sale still apply.
     #[prost(bool, tag = "3")]
     pub may_refund: bool,
-    /// Whether the visitor has paid, or accepted the tickets, within the last 30 minutes, and the order has had fewer than five corrections.
+    /// Whether the visitor has paid, or accepted the tickets, within the last 30 minutes, and the order has had fewer than
+    /// five corrections.
     #[prost(bool, tag = "4")]
     pub may_correct: bool,
     /// The recipients whose tickets the visitor may see. `Tickets.ListTickets` has them.
@@ -15444,8 +15446,9 @@ pub mod order_contacts_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/GetOrderContact", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Changes the contact of an order or a reservation, ends its links, tells the former address, and mails the tickets again. Needs the role `cashier` or
-        /// `admin`, or the role `bff` with a `visitor`. An order remembers the request ids of its last 20 corrections.
+        /// Changes the contact of an order or a reservation, ends its links, tells the former address, and mails the tickets
+        /// again. Needs the role `cashier` or `admin`, or the role `bff` with a `visitor`. An order remembers the request ids
+        /// of its last 20 corrections.
         ///
         /// Replacing or removing an address also voids the codes of this holder's tickets, and issues new ones. A removed
         /// address gets no further mail, not even about its removal.
@@ -15512,8 +15515,8 @@ pub mod order_contacts_client {
             let reply = crate::unary_client::send_request(&mut self.inner, "/earlybird.v1.OrderContacts/SendOrderLink", request);
             crate::unary_client::decode_reply(reply.await)
         }
-        /// Checks the seat limit and the coupon of a hold against the other orders of the payer's mailbox, as each payment does.
-        /// Call it after `SetOrderContact` to refuse a buyer early. A hold without its own contact passes.
+        /// Checks the seat limit and the coupon of a hold against the other orders of the payer's mailbox, as each payment
+        /// does. Call it after `SetOrderContact` to refuse a buyer early. A hold without its own contact passes.
         ///
         /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PAYMENT_IN_PROGRESS`; `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `seats_per_buyer_max`,
         /// `per_member_max`; with the metadata `guest_orders` if `disown_guest_orders` would help, and `open_payments` if only payments that have
@@ -15592,8 +15595,8 @@ pub struct Sale {
     /// Set for a visitor with a `session_token`. Keep its token in place of the one that was sent.
     #[prost(message, optional, tag = "1")]
     pub account: ::core::option::Option<CheckSessionResponse>,
-    /// The id to queue and hold with. Ids never merge, so an earlier id of the visitor goes on while it has a hold, a queue
-    /// number, a waitlist entry or a code here, unless the account has a presale.
+    /// The id to queue and hold with. Ids never merge, so an earlier id of the visitor goes on while it has a hold, a
+    /// queue number, a waitlist entry or a code here, unless the account has a presale.
     #[prost(string, tag = "2")]
     pub buyer_id: ::prost::alloc::string::String,
     /// The grade of the access code, or else the member's; empty if the sale asks for none.
@@ -15689,7 +15692,8 @@ pub struct UpdateCheckoutRequest {
     /// The payer; not set by a till.
     #[prost(message, optional, tag = "3")]
     pub visitor: ::core::option::Option<Visitor>,
-    /// Replaces the stored form, together with `terms_version`. If it is not set, the stored form stays. Needs a `visitor`.
+    /// Replaces the stored form, together with `terms_version`. If it is not set, the stored form stays. Needs a
+    /// `visitor`.
     #[prost(message, optional, tag = "4")]
     pub contact: ::core::option::Option<CheckoutContact>,
     /// The version of the terms that the visitor has accepted; at most 200 characters.

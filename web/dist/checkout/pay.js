@@ -1,4 +1,51 @@
 import { PayForm, fetchWithRetries, showProblem } from "./pay-form.js";
+// src/checkout/draft.ts
+var FIELDS = [
+	"buyerName",
+	"email",
+	"phone",
+	"recipientName",
+	"recipientEmail",
+	"promo",
+	"terms"
+];
+/** A new hold of the same performance goes on with the draft. */
+var key = `earlybird-checkout ${location.pathname.split("/holds/")[0]}`;
+function restore(form, { values }) {
+	for (const [name, value] of Object.entries(values)) {
+		const field = form.field(name);
+		if (!field || !value) continue;
+		if (field.type === "checkbox") field.checked ||= field.value === value;
+		else field.value = value;
+		field.closest("details")?.toggleAttribute("open", true);
+	}
+}
+function keepDraft(form, remainingMs) {
+	const untilMs = Date.now() + remainingMs;
+	const kept = JSON.parse(sessionStorage.getItem(key) ?? "null");
+	const values = kept && Date.now() < kept.untilMs ? kept.values : {};
+	restore(form, {
+		untilMs,
+		values
+	});
+	form.element.addEventListener("input", ({ target }) => {
+		const field = target;
+		if (!FIELDS.includes(field.name)) return;
+		values[field.name] = field.type === "checkbox" && !field.checked ? "" : field.value;
+		sessionStorage.setItem(key, JSON.stringify({
+			untilMs,
+			values
+		}));
+	});
+	form.element.addEventListener("submit", ({ submitter }) => {
+		delete values.promo;
+		if (submitter?.hasAttribute("formaction")) sessionStorage.setItem(key, JSON.stringify({
+			untilMs,
+			values
+		}));
+		else sessionStorage.removeItem(key);
+	});
+}
 // src/checkout/toss.ts
 var ORDER_NAME_LENGTH_MAX = 100;
 function payInTossWindow(form, key) {
@@ -45,8 +92,15 @@ async function sendContact(form) {
 	});
 	const remedy = answer.headers.get("location");
 	if (remedy) location.assign(remedy);
+	if (answer.status === 422) markWrongField(form, answer.headers.get("earlybird-field"));
 	if (answer.status === 422) throw Object.assign(new Error(await answer.text()), { code: "CONTACT" });
 	if (!answer.ok || answer.redirected) throw new Error("the contact was not stored");
+}
+function markWrongField(form, name) {
+	for (const marked of form.element.querySelectorAll("[aria-invalid]")) marked.removeAttribute("aria-invalid");
+	const field = name ? form.field(name) : null;
+	field?.setAttribute("aria-invalid", "true");
+	field?.focus();
 }
 // src/checkout/pay.ts
 var PRICED_PARTS = ".ticket p, .sums, button.main";
@@ -95,3 +149,4 @@ form.element.addEventListener("keydown", (event) => {
 if (form.element.dataset.client && form.amount) payInTossWindow(form, form.element.dataset.client);
 else if (!document.getElementById("stripe")) form.payWith(() => form.element.submit());
 if (form.element.querySelector("[name=ticket] option[selected]:not(:checked)")) showPrice(form);
+keepDraft(form, Number(clock?.dataset.remaining));

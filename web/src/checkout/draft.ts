@@ -1,5 +1,5 @@
-// Keeps what is typed in the tab, for a buyer who leaves the page by a link: another language, the seat map or the sign-in.
-// It ends with the hold's time or the payment, so the next person at this computer does not get it.
+// Keeps what is typed in the tab, for a buyer who leaves the page by a link: another language, the seat map or the
+// sign-in. It ends with the hold's time or the payment, so the next person at this computer does not get it.
 
 import type { PayForm } from "./pay-form";
 

@@ -70,7 +70,8 @@ impl Visitor {
         self.link_secrets.iter().any(|shown| shown.as_bytes().ct_eq(secret.as_bytes()).into())
     }
 
-    /// A guest id stands for a browser. For a person who has signed in there, it counts unless it came with another address.
+    /// A guest id stands for a browser. For a person who has signed in there, it counts unless it came with another
+    /// address.
     #[must_use]
     pub fn has_paid(&self, found: &HolderContact) -> bool {
         let payer = found.own.as_ref().and_then(|row| row.payer.as_ref());

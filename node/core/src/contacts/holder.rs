@@ -155,8 +155,8 @@ impl HolderContact {
         self.own.as_ref().is_some_and(has_removed_address)
     }
 
-    /// The payer of a gift, or the account that paid, if the order has another address. A member's contact is the house's word on where the
-    /// member's mail goes, but that of any other account may have been overwritten by a gift.
+    /// The payer of a gift, or the account that paid, if the order has another address. A member's contact is the
+    /// house's word on where the member's mail goes, but that of any other account may have been overwritten by a gift.
     #[must_use]
     pub fn find_copy_receiver(&self) -> Option<&ContactRow> {
         if let Some(giver) = self.giver() {

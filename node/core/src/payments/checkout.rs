@@ -83,7 +83,8 @@ impl LockedCheckout<'_> {
         self.stored.clone().unwrap_or_else(|| self.holder.draft_blank_row())
     }
 
-    /// Stores a row from [`Self::draft_row`], unless it says nothing new. The inner error is as in [`read_unpaid_deadline`].
+    /// Stores a row from [`Self::draft_row`], unless it says nothing new. The inner error is as in
+    /// [`read_unpaid_deadline`].
     ///
     /// # Errors
     /// The store does not answer.

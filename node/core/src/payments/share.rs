@@ -1,7 +1,7 @@
 //! Counts seats and coupons by the payer's mailbox. The engine and the campaigns count them only for each buyer id.
 //!
-//! A performance has one owner, so a lock in its memory decides about seats. A campaign spans performances, so the store
-//! counts its coupons again when it reserves one.
+//! A performance has one owner, so a lock in its memory decides about seats. A campaign spans performances, so the
+//! store counts its coupons again when it reserves one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -156,6 +156,16 @@ impl MarketModel {
         })
     }
 
+    /// The seats that a waiting group has listed, and so leaves to others.
+    fn list_own_seats(&self, (buyer, wish): (&str, MarketWish)) -> impl Iterator<Item = u32> {
+        let is_own = move |line: &&MarketLine| {
+            matches!(wish, MarketWish::Group(_))
+                && line.stage == LineStage::Listed
+                && self.orders[&line.order].buyer == buyer
+        };
+        self.lines.iter().filter(is_own).map(|line| line.seat)
+    }
+
     fn hold(&mut self, number: u64, buyer: &str, seats: Vec<u32>) -> Followed {
         require(seats.iter().all(|seat| self.is_free(*seat)), "I1: a seat is held that is not free")?;
         require(
@@ -181,8 +191,15 @@ impl MarketModel {
         is_drawn: bool,
     ) -> Followed {
         require(seats.windows(2).all(|pair| pair[0] + 1 == pair[1]), "I6: a group is split")?;
-        let is_first =
-            self.list_fitting(entry, &seats).next().is_some_and(|first| (&*first.0, first.1) == waiter);
+        require(
+            !self.list_own_seats(waiter).any(|seat| seats.contains(&seat)),
+            "I7: a group is offered the seats that it sells",
+        )?;
+        let is_first = self
+            .list_fitting(entry, &seats)
+            .map(|(buyer, wish)| (&**buyer, *wish))
+            .find(|&other| other == waiter || !self.list_own_seats(other).any(|seat| self.is_free(seat)))
+            == Some(waiter);
         require(is_drawn || is_first, "I6: an offer skips an earlier waiter")?;
         self.leave(waiter.0, waiter.1)?;
         self.hold(hold, waiter.0, seats)

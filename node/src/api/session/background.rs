@@ -1,5 +1,5 @@
-//! Background tasks of a session: searches for owners, look-ups of grades and mailboxes, and settlements. Other commands go on
-//! meanwhile.
+//! Background tasks of a session: searches for owners, look-ups of grades and mailboxes, and settlements. Other
+//! commands go on meanwhile.
 
 use std::panic::resume_unwind;
 use std::pin::Pin;

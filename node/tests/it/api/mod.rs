@@ -32,6 +32,7 @@ mod kafka;
 mod kafka_broker;
 mod large_requests;
 mod limits;
+mod mailbox_limits;
 mod members;
 mod orders;
 mod outside_payments;

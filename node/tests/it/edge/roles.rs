@@ -90,6 +90,7 @@ const METHODS: [(&str, &[(&str, For)]); 28] = [
             ("ListBuyerClaims", Buyers),
             ("ExportBuyer", Buyers),
             ("RequestErasure", Frontends),
+            ("GetErasureRequest", Frontends),
             ("ListErasureRequests", Administrators),
             ("DismissErasureRequest", Administrators),
         ],
@@ -97,7 +98,7 @@ const METHODS: [(&str, &[(&str, For)]); 28] = [
     (
         "Mail",
         &[
-            ("ListMail", Administrators),
+            ("ListMail", Cashiers),
             ("PreviewMail", Administrators),
             ("ResendMail", Administrators),
             ("ResendFailedMail", Administrators),
@@ -109,11 +110,22 @@ const METHODS: [(&str, &[(&str, For)]); 28] = [
         "SignIn",
         &[
             ("BeginSignIn", Frontends),
+            ("GetSignInDelivery", Frontends),
             ("CompleteSignIn", Frontends),
             ("SignInWithIdentity", Frontends),
             ("CheckSession", Frontends),
             ("EndSessions", Frontends),
             ("ChangeAddress", Frontends),
+        ],
+    ),
+    // Without a visitor, a checkout is that of a till.
+    (
+        "Checkouts",
+        &[
+            ("OpenSale", Frontends),
+            ("OpenCheckout", FrontendsAndCashiers),
+            ("UpdateCheckout", FrontendsAndCashiers),
+            ("SubmitCheckout", FrontendsAndCashiers),
         ],
     ),
     // Without a visitor, a correction is that of the box office.
@@ -516,7 +528,7 @@ fn body(method: &str) -> Vec<u8> {
 }
 
 /// Methods that a token for one organiser opens whatever it asks for: lists have what is its own, and a member belongs to all.
-const OPEN_TO_ORGANISERS: [&str; 41] = [
+const OPEN_TO_ORGANISERS: [&str; 42] = [
     "ListVisitorOrders",
     "CheckSession",
     "EndSessions",
@@ -542,6 +554,7 @@ const OPEN_TO_ORGANISERS: [&str; 41] = [
     "ListBuyerClaims",
     "ExportBuyer",
     "RequestErasure",
+    "GetErasureRequest",
     "ListMail",
     "SendTestMail",
     "BeginSignIn",

@@ -6696,8 +6696,9 @@ pub mod contacts_server {
             tonic::Response<crate::v1::ErasureRequest>,
             tonic::Status,
         >> + Send;
-        /// Records that a buyer wants to be erased, and confirms that by mail. An administrator confirms it by starting the job `buyer-erasure`. A repetition returns the
-        /// first request. A token that names an organiser can do it only for that organiser's customers.
+        /// Records that a buyer wants to be erased, and confirms that by mail. An administrator confirms it by starting the
+        /// job `buyer-erasure`. A repetition returns the first request. A token that names an organiser can do it only for
+        /// that organiser's customers.
         fn request_erasure(
             &self,
             request: tonic::Request<crate::v1::RequestErasureRequest>,
@@ -6929,8 +6930,9 @@ pub mod order_contacts_server {
             tonic::Response<crate::v1::OrderContact>,
             tonic::Status,
         >> + Send;
-        /// Changes the contact of an order or a reservation, ends its links, tells the former address, and mails the tickets again. Needs the role `cashier` or
-        /// `admin`, or the role `bff` with a `visitor`. An order remembers the request ids of its last 20 corrections.
+        /// Changes the contact of an order or a reservation, ends its links, tells the former address, and mails the tickets
+        /// again. Needs the role `cashier` or `admin`, or the role `bff` with a `visitor`. An order remembers the request ids
+        /// of its last 20 corrections.
         ///
         /// Replacing or removing an address also voids the codes of this holder's tickets, and issues new ones. A removed
         /// address gets no further mail, not even about its removal.
@@ -6980,8 +6982,8 @@ pub mod order_contacts_server {
             tonic::Response<crate::v1::SendOrderLinkResponse>,
             tonic::Status,
         >> + Send;
-        /// Checks the seat limit and the coupon of a hold against the other orders of the payer's mailbox, as each payment does.
-        /// Call it after `SetOrderContact` to refuse a buyer early. A hold without its own contact passes.
+        /// Checks the seat limit and the coupon of a hold against the other orders of the payer's mailbox, as each payment
+        /// does. Call it after `SetOrderContact` to refuse a buyer early. A hold without its own contact passes.
         ///
         /// Errors: `NOT_FOUND` (`HOLD_NOT_FOUND`); `PAYMENT_IN_PROGRESS`; `RESOURCE_EXHAUSTED` (`LIMIT_REACHED`: `seats_per_buyer_max`,
         /// `per_member_max`; with the metadata `guest_orders` if `disown_guest_orders` would help, and `open_payments` if only payments that have

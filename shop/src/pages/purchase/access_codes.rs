@@ -62,7 +62,8 @@ pub(super) struct KeptCode {
     pub(super) text: String,
     /// The visitor's id that has entered it; may be empty. A personal code works for no other.
     pub(super) redeemer: String,
-    /// False for the latest code of another date. That gets one try, so a buyer types a code once for all dates of a show.
+    /// False for the latest code of another date. That gets one try, so a buyer types a code once for all dates of a
+    /// show.
     pub(super) is_own: bool,
 }
 

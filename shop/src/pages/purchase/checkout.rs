@@ -56,16 +56,22 @@ pub(crate) async fn show_checkout(visit: &Visit) -> Outcome<Answer> {
     let as_typed = |field, stored: &str| {
         visit.typed.find(field).filter(|typed| !typed.is_empty()).unwrap_or(stored).to_owned()
     };
-    let describe_offer = |offer: &v1::priced_part::Offer| context! { name => offer.name.as_str(), title => offer.display_name.as_str() };
+    let describe_offer = |offer: &v1::priced_part::Offer| {
+        context! { name => offer.name.as_str(), title => offer.display_name.as_str() }
+    };
+    let payer = v1::ContactDetails { name, email, phone, language: language.clone() };
     let values = context! {
         event => event.show(),
         hold => show("Hold", &v1::Hold { buyer_id: alias.into(), ..hold.clone() }),
         quote => show("PriceQuote", quote),
         mail_language => visit.account.as_ref().map(|_| language.as_str()),
         contact => (shop.settings.sign_in != SignInRule::Off).then(|| {
-            context! { is_payer => true, ..show_details(visit, alias, v1::ContactDetails { name, email, phone, language: language.clone() }) }
+            context! { is_payer => true, ..show_details(visit, alias, payer) }
         }),
-        recipient => context! { name => as_typed("recipientName", &recipient.name), email => as_typed("recipientEmail", &recipient.email) },
+        recipient => context! {
+            name => as_typed("recipientName", &recipient.name),
+            email => as_typed("recipientEmail", &recipient.email),
+        },
         coupons => Vec::from_iter(part.coupons.iter().map(describe_offer)),
         own_price_seats => performance.seat_prices.iter().flat_map(|own| own.seats.clone()).collect::<Vec<_>>(),
         sign_in => visit.offer_sign_in(&visit.link_back()).filter(|_| failure.starts_with("MAILBOX_")),

@@ -11,8 +11,8 @@ use crate::node::Outcome;
 use crate::pages::contact::{choose_mail_language, read_email};
 use crate::visit::Visit;
 
-/// Answers with a form while an address is needed, and with status 204 once the buyer can join. Status 205 says that the
-/// page must be loaded again, because its buyer id waits for another person.
+/// Answers with a form while an address is needed, and with status 204 once the buyer can join. Status 205 says that
+/// the page must be loaded again, because its buyer id waits for another person.
 pub(crate) async fn store_address(visit: &Visit) -> Outcome<Answer> {
     let (node, name, mut buyer_id) =
         (&visit.shop.node, visit.name().to_owned(), visit.choose_alias(visit.form.text("buyer")).to_owned());

@@ -1,7 +1,8 @@
 //! A buyer at a shop: signs in, opens the sale and the checkout, and pays by `SubmitCheckout`.
 //!
 //! The buyer's name is the browser's guest id, so the hold is a guest's and its payer an account. A payment is recorded
-//! as the `PayHold` or `BeginPayment` that it stands for, so all checks of payments apply, also to a retry in that form.
+//! as the `PayHold` or `BeginPayment` that it stands for, so all checks of payments apply, also to a retry in that
+//! form.
 
 use earlybird_proto::v1::submit_checkout_request::{Own, Payment, Provider};
 use earlybird_proto::{Reason, v1};
@@ -59,7 +60,8 @@ pub(super) fn write_checkout(request: &Request, visitor: &v1::Visitor) -> Option
 }
 
 impl Client {
-    /// Half of the buyers come through a shop. A failed sign-in leaves the buyer with a backend that has its own checkout.
+    /// Half of the buyers come through a shop. A failed sign-in leaves the buyer with a backend that has its own
+    /// checkout.
     pub(super) async fn open_sale(&self) -> Step {
         if self.is_hasty || !self.dice.has_habit("shops", 0.5) {
             return Ok(());

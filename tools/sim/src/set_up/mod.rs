@@ -201,6 +201,7 @@ impl Organiser<'_> {
             performance: None,
             request,
             scanner: None,
+            checkout: None,
             first_sent: world.now(),
             attempts: Vec::new(),
         };

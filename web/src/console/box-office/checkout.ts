@@ -1,4 +1,5 @@
-// The till's calls of `Checkouts`. A till shows no other choice than the cashier's, so a part's problem is an error here.
+// The till's calls of `Checkouts`. A till shows no other choice than the cashier's, so a part's problem is an error
+// here.
 
 import type { Checkout, CheckoutContact, PricedPart } from "../../../api/earlybird/v1/checkouts_pb.js";
 import type { Order, SalesChannel } from "../../../api/earlybird/v1/orders_pb.js";
@@ -28,7 +29,10 @@ function requirePart({ parts: [part] }: Checkout): PricedPart {
   throw { reason, message, metadata, retryMs: 0, isTransient: false, isTokenRefused: false } satisfies Failure;
 }
 
-export async function openCheckout(choice: Choice, signal: AbortSignal): Promise<PricedPart & Pick<Checkout, "contact">> {
+export async function openCheckout(
+  choice: Choice,
+  signal: AbortSignal,
+): Promise<PricedPart & Pick<Checkout, "contact">> {
   const checkout = await api.checkouts.openCheckout(describe(choice), { signal });
   return { ...requirePart(checkout), contact: checkout.contact };
 }

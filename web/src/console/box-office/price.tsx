@@ -104,7 +104,7 @@ export function Price({ counter, quote, isStale }: Props & { isStale: boolean })
 }
 
 export function PromoCode({
-  counter: { form, date },
+  counter: { form },
   step,
   tickets,
   typed,
@@ -119,7 +119,10 @@ export function PromoCode({
 }): JSX.Element {
   const apply = async (requestId: string): Promise<void> => {
     const code = typed.text("code");
-    const coupon = await unless(applyCode({ hold: step.hold, tickets, coupon: "" }, code, requestId), "PROMO_CODE_INVALID");
+    const coupon = await unless(
+      applyCode({ hold: step.hold, tickets, coupon: "" }, code, requestId),
+      "PROMO_CODE_INVALID",
+    );
     if (!coupon) throw new Refusal(words.noSuchCode, "code");
     form.set({ coupon, code });
     focusMain();

@@ -1,4 +1,5 @@
-// Corrects a customer in one form: the contact, and the ticked reservations and orders, each of which has details of its own.
+// Corrects a customer in one form: the contact, and the ticked reservations and orders, each of which has details of
+// its own.
 
 import { useQuery } from "@tanstack/preact-query";
 import type { JSX } from "preact";
@@ -11,7 +12,7 @@ import { ContactFields, type Details, pickDetails, readDetails } from "../orders
 import { joinFacts } from "../text/format";
 import { Action } from "../ui/action";
 import { Tick } from "../ui/fields";
-import { useForm } from "../ui/form";
+import { Form, useForm } from "../ui/form";
 import type { DatedOrder, Person } from "./customer";
 import { words } from "./words";
 
@@ -32,7 +33,11 @@ async function listBookings({ claims }: Person, orders: DatedOrder[]): Promise<B
   const withTickets = orders.filter(({ order }) => order.state !== Order_State.DECLINED && order.seatsLeft.length);
   const named = [
     ...(await Promise.all(
-      reservations.map(async ({ name, performance }) => ({ name, date: await fetchDate(performance), kind: words.reservation })),
+      reservations.map(async ({ name, performance }) => ({
+        name,
+        date: await fetchDate(performance),
+        kind: words.reservation,
+      })),
     )),
     ...withTickets.map(({ order, date }) => ({ name: order.name, date, kind: order.bookingReference })),
   ];
@@ -81,7 +86,7 @@ export function EditContact({ person, orders }: { person: Person; orders: DatedO
       {bookings?.map(booking => (
         <Tick
           key={booking.name}
-          form={{ ...ticks, values: { [booking.name]: isTicked(booking) } }}
+          form={new Form({ [booking.name]: isTicked(booking) }, ticks.set, "ticks.")}
           name={booking.name}
           label={booking.label}
         />

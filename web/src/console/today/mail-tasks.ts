@@ -67,7 +67,13 @@ async function toReservationTask(key: string, buyerId: string, sentMs: number): 
     const contact = await unless(api.orderContacts.getOrderContact({ name }), "HOLD_NOT_FOUND");
     if (!contact?.details?.email || toMs(contact.updateTime) > sentMs) continue;
     const { email, name: about } = contact.details;
-    return { key, title: text.mailFailed(email), path: `/customers/${encodeURIComponent(buyerId)}`, about, date: performance };
+    return {
+      key,
+      title: text.mailFailed(email),
+      path: `/customers/${encodeURIComponent(buyerId)}`,
+      about,
+      date: performance,
+    };
   }
   return null;
 }

@@ -6,6 +6,7 @@ use std::mem::take;
 use earlybird_engine::{Event, Form, Listing, OrderId, SalesChannel, SeatIndex, Timestamp};
 use hashbrown::HashMap;
 
+use super::buyers::BuyerNumber;
 use super::orders::Order;
 use super::{Ledger, SeatOwner};
 use crate::audit::findings::Findings;

@@ -7,7 +7,8 @@ use earlybird_core::contacts::{TicketHolder, Visitor};
 use earlybird_core::payments::{LockedCheckout, ShareQuery};
 use earlybird_engine::{Action, BuyerId, Rejection};
 use earlybird_persistence::{OrderContactRow, Payer};
-use earlybird_proto::v1::{self, CheckoutField, submit_checkout_request::Payment};
+use earlybird_proto::v1::submit_checkout_request::{Counter, Own, Payment, Provider};
+use earlybird_proto::v1::{self, CheckoutField};
 use earlybird_text::buyers::is_guest_id;
 use tokio::time::{Instant, timeout_at};
 use tonic::{Request, Status};
@@ -62,12 +63,28 @@ impl Api {
         let v1::CheckoutPart { hold, tickets, coupon, access_code, .. } = part.choice.clone();
         let v1::SubmitCheckoutRequest { amount_minor, reference, request_id, contact, .. } = request;
         let buyer_id = holder.key.buyer.to_string();
-        let order = match (request.payment, &part.visitor) {
-            (None, _) => {
+        let expires_at = deadline::of_call(&metadata, self.config.request_timeout);
+        let read_submission = |contact| -> Result<_, Problem> {
+            let no_visitor = || Problem::invalid_field("visitor", "required with provider and own");
+            Ok(Submission {
+                caller,
+                part: &part,
+                visitor: part.visitor.as_ref().ok_or_else(no_visitor)?,
+                holder,
+                form: TypedForm::read(contact, request.terms_version)?,
+                required: check_required(&request.required)?,
+                payer_id: request.payer_id,
+                expires_at,
+            })
+        };
+        let order = match request.payment {
+            None => {
                 return Err(Problem::invalid_field("payment", "required: provider, own or counter").into());
             }
-            (Some(Payment::Counter(counter)), None) => {
-                let (channel, contact) = (counter.channel, contact.map(check_counter_contact).transpose()?);
+            Some(Payment::Counter(_)) if part.visitor.is_some() => {
+                return Err(Problem::invalid_field("visitor", "must not be set with counter").into());
+            }
+            Some(Payment::Counter(Counter { channel })) => {
                 let sale = v1::SellHoldRequest {
                     hold,
                     buyer_id,
@@ -77,39 +94,41 @@ impl Api {
                     coupon,
                     tickets,
                     reference,
-                    contact,
+                    contact: contact.map(check_counter_contact).transpose()?,
                 };
                 self.sell_hold(caller, Request::from_parts(metadata, extensions, sale)).await?
             }
-            (Some(Payment::Counter(_)), Some(_)) => {
-                return Err(Problem::invalid_field("visitor", "must not be set with counter").into());
-            }
-            (Some(_), None) => {
-                return Err(Problem::invalid_field("visitor", "required with provider and own").into());
-            }
-            (Some(payment), Some(visitor)) => {
-                let submission = Submission {
-                    caller,
-                    part: &part,
-                    visitor,
-                    holder,
-                    form: TypedForm::read(contact, request.terms_version)?,
-                    required: check_required(&request.required)?,
-                    payer_id: request.payer_id,
-                    expires_at: deadline::of_call(&metadata, self.config.request_timeout),
-                };
-                let common = v1::PayHoldRequest {
+            Some(Payment::Provider(Provider { payment_key, return_url })) => {
+                let payment = v1::PayHoldRequest {
                     hold,
                     buyer_id,
                     amount_minor,
+                    payment_key,
+                    return_url,
                     request_id,
                     coupon,
                     tickets,
                     reference,
                     access_code,
-                    ..Default::default()
+                    grade: String::new(),
                 };
-                self.pay_online(&submission, common, payment).await?
+                self.run_payment(&read_submission(contact)?, payment).await?
+            }
+            Some(Payment::Own(Own { payment_key, settle_within })) => {
+                let payment = v1::BeginPaymentRequest {
+                    hold,
+                    buyer_id,
+                    amount_minor,
+                    payment_key,
+                    settle_within,
+                    request_id,
+                    coupon,
+                    tickets,
+                    reference,
+                    access_code,
+                    grade: String::new(),
+                };
+                self.run_payment(&read_submission(contact)?, payment).await?
             }
         };
         let total_minor = order.amount_minor;
@@ -117,50 +136,6 @@ impl Api {
             total_minor,
             ..write_checkout(&part, v1::PricedPart { order: Some(order), ..Default::default() })
         })
-    }
-
-    async fn pay_online(
-        &self,
-        submission: &Submission<'_>,
-        common: v1::PayHoldRequest,
-        payment: Payment,
-    ) -> Result<v1::Order, Status> {
-        match payment {
-            Payment::Provider(v1::submit_checkout_request::Provider { payment_key, return_url }) => {
-                self.run_payment(submission, v1::PayHoldRequest { payment_key, return_url, ..common }).await
-            }
-            Payment::Own(v1::submit_checkout_request::Own { payment_key, settle_within }) => {
-                let v1::PayHoldRequest {
-                    hold,
-                    buyer_id,
-                    amount_minor,
-                    request_id,
-                    coupon,
-                    tickets,
-                    reference,
-                    access_code,
-                    grade,
-                    ..
-                } = common;
-                let begin = v1::BeginPaymentRequest {
-                    hold,
-                    buyer_id,
-                    amount_minor,
-                    payment_key,
-                    request_id,
-                    coupon,
-                    tickets,
-                    settle_within,
-                    reference,
-                    grade,
-                    access_code,
-                };
-                self.run_payment(submission, begin).await
-            }
-            Payment::Counter(_) => {
-                Err(Problem::invalid_field("visitor", "must not be set with counter").into())
-            }
-        }
     }
 
     async fn run_payment<M: Mutation>(
@@ -253,7 +228,8 @@ impl Api {
         Ok((checkout, describe_payer(visitor)))
     }
 
-    /// The payer of a form that was stored in another browser. A guest id of the hold may have claimed the coupon before a sign-in.
+    /// The payer of a form that was stored in another browser. A guest id of the hold may have claimed the coupon
+    /// before a sign-in.
     async fn describe_absent_payer(
         &self,
         payer: &Payer,

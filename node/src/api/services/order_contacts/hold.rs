@@ -61,7 +61,8 @@ impl Api {
         let mut details =
             own.map_or_else(|| ContactRow::blank("".into(), ""), |row| row.payer_contact().clone());
         match visitor.account_ids.first() {
-            // What an account has stored is complete. A guest who signs in gets the account's details in the empty fields.
+            // What an account has stored is complete. A guest who signs in gets the account's details in the empty
+            // fields.
             Some(_) if own.is_some_and(|row| row.payer.as_ref().is_some_and(|payer| payer.is_account)) => {}
             Some(account) => {
                 if details.email.is_empty() {

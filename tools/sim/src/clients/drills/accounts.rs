@@ -134,7 +134,12 @@ impl Client {
 
     async fn draft_change(&self, session: &Session, email: &str) -> Result<v1::ChangeAddressRequest> {
         let code = self.request_code(email, SignInNewAddress, Vec::new()).await?;
-        Ok(v1::ChangeAddressRequest { session: Some(session.clone()), email: email.into(), code })
+        Ok(v1::ChangeAddressRequest {
+            session: Some(session.clone()),
+            email: email.into(),
+            code,
+            guest_orders: Vec::new(),
+        })
     }
 
     async fn change_address(&self, old: &Session, taken: &str) -> Result<()> {
