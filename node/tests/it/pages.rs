@@ -54,6 +54,11 @@ async fn the_calls_of_the_api_pages_work() {
     run_on_a_new_node(&API_PAGES.map(read).join("\n")).await;
 }
 
+#[tokio::test]
+async fn the_calls_of_a_checkout_work() {
+    run_on_a_new_node(&["docs/start.md", "docs/api/checkouts.md"].map(read).join("\n")).await;
+}
+
 /// The README continues after the setup in `docs/start.md`.
 #[tokio::test]
 async fn the_calls_of_the_first_page_work() {
