@@ -55,6 +55,7 @@ use audits::Audits;
 use metrics::Meters;
 use services::browsers::BrowsersService;
 use services::catalog::ApplyShowJob;
+use services::order_contacts::TicketReissueJob;
 #[cfg(any(test, feature = "fuzzing"))]
 pub use session::fuzz::check_session_message;
 
@@ -86,6 +87,7 @@ impl Services {
         let meters = Meters::new(commands::MUTATIONS.iter().map(|&(kind, label, _)| (kind, label)));
         let api = Arc::new(Api { node, config, draining, meters, audits: Audits::default(), browsers });
         api.node.jobs.add_kind(Arc::new(ApplyShowJob(Arc::downgrade(&api))));
+        api.node.jobs.add_kind(Arc::new(TicketReissueJob(Arc::downgrade(&api))));
         Self(api)
     }
 }

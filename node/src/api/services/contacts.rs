@@ -72,8 +72,7 @@ impl Api {
             }
             self.node.mail.tell_former_addresses(Vec::from_iter(old.cloned())).await?;
         }
-        self.node.contacts.put(&row).await?;
-        self.finish_reissues(&origin, reissues).await?;
+        self.store_and_reissue(&origin, reissues, self.node.contacts.put(&row)).await?;
         Ok(wire_contact(row))
     }
 

@@ -90,10 +90,10 @@ impl Import {
             for change in node.contacts.preview_import(&contacts).await? {
                 self.api.correct_orders_of_buyer(&self.origin, &change, &mut reissues).await?;
             }
+            let import = node.contacts.import(&contacts, to_store(now));
             let ContactImport { written, former, refusals } =
-                node.contacts.import(&contacts, to_store(now)).await?;
+                self.api.store_and_reissue(&self.origin, reissues, import).await?;
             self.progress.contacts_written += written;
-            self.api.finish_reissues(&self.origin, reissues).await?;
             node.mail.tell_former_addresses(former).await?;
             for (row, id) in address_rows {
                 let fault =

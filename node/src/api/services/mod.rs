@@ -28,7 +28,7 @@ mod mail;
 mod members;
 mod order;
 mod order_actions;
-mod order_contacts;
+pub(super) mod order_contacts;
 mod order_list;
 mod orders;
 mod outside_payments;

@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{ANN, CARMEN, Theatre};
+use crate::released::calls::{buy, try_call};
 
 const STRANGER: &str = "anne@example.com";
 const ORDER: &str = "performances/carmen/orders/1";
@@ -35,6 +36,24 @@ async fn new_address_voids_the_mailed_codes_unless_staff_keep_them() {
     theatre.run_ctl("contacts|correct|carmen/1|--name|Ann Lee|--email|ANN@example.com").await;
     theatre.run_ctl("contacts|correct|carmen/1|--email|lee@example.com|--keep-codes").await;
     assert_eq!(theatre.read_verdict(&code).await, "VALID");
+}
+
+#[tokio::test]
+async fn crash_after_a_new_address_is_stored_leaves_no_mailed_code_valid() {
+    let Some(mut theatre) = Theatre::open().await else { return };
+    theatre.update_contact(json!({"buyer_id": "ann", "email": STRANGER})).await;
+    buy(&theatre.server, CARMEN, "ann", 0).await;
+    theatre.inbox.take(STRANGER, "Your booking").await;
+    let stray = theatre.read_codes("ann").await[0].clone();
+    theatre.server.kill9().await;
+    theatre.server.set_variable("FAILPOINTS", "address-stored=return");
+    theatre.server.restart().await;
+    let change = json!({"contact": {"buyer_id": "ann", "email": ANN}});
+    try_call(&theatre.server, "Contacts/UpdateContact", change).await.unwrap_err();
+    theatre.server.ended().await;
+    theatre.server.restart().await;
+    theatre.inbox.take(ANN, "Your booking").await;
+    assert_eq!(theatre.read_verdict(&stray).await, "VOID");
 }
 
 #[tokio::test]

@@ -13,6 +13,7 @@ export const words = {
     "issue-coupons": t("Issue coupons", "쿠폰 발급"),
     "coupon-expiry": t("Expire coupons", "쿠폰 만료 처리"),
     "buyer-erasure": t("Erase a buyer's data", "구매자 개인정보 삭제"),
+    "ticket-reissue": t("Void the tickets of a former address", "이전 주소로 보낸 티켓 무효화"),
     reconcile: t("Reconcile orders with the payment provider", "PG사 결제 내역 대사"),
   } as Record<string, string | undefined>,
   states: {

@@ -18,9 +18,10 @@ use tonic::{Extensions, Request};
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
+use super::reissue_job::PendingReissue;
 use crate::api::Api;
 use crate::api::auth::Caller;
-use crate::api::errors::{Problem, Reason};
+use crate::api::errors::Problem;
 use crate::api::forwarding::Origin;
 use crate::api::owner::PerformanceOwner;
 use crate::api::wire::names;
@@ -31,7 +32,7 @@ const ENTRY_AFTER_START: Millis = Millis(24 * 3_600_000);
 
 /// The corrections that must wait until the buyer's contact has the new address.
 #[derive(Default)]
-pub(in crate::api::services) struct PendingReissues(Vec<v1::CorrectOrderContactRequest>);
+pub(in crate::api::services) struct PendingReissues(Vec<PendingReissue>);
 
 impl Api {
     pub(in crate::api::services) async fn correct_orders_of_buyer(
@@ -65,31 +66,32 @@ impl Api {
                 let contact = Some(v1::ContactDetails { email: new.email.clone(), ..Default::default() });
                 self.correct_at_owner(origin, v1::CorrectOrderContactRequest { contact, ..request }).await?;
             } else if has_got_codes {
-                pending.0.push(v1::CorrectOrderContactRequest { reissue_tickets: true, ..request });
+                let request = v1::CorrectOrderContactRequest { reissue_tickets: true, ..request };
+                pending.0.push(PendingReissue { request, new: new.clone() });
             }
         }
         Ok(())
     }
 
-    /// A retry of the call would find no change of address, so a failure names the orders and is final.
-    pub(in crate::api::services) async fn finish_reissues(
+    /// Runs the write that stores the new addresses, and then the reissues. A retry of the call would find no change
+    /// of address, so a job does those that fail or are cut off.
+    pub(in crate::api::services) async fn store_and_reissue<T>(
         &self,
         origin: &Origin,
-        pending: PendingReissues,
-    ) -> Result<(), Problem> {
-        let mut failed = Vec::new();
-        for request in pending.0 {
-            let name = request.name.clone();
-            failed.extend(self.correct_at_owner(origin, request).await.is_err().then_some(name));
+        PendingReissues(pending): PendingReissues,
+        write: impl Future<Output = Result<T, StoreError>>,
+    ) -> Result<T, Problem> {
+        if !pending.is_empty() {
+            self.start_reissue_job(&pending).await?;
         }
-        if failed.is_empty() {
-            return Ok(());
+        let written = write.await?;
+        for PendingReissue { request, .. } in pending {
+            self.node.clock.machine().pass_failpoint("address-stored");
+            if let Err(problem) = self.correct_at_owner(origin, request).await {
+                tracing::warn!(why = %problem.message, "a job will void the codes of a former address");
+            }
         }
-        let orders = failed.join(", ");
-        tracing::error!(orders, "the codes that a former address has got are still valid; reissue them");
-        let message =
-            format!("the address is stored, but the former one may have valid codes; reissue {orders}");
-        Err(Problem::new(Reason::Internal, message))
+        Ok(written)
     }
 
     /// The buyer's own orders, and those with tickets that the buyer has received. An organiser's contact applies only

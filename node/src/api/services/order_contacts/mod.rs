@@ -9,5 +9,8 @@ pub(super) mod follow_buyer;
 pub(super) mod hold;
 mod list;
 pub(super) mod open;
+mod reissue_job;
 pub(super) mod set;
 mod share;
+
+pub(crate) use reissue_job::TicketReissueJob;
