@@ -184,6 +184,8 @@ export const STEPS = {
     await receiveMail();
     const { buyers } = JSON.parse((await browser.real.open("account/export")).text);
     await browser.real.open("account/erasure", {});
+    model.mail.push([address, /request to delete/]);
+    await receiveMail();
     const requested = (await api.contacts.listErasureRequests({ pageSize: 1000 })).erasureRequests.map(request => request.buyerId);
     assert.equal(buyers.length, new Set(ids).size);
     for (const buyer of buyers.map(each => each.buyer_id ?? each.buyerId)) {

@@ -93,7 +93,7 @@ test("a refused code leaves the ticket types, and a way back to the map leaves t
   await createCampaign("small", { promoCode: "SMALL", claimable: true });
   const [performance, browser] = ["performances/late-set", new HttpBrowser(house)];
   const checkout = await browser.checkOut(performance, [0, 1]);
-  const ticket = ["0:child", "1:standard"];
+  const ticket = ["0:child", "1:"];
   const refused = await browser.press(checkout, "Use code", { ticket, promo: "LARGE" });
   assert.deepEqual([readField(refused, "amount"), readField(refused, "promo")], ["301000", "LARGE"]);
   assert.match(refused.alert, /minimum/);

@@ -3,13 +3,15 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before, describe, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Job_State } from "@earlybird/sdk";
 import { eventually } from "./house.mjs";
 import { findLink, HttpBrowser, importMember, openMailingShop, readField } from "./http-browser.mjs";
 
+const nodeSettings = {};
 let house;
 before(async () => {
-  house = await openMailingShop({ nodeSettings: { EARLYBIRD_COUPONS__BIRTHDAY_TIME: "00:00" } });
+  house = await openMailingShop({ nodeSettings });
 });
 after(() => house?.close());
 
@@ -37,39 +39,41 @@ async function runErasure(fields) {
   });
 }
 
-describe("households", { concurrency: 4 }, () => {
-  test("a member who signs in halfway gets the member's price, and the coupon of her birthday", async () => {
-    const memberPrice = prices => ({
-      ticketTypes: [{ name: "member", grades: ["gold"], prices: prices.map(price => ({ ...price, amountMinor: 50_000n })) }],
-    });
-    const { prices } = await house.api.catalog.getPerformance({ name: "performances/late-set" });
-    const performance = await house.sellDate(memberPrice(prices));
-    const campaign = {
-      displayName: "Birthday cake",
-      discount: { case: "percentBasisPoints", value: 1000 },
-      performances: [performance],
-      openTime: inDays(-2),
-      validDays: 7,
-      perMemberMax: 1,
-      birthday: true,
-    };
-    await house.api.coupons.createCampaign({ campaignId: "cake", campaign });
-    await eventually("today's birthdays", async () =>
-      (await house.api.jobs.listJobs({})).jobs.some(job => job.kind === "birthday" && job.state === Job_State.SUCCEEDED));
-    const today = new Date().toLocaleDateString("sv", { timeZone: "UTC" }).slice(5);
-    await importMember(house, "2001", "mia@example.com", "gold", { birthDate: `2000-${today}` });
-    await eventually("the coupon", async () => (await house.api.coupons.listCoupons({ memberId: "2001" })).coupons.length);
-
-    const browser = arrive();
-    const hold = await browser.hold(performance, [0]);
-    assert.doesNotMatch((await browser.open(`pay/${hold}`)).words, /Birthday cake|₩50,000/);
-    await browser.signIn("mia@example.com");
-    const checkout = await browser.press(await browser.open(`pay/${hold}`), /Apply Birthday cake/, { ticket: "0:member" });
-    assert.equal(readField(checkout, "amount"), "45000");
-    const paid = await browser.pressPay(checkout, { buyerName: "Mia", terms: "on" });
-    assert.equal(paid.heading, "Booking confirmed");
+test("a member who signs in halfway gets the member's price, and the coupon of her birthday", async () => {
+  const memberPrice = prices => ({
+    ticketTypes: [{ name: "member", grades: ["gold"], prices: prices.map(price => ({ ...price, amountMinor: 50_000n })) }],
   });
+  const { prices } = await house.api.catalog.getPerformance({ name: "performances/late-set" });
+  const performance = await house.sellDate(memberPrice(prices));
+  const campaign = {
+    displayName: "Birthday cake",
+    discount: { case: "percentBasisPoints", value: 1000 },
+    performances: [performance],
+    validDays: 7,
+    birthday: true,
+  };
+  await house.api.coupons.createCampaign({ campaignId: "cake", campaign });
+  // Today's birthdays are over before she is imported. The zone keeps the test away from midnight.
+  const timeZone = new Date().getUTCHours() < 23 ? "UTC" : "Asia/Seoul";
+  const [date, time] = new Date(Date.now() + 1_000).toLocaleString("sv", { timeZone }).split(" ");
+  Object.assign(nodeSettings, { EARLYBIRD_COUPONS__BIRTHDAY_ZONE: timeZone, EARLYBIRD_COUPONS__BIRTHDAY_TIME: time });
+  await house.withoutNode(() => sleep(1_000));
+  await eventually("today's birthdays", async () =>
+    (await house.api.jobs.listJobs({})).jobs.some(job => job.kind === "birthday" && job.state === Job_State.SUCCEEDED));
+  await importMember(house, "2001", "mia@example.com", "gold", { birthDate: `2000${date.slice(4)}` });
+  await eventually("the coupon", async () => (await house.api.coupons.listCoupons({ memberId: "2001" })).coupons.length);
 
+  const browser = arrive();
+  const hold = await browser.hold(performance, [0]);
+  assert.doesNotMatch((await browser.open(`pay/${hold}`)).words, /Birthday cake|₩50,000/);
+  await browser.signIn("mia@example.com");
+  const checkout = await browser.press(await browser.open(`pay/${hold}`), /Apply Birthday cake/, { ticket: "0:member" });
+  assert.equal(readField(checkout, "amount"), "45000");
+  const paid = await browser.pressPay(checkout, { buyerName: "Mia", terms: "on" });
+  assert.equal(paid.heading, "Booking confirmed");
+});
+
+describe("households", { concurrency: 4 }, () => {
   for (const second of ["guest", "account"]) {
     test(`a second person, as ${second}, does not get the offer of the first one at that computer`, async () => {
       const [{ api }, performance, browser] = [house, await house.sellDate(), arrive()];

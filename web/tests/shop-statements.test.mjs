@@ -8,7 +8,12 @@ import { HttpBrowser, importMember, openMailingShop } from "./http-browser.mjs";
 import { watchStatements } from "./statements.mjs";
 
 const inDays = days => ({ seconds: BigInt(Math.floor(Date.now() / 1000) + days * 86_400) });
-const BACKGROUND = /xxxxxxx/;
+/** The change feed, the search index, and what a node reads by its clock, whatever the crowd. */
+const BACKGROUND = new RegExp([
+  "^(BEGIN|COMMIT)|commit_number|synchronous_standby_names|mail_cursor|search_(entry|cursor|word)",
+  "^WITH RECURSIVE queues|cluster_view|account_change|listing_change|venue_changes|ticket_key",
+  "(FROM|UPDATE) (api_key|ballot|job|node|receiver|seller|staff)",
+].join("|"));
 
 let [postgres, watch, house, performance] = [];
 before(async () => {
@@ -27,7 +32,7 @@ after(async () => {
 });
 
 const signIn = name => new HttpBrowser(house).signIn(`${name}@example.com`);
-const listStatements = async work => (await watch.listDuring(work)).filter(text => !BACKGROUND.test(text));
+const listStatements = async work => (await watch.listDuring(work)).filter(text => text.startsWith("WITH owned") || !BACKGROUND.test(text));
 
 async function buy(browser, seat) {
   await browser.open(performance);
@@ -42,7 +47,7 @@ test("a member who loses twenty holds in a presale costs no statement", { skip }
   await sleep(500);
   const statements = await listStatements(async () => {
     assert.equal((await browser.open(performance)).path, performance);
-    for (let tries = 0; tries < 20; tries++) await assert.rejects(browser.hold(performance, [0]), { reason: "SEATS_UNAVAILABLE" });
+    for (let tries = 0; tries < 20; tries++) await assert.rejects(browser.hold(performance, [0]), { reason: "SEAT_TAKEN" });
   });
   assert.deepEqual(statements, []);
 });

@@ -1,5 +1,7 @@
 //! A buyer's tickets, holds and waitlists, and the page of one order.
 
+use std::collections::BTreeSet;
+
 use earlybird_proto::v1::{self, SalesChannel, order::State};
 use minijinja::{Value, context};
 
@@ -111,6 +113,7 @@ pub(crate) async fn show_order(visit: &Visit) -> Outcome<Answer> {
     let values = context! {
         offered_seats,
         refused_links,
+        resold_seats => Vec::from_iter(list_resold_seats(&order)),
         can_pay_again => is_closed_account && order.may_refund && is_active(visit, &order).await?,
         is_cancelling => order.state() == State::AwaitingDeposit && visit.form.find("cancelling").is_some(),
         failure => visit.form.text("failure"),
@@ -131,13 +134,19 @@ async fn is_active(visit: &Visit, order: &v1::Order) -> Outcome<bool> {
     Ok(visit.shop.node.ask(request).await?.is_ok_and(|hold| hold.state() == v1::hold::State::Active))
 }
 
+/// A resold seat leaves `resales` when its payout is refunded.
+fn list_resold_seats(order: &v1::Order) -> BTreeSet<u32> {
+    let payouts = order.refunds.iter().filter(|refund| refund.reason() == v1::refund::Reason::Resale);
+    let owed = order.resales.iter().filter(|line| line.resold).map(|line| line.seat);
+    payouts.flat_map(|refund| refund.seats.iter().copied()).chain(owed).collect()
+}
+
 /// A row of "My tickets" has no list of seats, so its words say where they are.
 fn describe_listed_order(order: &OpenedOrder, event: &Event) -> Value {
-    let count_resales = |resold| order.resales.iter().filter(|line| line.resold == resold).count();
     let away = [
         ("TRANSFERRED", order.transferred_seats.len()),
-        ("LISTED", count_resales(false)),
-        ("RESOLD", count_resales(true)),
+        ("LISTED", order.resales.iter().filter(|line| !line.resold).count()),
+        ("RESOLD", list_resold_seats(order).len()),
     ];
     let away = Vec::from_iter(
         away.into_iter().filter(|(_, count)| *count > 0 && event.performance.cancellation.is_none()),
