@@ -1,6 +1,6 @@
 //! Names as people write them and as the API has them: `swan-lake` and `performances/swan-lake`.
 
-use earlybird_proto::names::{of_order, of_performance};
+use earlybird_proto::names::{of_hold, of_order, of_performance};
 use earlybird_proto::v1::SalesChannel;
 use earlybird_proto::v1::change::Type;
 use earlybird_proto::v1::order::State;
@@ -120,6 +120,12 @@ pub(crate) fn order(text: &str) -> Option<String> {
     let (performance, order) = text.split_once("/orders/").or_else(|| text.split_once('/'))?;
     let is_number = !order.is_empty() && order.bytes().all(|byte| byte.is_ascii_digit());
     is_number.then(|| of_order(&of_performance(performance), order))
+}
+
+/// The name of a hold for the API, from that or from `carmen/holds/7`; none for another text.
+pub(crate) fn reservation(text: &str) -> Option<String> {
+    let (performance, hold) = text.strip_prefix(PERFORMANCES).unwrap_or(text).split_once("/holds/")?;
+    Some(of_hold(&of_performance(performance), hold))
 }
 
 /// As [`order`], for an argument that can be nothing else.

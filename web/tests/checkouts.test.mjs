@@ -19,15 +19,22 @@ before(async () => {
   [first, second] = cluster.apis;
   dates = [];
   for (let index = 0; index < 6; index++) {
-    dates.push(await sell(first, join(PLANS, "club.json"), `date-${index}`, "Gala", { limits: { seatsPerBuyerMax: 2 } }));
+    dates.push(
+      await sell(first, join(PLANS, "club.json"), `date-${index}`, "Gala", { limits: { seatsPerBuyerMax: 2 } }),
+    );
     if (index % 2) await move(dates[index], "node-2");
   }
 });
 after(() => cluster?.close());
 
 const move = (performance, node) => first.cluster.movePerformance({ performance, node: `nodes/${node}` });
-const signIn = (email, api = first) => api.signIn.signInWithIdentity({ issuer: "https://id.example", subject: email, verifiedEmail: email });
-const readReason = call => call.then(() => "OK", error => error.reason);
+const signIn = (email, api = first) =>
+  api.signIn.signInWithIdentity({ issuer: "https://id.example", subject: email, verifiedEmail: email });
+const readReason = call =>
+  call.then(
+    () => "OK",
+    error => error.reason,
+  );
 
 /** Holds seats, and returns the fields that all calls of its checkout have. */
 async function holdFor(visitor, performance, seats) {
@@ -36,17 +43,22 @@ async function holdFor(visitor, performance, seats) {
   return { performance, visitor, parts: [{ hold: name, seats }] };
 }
 
-const submit = (request, amountMinor, fields = {}, api = first) => api.checkouts.submitCheckout({
-  ...request,
-  amountMinor,
-  payment: { case: "provider", value: { paymentKey: randomUUID() } },
-  ...fields,
-});
+const submit = (request, amountMinor, fields = {}, api = first) =>
+  api.checkouts.submitCheckout({
+    ...request,
+    amountMinor,
+    payment: { case: "provider", value: { paymentKey: randomUUID() } },
+    ...fields,
+  });
 
 test("a purchase takes one call for each page, and a retry pays once", { skip }, async () => {
   const visitor = { sessionToken: (await signIn("ann@example.com")).sessionToken };
   const request = await holdFor(visitor, dates[1], [0, 1]);
-  const { contact, totalMinor, parts: [{ coupons }] } = await second.checkouts.openCheckout(request);
+  const {
+    contact,
+    totalMinor,
+    parts: [{ coupons }],
+  } = await second.checkouts.openCheckout(request);
   assert.deepEqual([contact.email, coupons], ["ann@example.com", []]);
 
   const form = { contact: { ...contact, name: "Ann" }, required: [CheckoutField.NAME, CheckoutField.TERMS] };
@@ -55,7 +67,12 @@ test("a purchase takes one call for each page, and a retry pays once", { skip },
   const complete = { ...form, termsVersion: "1" };
   const otherSeats = { ...complete, parts: [{ ...request.parts[0], seats: [0] }] };
   const stranger = { ...complete, visitor: { guestId: "stranger" } };
-  const refused = [[totalMinor, form], [totalMinor, otherSeats], [1n, complete], [totalMinor, stranger]];
+  const refused = [
+    [totalMinor, form],
+    [totalMinor, otherSeats],
+    [1n, complete],
+    [totalMinor, stranger],
+  ];
   const reasons = await Promise.all(refused.map(([amount, fields]) => readReason(submit(request, amount, fields))));
   assert.deepEqual(reasons, ["INVALID_FIELD", "INVALID_FIELD", "AMOUNT_MISMATCH", "NOT_HOLDER"]);
 
@@ -64,8 +81,11 @@ test("a purchase takes one call for each page, and a retry pays once", { skip },
     assert.equal(parts[0].order.name, `${dates[1]}/orders/1`);
   }
   assert.equal(await readReason(submit(request, totalMinor, { ...once, ...stranger })), "NOT_HOLDER");
-  const [[own], [foreign]] = await Promise.all([visitor, stranger.visitor].map(async asking =>
-    (await first.checkouts.openCheckout({ ...request, visitor: asking })).parts));
+  const [[own], [foreign]] = await Promise.all(
+    [visitor, stranger.visitor].map(
+      async asking => (await first.checkouts.openCheckout({ ...request, visitor: asking })).parts,
+    ),
+  );
   assert.deepEqual([own.order.state, foreign.order, foreign.booked], [Order_State.PAID, undefined, true]);
 });
 
@@ -73,12 +93,17 @@ test("a mailbox uses a once-only code once, on six dates of two nodes at the sam
   const discount = { case: "percentBasisPoints", value: 1000 };
   const campaign = { displayName: "Once", promoCode: "ONCE", discount, perMemberMax: 1, validDays: 1, claimable: true };
   await first.coupons.createCampaign({ campaignId: "once", campaign });
-  const payments = await Promise.all(dates.map(async (performance, index) => {
-    const request = await holdFor({ guestId: `guest-${randomUUID().replaceAll("-", "")}` }, performance, [10]);
-    const contact = { email: `bob+${index}@example.com` };
-    const { totalMinor, parts: [{ coupon }] } = await first.checkouts.updateCheckout({ ...request, contact, code: "ONCE" });
-    return () => submit(request, totalMinor, { parts: [{ ...request.parts[0], coupon }] });
-  }));
+  const payments = await Promise.all(
+    dates.map(async (performance, index) => {
+      const request = await holdFor({ guestId: `guest-${randomUUID().replaceAll("-", "")}` }, performance, [10]);
+      const contact = { email: `bob+${index}@example.com` };
+      const {
+        totalMinor,
+        parts: [{ coupon }],
+      } = await first.checkouts.updateCheckout({ ...request, contact, code: "ONCE" });
+      return () => submit(request, totalMinor, { parts: [{ ...request.parts[0], coupon }] });
+    }),
+  );
   const reasons = await Promise.all(payments.map(pay => readReason(pay())));
   assert.deepEqual(reasons.sort(), [...Array(5).fill("LIMIT_REACHED"), "OK"]);
 });
@@ -89,7 +114,13 @@ test("a mailbox's limit holds when its date moves to another node", { skip }, as
     const request = await holdFor({ guestId }, dates[0], seats);
     const { totalMinor, problem } = await first.checkouts.updateCheckout({ ...request, contact });
     assert.equal(problem, undefined);
-    return () => first.orders.payHold({ hold: request.parts[0].hold, buyerId: guestId, amountMinor: totalMinor, paymentKey: guestId });
+    return () =>
+      first.orders.payHold({
+        hold: request.parts[0].hold,
+        buyerId: guestId,
+        amountMinor: totalMinor,
+        paymentKey: guestId,
+      });
   };
   const early = await check("cat-1", [20, 21]);
   await move(dates[0], "node-2");
@@ -98,7 +129,8 @@ test("a mailbox's limit holds when its date moves to another node", { skip }, as
 });
 
 test("a forged token opens nothing, and a revoked one ends on the other node", { skip }, async () => {
-  const open = sessionToken => readReason(second.checkouts.openSale({ performance: dates[1], visitor: { sessionToken } }));
+  const open = sessionToken =>
+    readReason(second.checkouts.openSale({ performance: dates[1], visitor: { sessionToken } }));
   const [dan, eve] = [await signIn("dan@example.com"), await signIn("eve@example.com")];
   const [facts, signature] = [dan.sessionToken.split(".")[0], eve.sessionToken.split(".")[1]];
   for (const forged of [`${facts}.${signature}`, facts, "."]) assert.equal(await open(forged), "SESSION_ENDED");
@@ -107,6 +139,7 @@ test("a forged token opens nothing, and a revoked one ends on the other node", {
   await first.signIn.endSessions({ session: dan });
   const { name } = await first.jobs.startJob({ kind: "buyer-erasure", arguments: { buyer: eve.buyerId } });
   await eventually("the erasure", async () => (await first.jobs.getJob({ name })).state === Job_State.SUCCEEDED);
-  for (const { sessionToken } of [dan, eve]) await eventually("its end", async () => (await open(sessionToken)) === "SESSION_ENDED");
+  for (const { sessionToken } of [dan, eve])
+    await eventually("its end", async () => (await open(sessionToken)) === "SESSION_ENDED");
   assert.equal(await open((await signIn("dan@example.com")).sessionToken), "OK");
 });

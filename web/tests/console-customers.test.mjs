@@ -175,7 +175,8 @@ test("one form corrects a caller's reservation and order, after their mail has c
   const order = await sellAtCounter(performance, [0], contact, buyerId);
   await api.boxOffice.createLongHold({ performance, buyerId, seats: [1], expireTime: inDays(2), contact });
   const page = await openHouse("");
-  await eventually("both failures", async () => (await api.mail.listMail({ performance, state: 3 })).messages.length === 2);
+  const listFailed = async () => (await api.mail.listMail({ performance, state: 3 })).messages;
+  await eventually("both failures", async () => (await listFailed()).length === 2);
   await page.reload();
   await page.locator(`a[href="#/customers/${buyerId}"]`, { hasText: "Mail did not reach gone@example.net" }).click();
   await press(page, "Edit contact");

@@ -87,7 +87,8 @@ test("each role sees its own tasks, and failed mail goes when its address is cor
   const { bookingReference } = await api.orders.getOrder({ name: first });
   const [handBack, failed] = [`Order ${bookingReference}: hand back ₩50,000 in cash`, "Mail did not reach gone@example.com"];
 
-  for (const [key, tasks] of [[await createKey("till", "cashier"), [handBack, failed]], [await createKey("blue", "admin", "blue"), []]]) {
+  const [till, blue] = [await createKey("till", "cashier"), await createKey("blue", "admin", "blue")];
+  for (const [key, tasks] of [[till, [handBack, failed]], [blue, []]]) {
     const page = await openAs(house, "", key);
     await page.getByText(tasks[0] ?? "Nothing needs attention.").waitFor();
     await expectTasks(page, tasks);

@@ -72,7 +72,8 @@ export class PeopleModel {
 
   /** A link gives no right to exchange, transfer or return. */
   changes(browser, share) {
-    return this.hasPaid(browser, share) || (browser.address !== null && browser.address === this.findPayer(share).address);
+    const hasAddress = browser.address !== null && browser.address === this.findPayer(share).address;
+    return hasAddress || this.hasPaid(browser, share);
   }
 
   refunds(browser, share) {

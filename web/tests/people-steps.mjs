@@ -153,7 +153,9 @@ export const STEPS = {
     if (isSender) Object.assign(taker, { formerGuests: [taker.guest, ...taker.formerGuests] }, model.drawGuest());
     const buyer = isSender ? taker.guest : model.findBuyer(taker);
     order.received = { buyer, payer: buyer, address, link: {} };
-    model.mail.push([address, /^Your tickets for/, order.received.link], [order.share.address, /transfer was accepted/]);
+    model.mail.push([address, /^Your tickets for/, order.received.link]);
+    model.mail.push([model.findPayer(order.share).address, /transfer was accepted/]);
+    if (order.share.giver) model.mail.push([order.share.address, /no longer valid/]);
   },
   async postpone({ house, model, performance: name }) {
     const startTime = timestampFromDate(new Date(Date.now() + (100 + ++model.lastId) * 86_400_000));
@@ -198,7 +200,9 @@ export const STEPS = {
       });
     }
     for (const share of model.shares.filter(isTouched)) {
-      for (const each of [share, share.giver]) if (each && (isOwn(share) || each.address === address)) model.readdress(each, null);
+      for (const each of [share, share.giver]) {
+        if (each && (isOwn(share) || each.address === address)) model.readdress(each, null);
+      }
       for (const role of ["buyer", "payer"]) if (ids.includes(share[role])) share[role] = "erased";
     }
     model.endSessions(address);

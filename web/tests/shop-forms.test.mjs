@@ -76,17 +76,18 @@ test("a guest is found by some words of the name, and by the national form of th
   }
 });
 
-const createCampaign = (campaignId, terms) => house.api.coupons.createCampaign({
-  campaignId,
-  campaign: {
-    displayName: campaignId,
-    discount: { case: "percentBasisPoints", value: 1000 },
-    currencyCode: "KRW",
-    validDays: 1,
-    perMemberMax: 1,
-    ...terms,
-  },
-});
+const createCampaign = (campaignId, terms) =>
+  house.api.coupons.createCampaign({
+    campaignId,
+    campaign: {
+      displayName: campaignId,
+      discount: { case: "percentBasisPoints", value: 1000 },
+      currencyCode: "KRW",
+      validDays: 1,
+      perMemberMax: 1,
+      ...terms,
+    },
+  });
 
 test("a refused code leaves the ticket types, and a way back to the map leaves the code", async () => {
   await createCampaign("large", { promoCode: "LARGE", claimable: true, spendMinMinor: 350_000n });
@@ -99,7 +100,10 @@ test("a refused code leaves the ticket types, and a way back to the map leaves t
   assert.match(refused.alert, /minimum/);
   const reduced = readField(await browser.press(refused, "Use code", { promo: "SMALL" }), "amount");
   assert.equal(reduced, "271300");
-  assert.equal(readField(await browser.press(await browser.open(checkout.path), "Use code", { promo: "LARGE" }), "amount"), reduced);
+  assert.equal(
+    readField(await browser.press(await browser.open(checkout.path), "Use code", { promo: "LARGE" }), "amount"),
+    reduced,
+  );
   await browser.open(performance);
   assert.equal(readField(await browser.open(checkout.path), "amount"), reduced);
 });
@@ -109,7 +113,9 @@ test("a declined payment keeps the form and the terms, and a returning account f
   const checkout = await browser.checkOut(performance, [0]);
   const typed = { buyerName: "Eva Berg", phone: "555 0101", terms: readField(checkout, "terms") };
   const wrong = await browser.press(checkout, /^Pay /, { ...typed, recipientName: "Son" });
-  assert.ok("autofocus" in wrong.list("input").find(({ attributes }) => attributes.name === "recipientEmail").attributes);
+  assert.ok(
+    "autofocus" in wrong.list("input").find(({ attributes }) => attributes.name === "recipientEmail").attributes,
+  );
   await browser.pressPay(wrong, { recipientEmail: "son@example.org", paymentKey: "sim.KRW.REJECT_CARD_PAYMENT.1" });
   const again = await browser.prefer("ko").open(checkout.path);
   const fields = Object.fromEntries(again.listFields());
@@ -128,5 +134,11 @@ test("a coupon is offered also after fifty later ones for another date", async (
   await issue("tonight");
   await Promise.all(Array.from({ length: 50 }, () => issue("later")));
   const checkout = await (await new HttpBrowser(house).signIn("zoe@example.org")).checkOut(performance, [0]);
-  assert.deepEqual(checkout.list("p", "offer").map(offer => offer.listWords("b")[0]).sort(), ["Welcome: 10% off", "tonight"]);
+  assert.deepEqual(
+    checkout
+      .list("p", "offer")
+      .map(offer => offer.listWords("b")[0])
+      .sort(),
+    ["Welcome: 10% off", "tonight"],
+  );
 });

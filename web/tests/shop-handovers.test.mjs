@@ -69,7 +69,9 @@ test("a buyer transfers one of two tickets by mail, and the recipient gives it b
   assert.match((await ann.open(order)).words, /Transferred/);
 
   const listed = await bob.follow(await bob.open("orders"), "Received by transfer");
-  assert.match((await bob.press(listed, "Return to sender")).words, /You have no tickets yet/);
+  const question = await bob.follow(listed, "Return to sender");
+  await inspect(bob, question);
+  assert.equal((await bob.press(question, "Return to sender")).heading, "The tickets are back with their sender");
   assert.equal((await listCodes(buyerId)).length, 2);
 });
 

@@ -16,6 +16,7 @@ import { chooseSize } from "./sizes.mjs";
 
 const SEEDS = Number(process.env.PEOPLE_SEEDS ?? chooseSize(1, 4));
 const STEPS_PER_SEED = 24;
+const FIRST_STEPS = ["buy", "give", "typeOtherAddress", "signIn", "signInHalfway"];
 /** A seed mostly waits for mail. */
 const SEEDS_AT_ONCE = 4;
 
@@ -56,7 +57,7 @@ async function playSeed(house, seed) {
   }
   try {
     while (played.length < STEPS_PER_SEED) {
-      const step = pick(played.length < 6 ? ["buy", "give", "typeOtherAddress", "signIn", "signInHalfway"] : Object.keys(STEPS));
+      const step = pick(played.length < 6 ? FIRST_STEPS : Object.keys(STEPS));
       const [browser, address, order] = [pick(model.browsers), pick(addresses), pick(model.orders.filter(each => !each.isOver))];
       played.push(`${step}: browser ${model.browsers.indexOf(browser)}, ${address}, ${order?.name}`);
       await STEPS[step]({ house, model, seed, performance, browser, address, order, addresses, links, codes, pick, addAddress, receiveMail });

@@ -9,11 +9,13 @@ import { watchStatements } from "./statements.mjs";
 
 const inDays = days => ({ seconds: BigInt(Math.floor(Date.now() / 1000) + days * 86_400) });
 /** The change feed, the search index, and what a node reads by its clock, whatever the crowd. */
-const BACKGROUND = new RegExp([
-  "^(BEGIN|COMMIT)|commit_number|synchronous_standby_names|mail_cursor|search_(entry|cursor|word)",
-  "^WITH RECURSIVE queues|cluster_view|account_change|listing_change|venue_changes|ticket_key",
-  "(FROM|UPDATE) (api_key|ballot|job|node|receiver|seller|staff)",
-].join("|"));
+const BACKGROUND = new RegExp(
+  [
+    "^(BEGIN|COMMIT)|commit_number|synchronous_standby_names|mail_cursor|search_(entry|cursor|word)",
+    "^WITH RECURSIVE queues|cluster_view|account_change|listing_change|venue_changes|ticket_key",
+    "(FROM|UPDATE) (api_key|ballot|job|node|receiver|seller|staff)",
+  ].join("|"),
+);
 
 let [postgres, watch, house, performance] = [];
 before(async () => {
@@ -21,7 +23,9 @@ before(async () => {
   postgres = await startPostgres();
   watch = await watchStatements(postgres.url);
   house = await openMailingShop({ store: watch.url, cacheMs: 600_000 });
-  performance = await house.sellDate({ phases: [{ kind: 1, grades: ["gold"], openTime: inDays(-1), closeTime: inDays(9) }] });
+  performance = await house.sellDate({
+    phases: [{ kind: 1, grades: ["gold"], openTime: inDays(-1), closeTime: inDays(9) }],
+  });
   for (const name of ["ann", "bob", "cat"]) await importMember(house, name, `${name}@example.com`);
   await buy(await signIn("ann"), 0);
 });
@@ -32,7 +36,8 @@ after(async () => {
 });
 
 const signIn = name => new HttpBrowser(house).signIn(`${name}@example.com`);
-const listStatements = async work => (await watch.listDuring(work)).filter(text => text.startsWith("WITH owned") || !BACKGROUND.test(text));
+const listStatements = async work =>
+  (await watch.listDuring(work)).filter(text => text.startsWith("WITH owned") || !BACKGROUND.test(text));
 
 async function buy(browser, seat) {
   await browser.open(performance);
@@ -47,7 +52,8 @@ test("a member who loses twenty holds in a presale costs no statement", { skip }
   await sleep(500);
   const statements = await listStatements(async () => {
     assert.equal((await browser.open(performance)).path, performance);
-    for (let tries = 0; tries < 20; tries++) await assert.rejects(browser.hold(performance, [0]), { reason: "SEAT_TAKEN" });
+    for (let tries = 0; tries < 20; tries++)
+      await assert.rejects(browser.hold(performance, [0]), { reason: "SEAT_TAKEN" });
   });
   assert.deepEqual(statements, []);
 });

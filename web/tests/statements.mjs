@@ -12,7 +12,10 @@ function readMessages(socket, onStatement) {
     rest = Buffer.concat([rest, bytes]);
     while (rest.length >= typeBytes + 4 && rest.length >= typeBytes + rest.readUInt32BE(typeBytes)) {
       const end = typeBytes + rest.readUInt32BE(typeBytes);
-      const [type, [first, second]] = [rest.toString("utf8", 0, typeBytes), rest.toString("utf8", 5, end).split("\0", 2)];
+      const [type, [first, second]] = [
+        rest.toString("utf8", 0, typeBytes),
+        rest.toString("utf8", 5, end).split("\0", 2),
+      ];
       if (type === "P") prepared.set(first, second);
       if (type === "B") onStatement(prepared.get(second));
       if (type === "Q") onStatement(first);
@@ -26,7 +29,11 @@ export async function watchStatements(url) {
   const relay = createServer({ noDelay: true }, client => {
     const server = connect({ port: target.port, host: target.hostname, noDelay: true });
     readMessages(client, text => statements.push(text.replace(/--.*/g, "").replace(/\s+/g, " ").trim()));
-    for (const [from, to] of [[client, server], [server, client]]) from.on("error", () => to.destroy()).pipe(to);
+    for (const [from, to] of [
+      [client, server],
+      [server, client],
+    ])
+      from.on("error", () => to.destroy()).pipe(to);
   });
   await once(relay.listen(0, "127.0.0.1"), "listening");
   return {

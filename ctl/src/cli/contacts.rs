@@ -41,6 +41,9 @@ pub(crate) enum ContactsCommand {
         /// Leaves the codes valid although the address changes, as for a buyer who has the printed tickets
         #[arg(long, conflicts_with = "reissue")]
         keep_codes: bool,
+        /// For a gift: changes the details of its payer [default: those of its recipient]
+        #[arg(long, conflicts_with = "recipient")]
+        payer: bool,
     },
     /// Returns transferred tickets to the order's buyer, with new codes
     TakeBack {
@@ -94,7 +97,7 @@ pub(crate) enum ContactsCommand {
 
 #[derive(Debug, Args)]
 pub(crate) struct OrderHolder {
-    /// Order or booking reference, such as swan-lake/7 or CMRT-7
+    /// Order, booking reference or reservation, such as swan-lake/7, CMRT-7 or swan-lake/holds/9
     #[arg(value_parser = NonEmptyStringValueParser::new())]
     pub(crate) order: String,
     /// The buyer id of a recipient of its tickets [default: the order's buyer]

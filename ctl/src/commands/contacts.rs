@@ -39,8 +39,8 @@ pub(super) async fn contacts(on: &Node, manner: Manner, command: ContactsCommand
             output.print(&Listing::new(vec![ContactRow::from(stored)], ""))
         }
         ContactsCommand::Show(holder) => show_contact(on, output, &holder).await,
-        ContactsCommand::Correct { holder, fields, reissue, keep_codes } => {
-            correct_contact(on, manner, holder, &fields, (reissue, keep_codes)).await
+        ContactsCommand::Correct { holder, fields, reissue, keep_codes, payer } => {
+            correct_contact(on, manner, (holder, payer), &fields, (reissue, keep_codes)).await
         }
         ContactsCommand::TakeBack { order, recipient } => take_back(on, manner, &order, recipient).await,
         ContactsCommand::Duplicates { performance } => list_duplicates(on, output, performance).await,

@@ -22,7 +22,7 @@ use crate::rows::OrderContactRow;
 
 pub(super) async fn show_contact(on: &Node, output: Output, holder: &OrderHolder) -> Result<(), Failure> {
     let (order, contact) = read_contact(on, holder).await?;
-    if holder.recipient.is_none() {
+    if holder.recipient.is_none() && names::reservation(&order).is_none() {
         let request = ListTicketsRequest { parent: order.clone(), with_names: true, ..Default::default() };
         let tickets = on.call(request).await?.tickets.into_iter();
         let holders: BTreeMap<_, _> = tickets.map(|ticket| (ticket.buyer_id, ticket.buyer_name)).collect();
@@ -32,7 +32,7 @@ pub(super) async fn show_contact(on: &Node, output: Output, holder: &OrderHolder
             );
         }
     }
-    output.print(&Listing::new(vec![OrderContactRow::new(order, contact)], ""))
+    output.print(&Listing::new(OrderContactRow::list_people(&order, contact), ""))
 }
 
 pub(super) async fn take_back(
@@ -56,21 +56,28 @@ pub(super) async fn take_back(
 pub(super) async fn correct_contact(
     on: &Node,
     manner: Manner,
-    holder: OrderHolder,
+    (holder, for_payer): (OrderHolder, bool),
     fields: &ContactFields,
     (reissue_tickets, keep_codes): (bool, bool),
 ) -> Result<(), Failure> {
-    let (name, OrderContact { details, mail_off, .. }) = read_contact(on, &holder).await?;
-    let old = details.unwrap_or_default().email;
+    let (name, OrderContact { details, payer_details, mail_off, .. }) = read_contact(on, &holder).await?;
+    let whom = match (&payer_details, for_payer) {
+        (None, _) => "",
+        (Some(_), true) => "the payer of the gift ",
+        (Some(_), false) => "the recipient of the gift ",
+    };
+    let old = payer_details.filter(|_| for_payer).or(details).unwrap_or_default().email;
+    let is_reservation = names::reservation(&name).is_some();
     let new = fields.email.as_ref().unwrap_or(&old);
     let mail = if mail_off || new.trim().is_empty() {
         "without mail".to_owned()
     } else {
-        format!("and mail the tickets to {new}")
+        format!("and mail the {} to {new}", if is_reservation { "reservation" } else { "tickets" })
     };
-    let voids = reissue_tickets || !keep_codes && !old.is_empty() && email_key(new) != email_key(&old);
+    let loses_address = !old.is_empty() && email_key(new) != email_key(&old);
+    let voids = !is_reservation && (reissue_tickets || loses_address && !keep_codes);
     let codes = if voids { " void the codes of its tickets," } else { "" };
-    confirm(manner, &format!("Correct {}, end its links,{codes} {mail}?", holder.order))?;
+    confirm(manner, &format!("Correct {whom}{}, end its links,{codes} {mail}?", holder.order))?;
     let given = [
         ("name", &fields.name),
         ("email", &fields.email),
@@ -86,7 +93,7 @@ pub(super) async fn correct_contact(
         update_mask: Some(FieldMask { paths }),
         reissue_tickets,
         keep_codes,
-        for_payer: false,
+        for_payer,
         visitor: None,
         request_id: Uuid::new_v4().to_string(),
     };
@@ -105,7 +112,10 @@ pub(super) fn to_details(fields: &ContactFields) -> ContactDetails {
 
 /// The order's name, and the contact.
 async fn read_contact(on: &Node, holder: &OrderHolder) -> Result<(String, OrderContact), Failure> {
-    let name = find_order(on, &holder.order).await?;
+    let name = match names::reservation(&holder.order) {
+        Some(hold) => hold,
+        None => find_order(on, &holder.order).await?,
+    };
     let request =
         GetOrderContactRequest { name: name.clone(), buyer_id: holder.recipient.clone().unwrap_or_default() };
     Ok((name, on.call(request).await?))

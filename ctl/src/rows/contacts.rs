@@ -52,13 +52,30 @@ pub(crate) struct OrderContactRow {
     payer_id: String,
     terms_version: String,
     undeliverable: bool,
+    /// For a gift: `recipient` or `payer`.
+    #[serde(skip_serializing_if = "str::is_empty")]
+    gift: &'static str,
 }
 
 impl OrderContactRow {
-    pub(crate) fn new(order: String, contact: OrderContact) -> Self {
-        let OrderContact { buyer_id, details, payer_id, terms_version, undeliverable, .. } = contact;
-        let ContactDetails { name, email, phone, language } = details.unwrap_or_default();
-        Self { order, buyer_id, name, email, phone, language, payer_id, terms_version, undeliverable }
+    /// The holder, and then the payer of a gift.
+    pub(crate) fn list_people(order: &str, contact: OrderContact) -> Vec<Self> {
+        let describe = |details: ContactDetails, undeliverable, gift| Self {
+            order: order.to_owned(),
+            buyer_id: contact.buyer_id.clone(),
+            name: details.name,
+            email: details.email,
+            phone: details.phone,
+            language: details.language,
+            payer_id: contact.payer_id.clone(),
+            terms_version: contact.terms_version.clone(),
+            undeliverable,
+            gift,
+        };
+        let payer = contact.payer_details.map(|payer| describe(payer, contact.payer_undeliverable, "payer"));
+        let role = if payer.is_some() { "recipient" } else { "" };
+        let holder = describe(contact.details.unwrap_or_default(), contact.undeliverable, role);
+        [holder].into_iter().chain(payer).collect()
     }
 }
 
@@ -67,7 +84,11 @@ impl Row for OrderContactRow {
 
     fn cells(&self) -> Vec<String> {
         let address = format!("{}{}", self.email, if self.undeliverable { " (mail refused)" } else { "" });
-        [&self.name, &address, &self.phone, &self.language, &self.payer_id, &self.terms_version]
+        let name = match self.gift {
+            "" => self.name.clone(),
+            role => format!("{} (the gift's {role})", self.name),
+        };
+        [&name, &address, &self.phone, &self.language, &self.payer_id, &self.terms_version]
             .map(String::clone)
             .into()
     }

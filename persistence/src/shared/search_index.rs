@@ -184,12 +184,15 @@ for_both_stores!(
         if !contacts.is_empty() {
             let sql = with_rows(include_str!("../../sql/shared/searched_contacts.sql"));
             let rows = sqlx::query(AssertSqlSafe(sql)).bind(encode_rows(&contacts)).fetch_all(&mut *connection).await?;
-            let mut entries = BTreeMap::from_iter(contacts.into_iter().map(|key| (encode_contact_place(key), String::new())));
+            let blank = contacts.into_iter().map(|key| (encode_contact_place(key), Vec::new()));
+            let mut places = BTreeMap::from_iter(blank);
+            // A gift has a second row, for its payer.
             for row in rows {
-                let mut keys = list_contact_keys(row.try_get("name")?, row.try_get("email")?, row.try_get("phone")?);
+                let keys = places.entry(encode_contact_place(SourceKey::from_row(&row)?)).or_default();
+                keys.extend(list_contact_keys(row.try_get("name")?, row.try_get("email")?, row.try_get("phone")?));
                 keys.push(search_key(row.try_get("buyer_id")?));
-                entries.insert(encode_contact_place(SourceKey::from_row(&row)?), write_words(keys));
             }
+            let entries = places.into_iter().map(|(place, keys)| (place, write_words(keys))).collect();
             put_entries(connection, CONTACT_TABLE, entries).await?;
         }
         Ok(())

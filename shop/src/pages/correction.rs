@@ -20,11 +20,10 @@ pub(crate) async fn show_form(visit: &Visit) -> Outcome<Answer> {
     if !access.may_correct {
         return Ok(return_to_order(visit, "CORRECTION_NOT_ALLOWED"));
     }
-    let stored = access
-        .contact
-        .as_ref()
-        .and_then(|contact| contact.details.as_ref())
-        .map(|details| details.email.clone());
+    let (contact, is_for_payer) =
+        (access.contact.clone().unwrap_or_default(), visit.form.find("payer").is_some());
+    let stored =
+        contact.payer_details.filter(|_| is_for_payer).or(contact.details).map(|details| details.email);
     let (email, failure) = (typed.map(str::to_owned).or(stored), typed.map(|_| "EMAIL_INVALID"));
     let subject = if access.order.is_some() {
         let (order, event) = OpenedOrder::load(visit, access).await?;
@@ -33,7 +32,7 @@ pub(crate) async fn show_form(visit: &Visit) -> Outcome<Answer> {
         let event = visit.shop.catalogue.read_event(performance_of(visit.name())).await?;
         context! { event => event.show(), order => context! { name => visit.name() } }
     };
-    visit.render("correction.html", context! { email, failure, ..subject })
+    visit.render("correction.html", context! { email, failure, is_for_payer, ..subject })
 }
 
 pub(crate) async fn correct_address(visit: &Visit) -> Outcome<Answer> {
@@ -51,6 +50,7 @@ pub(crate) async fn correct_address(visit: &Visit) -> Outcome<Answer> {
         contact: Some(v1::ContactDetails { email, ..Default::default() }),
         // A stranger may have received the first ones.
         reissue_tickets: true,
+        for_payer: visit.form.find("payer").is_some(),
         visitor: visit.describe_visitor(),
         ..Default::default()
     };

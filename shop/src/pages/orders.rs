@@ -119,6 +119,9 @@ pub(crate) async fn show_order(visit: &Visit) -> Outcome<Answer> {
         failure => visit.form.text("failure"),
         email => order.contact.details.as_ref().filter(|_| !order.contact.mail_off).map(|details| details.email.as_str()),
         is_undeliverable => order.contact.undeliverable,
+        giver => order.contact.payer_details.as_ref().filter(|_| !order.contact.mail_off).map(|giver| {
+            context! { email => giver.email.as_str(), is_undeliverable => order.contact.payer_undeliverable }
+        }),
         is_corrected => visit.form.find("corrected").is_some(),
         can_correct => order.may_correct,
         is_guest => visit.account.is_none(),
@@ -155,9 +158,7 @@ fn describe_listed_order(order: &OpenedOrder, event: &Event) -> Value {
     let is_settled = order.owed_minor == 0
         && matches!(order.state(), State::Paid | State::PartiallyRefunded | State::Refunded);
     let (status, notes) = match away.split_first() {
-        Some(((first, _), others)) if is_settled && list_own_seats(order).is_empty() => {
-            (*first, if others.is_empty() && is_only_resold { &[][..] } else { &away[..] })
-        }
+        Some(((first, _), others)) if is_settled && list_own_seats(order).is_empty() => (*first, others),
         Some(_) if is_settled && is_only_resold => ("PAID", &away[..]),
         _ => (name_status(order, event), &away[..]),
     };

@@ -196,7 +196,7 @@ pub(crate) async fn give_back(visit: &Visit) -> Outcome<Answer> {
             return Ok(try_again(visit, &name_failure(&error)));
         }
     }
-    Ok(Answer::go_to("/orders"))
+    visit.tell(StatusCode::OK, "tickets_returned", context! {})
 }
 
 fn try_again(visit: &Visit, failure: &str) -> Answer {

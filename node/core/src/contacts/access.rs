@@ -73,12 +73,15 @@ impl Visitor {
     /// A guest id stands for a browser. For a person who has signed in there, it counts unless it came with another
     /// address.
     #[must_use]
-    pub fn has_paid(&self, found: &HolderContact) -> bool {
-        let payer = found.own.as_ref().and_then(|row| row.payer.as_ref());
-        let (id, email) =
-            (payer.map_or(&found.holder.key.buyer, |payer| &payer.id), &found.payer_contact().email);
+    pub fn is_payer(&self, id: &BuyerId, email: &str) -> bool {
         self.account_ids.contains(id)
             || self.has_id(id) && (!self.is_signed_in() || email.is_empty() || self.has_verified(email))
+    }
+
+    #[must_use]
+    pub fn has_paid(&self, found: &HolderContact) -> bool {
+        let payer = found.own.as_ref().and_then(|row| row.payer.as_ref());
+        self.is_payer(payer.map_or(&found.holder.key.buyer, |payer| &payer.id), &found.payer_contact().email)
     }
 
     #[must_use]

@@ -23,22 +23,28 @@ pub struct FoundContact {
     pub contact: ContactRow,
     /// Set for the contact of an order.
     pub key: Option<OrderContactKey>,
+    /// Whether it is the payer of a gift, whose recipient has the same key.
+    pub is_giver: bool,
 }
 
 impl From<ContactRow> for FoundContact {
     fn from(contact: ContactRow) -> Self {
-        Self { contact, key: None }
-    }
-}
-
-impl From<OrderContactRow> for FoundContact {
-    fn from(row: OrderContactRow) -> Self {
-        let organiser = organiser_of(row.key.performance.as_str()).unwrap_or_default().to_owned();
-        Self { contact: ContactRow { organiser, ..row.contact }, key: Some(row.key) }
+        Self { contact, key: None, is_giver: false }
     }
 }
 
 impl FoundContact {
+    /// The payer of a gift, and then the holder.
+    pub fn list_people(row: OrderContactRow) -> impl Iterator<Item = Self> {
+        let organiser = organiser_of(row.key.performance.as_str()).unwrap_or_default().to_owned();
+        let people = row.giver.map(|giver| (giver, true)).into_iter().chain([(row.contact, false)]);
+        people.map(move |(contact, is_giver)| Self {
+            contact: ContactRow { organiser: organiser.clone(), ..contact },
+            key: Some(row.key.clone()),
+            is_giver,
+        })
+    }
+
     fn place(&self) -> ContactPlace {
         let of_buyer =
             || ContactPlace { buyer: self.contact.buyer.to_string(), scope: self.contact.organiser.clone() };
@@ -99,7 +105,8 @@ impl Contacts {
             let (rows, last) = self.read_after(filter, &after, count).await?;
             for row in rows.into_iter().filter(|row| filter.finds(&row.contact)) {
                 let is_new = !row.adds_nothing_to(&contacts);
-                if is_new && contacts.len() == size {
+                // A page does not end between the two people of a gift.
+                if is_new && contacts.len() >= size && last_match != Some(row.place()) {
                     return Ok(ContactPage { contacts, next: last_match });
                 }
                 last_match = Some(row.place());
@@ -130,11 +137,11 @@ impl Contacts {
         if email_key.is_none() {
             let of_orders =
                 self.store.order_contacts(OrderContactFilter::After(&after.to_order_key()), count).await?;
-            rows.extend(of_orders.into_iter().map(Into::into));
+            rows.extend(of_orders.into_iter().flat_map(FoundContact::list_people));
             rows.sort_by_cached_key(FoundContact::place);
-            rows.truncate(count);
         }
-        let last = rows.get(count - 1).map(FoundContact::place);
+        let last = rows.iter().filter(|row| !row.is_giver).nth(count - 1).map(FoundContact::place);
+        rows.retain(|row| last.as_ref().is_none_or(|last| row.place() <= *last));
         Ok((rows, last))
     }
 
@@ -146,8 +153,8 @@ impl Contacts {
             .partition(|key| key.performance.as_str().is_empty());
         let of_buyers = self.store.contacts_of(&Vec::from_iter(own.into_iter().map(|key| key.buyer))).await?;
         let of_orders = self.store.order_contacts(OrderContactFilter::Keys(&keys), PAGE_ROWS_MAX).await?;
-        let mut rows: Vec<FoundContact> =
-            of_buyers.into_iter().map(Into::into).chain(of_orders.into_iter().map(Into::into)).collect();
+        let of_orders = of_orders.into_iter().flat_map(FoundContact::list_people);
+        let mut rows: Vec<FoundContact> = of_buyers.into_iter().map(Into::into).chain(of_orders).collect();
         rows.retain(|row| places.binary_search(&row.place()).is_ok());
         rows.sort_by_cached_key(FoundContact::place);
         Ok(rows)

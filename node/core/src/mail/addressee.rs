@@ -1,6 +1,6 @@
 //! Finds the person whom a message is for, and copies mail about money for the account that paid.
 
-use earlybird_engine::{HoldId, OrderId, RefundReason, SalesChannel};
+use earlybird_engine::{HoldId, OrderId, RefundReason, SalesChannel, State};
 use earlybird_persistence::{MailRow, PerformanceId};
 use earlybird_proto::names;
 use earlybird_proto::v1::mail_message::Kind;
@@ -8,7 +8,7 @@ use earlybird_proto::v1::mail_message::Kind;
 use super::Mail;
 use super::error::MailError;
 use super::letter::{Letter, LetterGift, LetterLink, MASK};
-use super::row::{Addressee, MailDetails, is_about_money, kind_of, new_row};
+use super::row::{Addressee, MailDetails, is_for_giver, kind_of, new_row};
 use crate::contacts::{ContactReader, HolderContact, TicketHolder, derive_order_key, has_other_address};
 
 impl Mail {
@@ -22,7 +22,7 @@ impl Mail {
         let found = self.find_contact(row, addressee).await?;
         let is_for_payer = addressee.is_some_and(|to| to.is_account)
             || letter.kind == Kind::OrderLink && !found.has_own_address()
-            || found.giver().is_some() && is_about_money(letter.kind);
+            || found.giver().is_some() && is_for_giver(letter.kind);
         let person =
             found.giver().or(found.account.as_ref()).filter(|_| is_for_payer).unwrap_or(&found.contact);
         let shown = if reader == ContactReader::House || found.giver().is_some() {
@@ -51,8 +51,8 @@ impl Mail {
             }
             // The caller has chosen the address.
             MailDetails::TransferLink { email, .. } => {
-                (letter.email, letter.name) =
-                    (email.clone(), found.show_to(ContactReader::Organiser).name.clone());
+                let sender = found.giver().unwrap_or(found.show_to(ContactReader::Organiser));
+                (letter.email, letter.name) = (email.clone(), sender.name.clone());
             }
             // A shop that stores no contact for a recipient has no page for this link.
             _ if row.order != 0 && (found.holder.received_order.is_none() || found.own.is_some()) => {
@@ -104,16 +104,24 @@ impl Mail {
         Ok(self.parts.contacts.of_holder(holder).await?)
     }
 
-    /// The recipient of a gift hears of a refund or a listing only that the tickets have ended.
+    /// The recipient of a gift hears of a refund, a listing or a transfer only that the tickets have ended.
     async fn tell_recipient_of_gift(&self, row: &MailRow, letter: &Letter) -> Result<(), MailError> {
-        let order = OrderId(row.order);
+        let (order, shard) = (OrderId(row.order), self.find_shard(row).await?);
+        let mut occasion = "";
         let seats = match (letter.kind, MailDetails::read(row)?) {
-            (Kind::RefundOwed | Kind::Listed, MailDetails::Seats(seats)) => seats,
-            (Kind::Refund, MailDetails::Refund(number)) => self.find_shard(row).await?.read_state(|state| {
+            // The cancellation has a message of its own.
+            (Kind::RefundOwed, _) if shard.read_state(State::cancelled_at).is_some() => Vec::new(),
+            (Kind::RefundOwed, MailDetails::Seats(seats)) => seats,
+            (Kind::Listed | Kind::TransferAccepted, MailDetails::Seats(seats)) => {
+                occasion = &row.id;
+                seats
+            }
+            (Kind::Refund, MailDetails::Refund(number)) => shard.read_state(|state| {
                 // Listed seats have ended before, and a payment that came too late has made no tickets.
+                use RefundReason::{LateCapture, PerformanceCancelled, Resale};
                 let refunds = state.refunds_of(order).filter(|refund| {
                     refund.refund.0 == number
-                        && !matches!(refund.reason, RefundReason::Resale | RefundReason::LateCapture)
+                        && !matches!(refund.reason, Resale | LateCapture | PerformanceCancelled)
                 });
                 refunds.flat_map(|refund| refund.seats.iter().map(|seat| seat.0)).collect()
             }),
@@ -123,7 +131,7 @@ impl Mail {
             return Ok(());
         }
         // A refund that was owed first has two messages, and the recipient gets one.
-        let cause = format!("{}/{order}/gift/{seats:?}", row.performance);
+        let cause = format!("{}/{order}/gift/{seats:?}{occasion}", row.performance);
         let copy = new_row(
             &cause,
             Kind::TransferVoid,
@@ -136,7 +144,7 @@ impl Mail {
 
     /// A message that is sent again, as after a correction, makes no second copy.
     pub(super) async fn copy_for_account(&self, row: &MailRow, letter: &Letter) -> Result<(), MailError> {
-        if letter.gift.is_some() && is_about_money(letter.kind) {
+        if letter.gift.is_some() && is_for_giver(letter.kind) {
             return self.tell_recipient_of_gift(row, letter).await;
         }
         let (occasion, hold) = match (letter.kind, letter.account_copy) {
@@ -145,6 +153,7 @@ impl Mail {
                 Some(hold),
             ) => (&row.details, hold),
             (Kind::Listed, Some(hold)) => (&row.id, hold),
+            (Kind::Exchange | Kind::TransferReturned, Some(hold)) if letter.gift.is_some() => (&row.id, hold),
             _ => return Ok(()),
         };
         let cause = format!("{}/{}/account/{}/{occasion}", row.performance, row.order, row.kind);

@@ -165,6 +165,9 @@ impl Mail {
                 source.shard.read_state(|state| {
                     describe_new_start(state, &row.buyer.as_str().into(), old, &mut letter)
                 });
+                if letter.hides_prices {
+                    (letter.deadline, letter.listing) = (None, None);
+                }
                 if row.order != 0 {
                     self.add_present_tickets(&source, row, &mut letter).await?;
                 }

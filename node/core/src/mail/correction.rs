@@ -44,20 +44,15 @@ impl Mail {
     pub async fn tell_former_holder(
         &self,
         cause: &str,
-        found: &HolderContact,
-        order: OrderId,
+        former: &ContactRow,
+        of_order: (&OrderContactKey, OrderId),
     ) -> Result<(), StoreError> {
-        let ContactRow { email, language, .. } = found.contact.clone();
+        let ContactRow { email, language, .. } = former.clone();
         if email.is_empty() {
             return Ok(());
         }
-        self.queue_for(
-            cause,
-            (&found.holder.key, order),
-            Kind::AddressChanged,
-            &MailDetails::FormerAddress { email, language },
-        )
-        .await
+        self.queue_for(cause, of_order, Kind::AddressChanged, &MailDetails::FormerAddress { email, language })
+            .await
     }
 
     /// Sends the tickets of an order again. Each `cause` has one message.

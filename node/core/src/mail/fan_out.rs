@@ -76,9 +76,11 @@ impl Mail {
                 let of_holder = shard.read_state(|state| find_order(state, &found.holder));
                 let order = of_holder.filter(|_| kind == Kind::Postponed);
                 let account = found.find_copy_receiver().filter(|_| kind != Kind::Announcement);
-                for (person, is_account) in
-                    [(&found.contact, false)].into_iter().chain(account.map(|account| (account, true)))
-                {
+                // A gift stays a secret until it is paid.
+                let is_paid = |state: &State| state.order(OrderId(of_holder?))?.paid_at;
+                let is_secret = found.giver().is_some() && shard.read_state(is_paid).is_none();
+                let holder = (!is_secret).then_some((&found.contact, false));
+                for (person, is_account) in holder.into_iter().chain(account.map(|account| (account, true))) {
                     // A buyer without an address may still get one.
                     // Each reservation has a deadline of its own to tell.
                     let is_own_copy = person.email.is_empty() || kind == Kind::Postponed && order.is_none();

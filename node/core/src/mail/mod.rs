@@ -50,7 +50,7 @@ pub use letter::{
     LetterRefund, LetterSeat, LetterSeller, LetterTicket,
 };
 pub use mailer::{Mailer, RenderedMail, SmtpAnswer, SmtpOutcome};
-pub use row::is_for_order_address;
+pub use row::{is_for_giver_address, is_for_order_address};
 pub use sender::MAIL_OUTCOMES;
 pub use sign_in::{RequestedCode, SignInScope};
 

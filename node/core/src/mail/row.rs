@@ -128,8 +128,9 @@ pub(super) fn split_queue(queue: u64) -> (u64, Option<Bucket>) {
 }
 
 /// Of a gift, only the payer gets these.
-pub(super) fn is_about_money(kind: Kind) -> bool {
-    matches!(kind, Kind::Deposit | Kind::DepositExpired | Kind::Refund | Kind::RefundOwed | Kind::Listed)
+pub(super) fn is_for_giver(kind: Kind) -> bool {
+    use Kind::{Deposit, DepositExpired, Listed, Refund, RefundOwed, TransferAccepted};
+    matches!(kind, Deposit | DepositExpired | Refund | RefundOwed | Listed | TransferAccepted)
 }
 
 pub(super) fn kind_of(row: &MailRow) -> Kind {
@@ -147,4 +148,11 @@ pub fn is_for_order_address(row: &MailRow) -> bool {
         MailDetails::read(row),
         Ok(MailDetails::For(..) | MailDetails::FormerAddress { .. } | MailDetails::TransferLink { .. })
     )
+}
+
+/// Whether a message about a gift goes to its payer.
+#[must_use]
+pub fn is_for_giver_address(row: &MailRow) -> bool {
+    is_for_giver(kind_of(row))
+        || matches!(MailDetails::read(row), Ok(MailDetails::For(Addressee { is_account: true, .. }, _)))
 }

@@ -11,6 +11,7 @@ use earlybird_persistence::{
     Bucket, BuyerId, OrderContactFilter, OrderContactKey, OrderContactRow, OrderContactStore, OrderRow,
     PerformanceId, StoreError,
 };
+use earlybird_text::contacts::email_key;
 
 use super::directory::Directory;
 use crate::catalog::Catalog;
@@ -88,7 +89,33 @@ impl ContactRetention {
         let own = self.contacts.list_latest_orders(buyer).await?;
         let mut rows = self.contacts.list_order_contacts(buyer).await?;
         rows.retain(|row| row.key.buyer != *buyer);
-        self.find_open_orders(own, &rows).await
+        let account = self.contacts.find_account(buyer).await?;
+        let is_payer = |row: &OrderContactRow| {
+            row.payer.as_ref().is_some_and(|payer| account.ids.contains(&payer.id))
+                || account.email_key() == Some(&email_key(&row.payer_contact().email))
+        };
+        let gifts = Vec::from_iter(rows.extract_if(.., |row| row.giver.is_some() && !is_payer(row)));
+        Ok(&self.find_open_orders(own, &rows).await? | &self.find_open_gifts(&gifts).await?)
+    }
+
+    /// The performances for which the recipient of these gifts has a ticket, or is about to get one. The money is the
+    /// payer's business.
+    pub(crate) async fn find_open_gifts(
+        &self,
+        gifts: &[OrderContactRow],
+    ) -> Result<BTreeSet<PerformanceId>, StoreError> {
+        let mut open_in = BTreeSet::new();
+        for row in gifts {
+            for order in self.contacts.list_orders_of(row).await? {
+                let has_tickets = matches!(&*order.state, "PAYING" | "AWAITING_DEPOSIT")
+                    || &*order.state != "DECLINED"
+                        && order.seats_left.len() > order.details.transferred_seats.len();
+                if has_tickets && self.is_coming(&order.performance, self.clock.now()).await? {
+                    open_in.insert(order.performance);
+                }
+            }
+        }
+        Ok(open_in)
     }
 
     /// The performances in which these orders, or those of these contacts, have tickets or money.

@@ -227,7 +227,7 @@ impl BuyerErasureJob {
         if gifts.is_empty() {
             return Ok(false);
         }
-        require_no_business(&self.retention.find_open_orders(Vec::new(), &gifts).await?, OPEN_ORDER)?;
+        require_no_business(&self.retention.find_open_gifts(&gifts).await?, OPEN_ORDER)?;
         let secret = clock.machine().draw_uuid().simple().to_string();
         contacts.erase_recipient(gifts, &secret, to_store(clock.now())).await?;
         if contacts.describe_guest(buyer).await?.people.contains_key(&email_key(email)) {

@@ -5,24 +5,22 @@ use std::collections::BTreeSet;
 use earlybird_core::changes::HistorySubject;
 use earlybird_core::runtime::time::from_store;
 use earlybird_persistence::{BuyerId, MailFilter, PAGE_ROWS_MAX, UnixMillis};
+use earlybird_persistence::{ContactRow, OrderContactRow};
 use earlybird_proto::cluster::ReadClaimsRequest;
 use earlybird_proto::v1;
 use earlybird_text::contacts::email_key;
 
-use super::contact_fields::hide_payer;
-use super::contact_fields::{check_buyer, wire_contact, wire_order_contact};
+use super::contact_fields::{check_buyer, hide_payer, wire_contact, wire_order_contact};
 use super::coupons::wire_coupon;
 use super::guest_export::{choose_person, limit_export};
 use super::mail::{END_OF_TIME, wire_mail};
 use super::members::show_member;
-use super::order::hide_prices;
-use super::order::{hide_payment, listed_order};
+use super::order::{hide_payment, hide_prices, listed_order};
 use crate::api::Api;
 use crate::api::auth::Caller;
 use crate::api::errors::Problem;
 use crate::api::wire::names;
 use crate::api::wire::time::wire_time;
-use earlybird_persistence::{ContactRow, OrderContactRow};
 
 impl Api {
     pub(super) async fn list_claims(
@@ -96,7 +94,9 @@ impl Api {
         let mut orders = Vec::new();
         for order in self.node.contacts.list_orders_of(row).await? {
             let mut order = listed_order(&self.node, &order).await?;
-            if hides_prices {
+            if hides_prices && order.pay_time.is_none() {
+                continue;
+            } else if hides_prices {
                 hide_prices(&mut order)
             } else {
                 hide_payment(&mut order)

@@ -89,6 +89,7 @@ pub(super) fn name_order_contact(key: &OrderContactKey) -> String {
 
 /// For the recipient of a gift, who gets only the name of its payer.
 pub(super) fn hide_payer(contact: &mut v1::OrderContact) {
+    contact.payer_undeliverable = false;
     let name = contact.payer_details.take().map(|payer| payer.name);
     contact.payer_details = name.map(|name| v1::ContactDetails { name, ..Default::default() });
 }

@@ -139,10 +139,11 @@ impl Api {
                 let of_buyer = self.node.store.contacts_of(&[order.buyer]).await?.into_iter();
                 let mut contacts: Vec<FoundContact> =
                     of_buyer.filter(|row| filter.allows(row)).map(Into::into).collect();
-                let own = own
-                    .map(FoundContact::from)
-                    .filter(|own| filter.allows(&own.contact) && !own.adds_nothing_to(&contacts));
-                contacts.extend(own);
+                for own in own.into_iter().flat_map(FoundContact::list_people) {
+                    if filter.allows(&own.contact) && !own.adds_nothing_to(&contacts) {
+                        contacts.push(own);
+                    }
+                }
                 ContactPage { contacts, next: None }
             }
             None => {
@@ -154,8 +155,8 @@ impl Api {
         };
         let keys = Vec::from_iter(page.contacts.iter().filter_map(|found| found.key.clone()));
         let gifts = self.node.contacts.find_gifts(&keys).await?;
-        let wire_found = |FoundContact { contact, key }| v1::Contact {
-            gift_recipient: gifts.iter().any(|gift| Some(&gift.key) == key.as_ref()),
+        let wire_found = |FoundContact { contact, key, is_giver }| v1::Contact {
+            gift_recipient: !is_giver && gifts.iter().any(|gift| Some(&gift.key) == key.as_ref()),
             order_contact: key.as_ref().map(name_order_contact).unwrap_or_default(),
             ..wire_contact(contact)
         };

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::{ANN, CARMEN, Theatre};
-use crate::released::calls::{buy, try_call};
+use crate::released::calls::{buy, hold, try_call};
 
 const STRANGER: &str = "anne@example.com";
 const ORDER: &str = "performances/carmen/orders/1";
@@ -36,6 +36,31 @@ async fn new_address_voids_the_mailed_codes_unless_staff_keep_them() {
     theatre.run_ctl("contacts|correct|carmen/1|--name|Ann Lee|--email|ANN@example.com").await;
     theatre.run_ctl("contacts|correct|carmen/1|--email|lee@example.com|--keep-codes").await;
     assert_eq!(theatre.read_verdict(&code).await, "VALID");
+}
+
+#[tokio::test]
+async fn staff_correct_a_reservation_and_either_person_of_a_gift() {
+    let Some(theatre) = Theatre::open().await else { return };
+    let tomorrow = (jiff::Timestamp::now() + jiff::SignedDuration::from_hours(24)).to_string();
+    let reservation = json!({
+        "performance": CARMEN, "buyer_id": "bob", "seats": [5], "expire_time": tomorrow, "contact": {"email": STRANGER},
+    });
+    theatre.call("BoxOffice/CreateLongHold", reservation).await;
+    theatre.run_ctl("contacts|correct|carmen/holds/1|--email|bob@example.com").await;
+    theatre.inbox.take("bob@example.com", "Your reservation").await;
+
+    let held = hold(&theatre.server, CARMEN, "ann", 0).await;
+    let gift = json!({
+        "performance": CARMEN, "parts": [{"hold": held["name"]}], "visitor": {"guest_id": "ann"},
+        "contact": {"name": "Ann", "email": STRANGER, "recipient": {"name": "Cy", "email": "cy@example.com"}},
+        "amount_minor": 50_000, "provider": {"payment_key": "gift"},
+    });
+    theatre.call("Checkouts/SubmitCheckout", gift).await;
+    let stray = theatre.read_codes("ann").await[0].clone();
+    theatre.run_ctl(&format!("contacts|correct|carmen/1|--payer|--email|{ANN}")).await;
+    assert_eq!(theatre.read_verdict(&stray).await, "VOID");
+    let people = ["Cy (the gift's recipient)", "cy@example.com", "Ann (the gift's payer)", ANN];
+    theatre.assert_prints("contacts|show|carmen/1", &people).await;
 }
 
 #[tokio::test]

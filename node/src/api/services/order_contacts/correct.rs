@@ -34,6 +34,7 @@ struct Correction {
     /// The request's id and fingerprint.
     record: String,
     voids_codes: bool,
+    is_for_giver: bool,
 }
 
 impl Api {
@@ -80,13 +81,12 @@ impl Api {
             holders.choose(recipient.as_ref())?,
             read_durable_order(&self.node, &holders.shard, holders.order).await?,
         );
-        if request.for_payer && found.is_for_other_person() {
+        // An order that an account has paid for another address has no details of its payer.
+        if request.for_payer && found.is_for_other_person() && found.giver().is_none() {
             caller.require_role(Role::Cashier)?;
-            return self
-                .correct_giver(found, holders.order, DetailsChange { typed, mask, request_id, record })
-                .await;
+            return Ok(v1::CorrectOrderContactResponse {});
         }
-        let mut row = found.draft_row();
+        let (mut row, giver) = (found.draft_row(), found.giver().filter(|_| request.for_payer));
         let mut is_address_removed = found.is_address_removed();
         match row.corrections.lines().enumerate().find(|(_, line)| line.starts_with(&request_id)) {
             Some((_, line)) if !line.starts_with(&record) => return Err(Problem::request_id_reused()),
@@ -104,22 +104,29 @@ impl Api {
                         return Err(Problem::new(Reason::CorrectionNotAllowed, message));
                     }
                 }
-                let cleared = list_cleared(mask.as_deref(), &typed, found.show_to(caller.as_reader()));
-                let is_replaced = !typed.email.is_empty() && changes_address(found, &typed);
+                let (former, shown) = (giver.unwrap_or(&found.contact), found.show_to(caller.as_reader()));
+                let cleared = list_cleared(mask.as_deref(), &typed, giver.unwrap_or(shown));
+                let is_replaced = !typed.email.is_empty() && changes_address(former, &typed);
                 let loses_address = is_replaced || cleared.contains(&"email");
-                is_address_removed = typed.email.is_empty() && (is_address_removed || loses_address);
-                if is_replaced {
-                    self.node.mail.tell_former_holder(&request_id, found, holders.order).await?;
+                if giver.is_none() {
+                    is_address_removed = typed.email.is_empty() && (is_address_removed || loses_address);
+                }
+                // The recipient of an unpaid gift has got no mail.
+                let is_unaware = found.giver().is_some() && giver.is_none() && order.pay_time.is_none();
+                if is_replaced && !is_unaware {
+                    self.node.mail.tell_former_holder(&request_id, former, (&row.key, holders.order)).await?;
                 }
                 if (loses_address || request.reissue_tickets) && row.received_order.is_none() {
                     submit_all(caller, &holders, |state| list_cancellations(state, &holders)).await?;
                 }
                 let voids_codes = request.reissue_tickets || loses_address && !request.keep_codes;
                 self.correct_counter_contact(found, &typed).await?;
-                if loses_address {
+                if loses_address && giver.is_none() {
                     row.typed_email.clear();
                 }
-                row = self.apply_correction(row, Correction { typed, cleared, record, voids_codes });
+                let correction =
+                    Correction { typed, cleared, record, voids_codes, is_for_giver: giver.is_some() };
+                row = self.apply_correction(row, correction);
                 self.node.store.put_order_contact(&row).await?;
             }
         }
@@ -127,6 +134,13 @@ impl Api {
             submit_all(caller, &holders, |state| list_reissues(state, &holders, &row, voided_at))
                 .await
                 .map_err(Problem::after_execution)?;
+        }
+        if giver.is_some() && order.state() != v1::order::State::AwaitingDeposit {
+            self.node.mail.send_receipt_again(&request_id, &row.key, holders.order).await?;
+            // The recipient needs mail only for new codes.
+            if !row.corrections.lines().next().is_some_and(|line| line.contains(VOIDED_AT)) {
+                return Ok(v1::CorrectOrderContactResponse {});
+            }
         }
         if is_address_removed {
             return Ok(v1::CorrectOrderContactResponse {});
@@ -142,18 +156,19 @@ impl Api {
     }
 
     fn apply_correction(&self, mut row: OrderContactRow, correction: Correction) -> OrderContactRow {
-        let Correction { typed, cleared, record, voids_codes } = correction;
+        let Correction { typed, cleared, record, voids_codes, is_for_giver } = correction;
         let now = self.node.clock.now();
-        let typed = ContactRow { buyer: row.key.buyer.clone(), updated_at: to_store(now), ..typed };
-        row.contact = fill_gaps(typed, Some(&row.contact));
-        clear_fields(&mut row.contact, |name| cleared.contains(&name));
-        row.cleared_fields.extend(cleared.into_iter().map(String::from));
-        let record = if voids_codes { format!("{record}{VOIDED_AT}{}", now.0) } else { record };
-        OrderContactRow {
-            secret: self.node.clock.machine().draw_uuid().simple().to_string(),
-            corrections: add_record(&row.corrections, &record),
-            ..row
+        let person = row.giver.as_mut().filter(|_| is_for_giver).unwrap_or(&mut row.contact);
+        *person = fill_gaps(typed, Some(person));
+        clear_fields(person, |name| cleared.contains(&name));
+        // The payer's link ends with the payer's address, and the recipient's stays.
+        if !is_for_giver {
+            row.cleared_fields.extend(cleared.into_iter().map(String::from));
+            row.secret = self.node.clock.machine().draw_uuid().simple().to_string();
         }
+        row.stamp(to_store(now));
+        let record = if voids_codes { format!("{record}{VOIDED_AT}{}", now.0) } else { record };
+        OrderContactRow { corrections: add_record(&row.corrections, &record), ..row }
     }
 }
 

@@ -1,10 +1,9 @@
-//! The corrections by staff that concern no ticket: of a reservation, of the payer of a gift, and of a counter
-//! customer's own contact.
+//! The corrections by staff that concern no ticket: of a reservation, and of a counter customer's own contact.
 
 use earlybird_core::contacts::{HolderContact, fill_gaps};
 use earlybird_core::runtime::time::to_store;
 use earlybird_core::sale::shard::Shard;
-use earlybird_engine::{HoldId, OrderId, Rejection};
+use earlybird_engine::{HoldId, Rejection};
 use earlybird_persistence::{ContactRow, OrderContactRow};
 use earlybird_proto::v1;
 use earlybird_text::buyers::is_guest_id;
@@ -78,30 +77,6 @@ impl Api {
         if !change.typed.email.is_empty() {
             let reservation = (shard.performance().id.as_str(), hold);
             self.node.mail.confirm_reservation(reservation, buyer.as_str(), Some(&change.request_id)).await?;
-        }
-        Ok(v1::CorrectOrderContactResponse {})
-    }
-
-    /// An order that an account has paid for another address has no details of its payer, and stays as it is.
-    pub(super) async fn correct_giver(
-        &self,
-        found: &HolderContact,
-        order: OrderId,
-        change: DetailsChange,
-    ) -> Result<v1::CorrectOrderContactResponse, Problem> {
-        let (Some(giver), row) = (found.giver(), found.draft_row()) else {
-            return Ok(v1::CorrectOrderContactResponse {});
-        };
-        if !change.is_recorded_in(&row)? {
-            let (giver, corrections) =
-                (Some(change.apply_to(giver)), add_record(&row.corrections, &change.record));
-            self.node
-                .contacts
-                .put_own_row(OrderContactRow { giver, corrections, ..row }, &self.node.clock)
-                .await?;
-        }
-        if !change.typed.email.is_empty() {
-            self.node.mail.send_receipt_again(&change.request_id, &found.holder.key, order).await?;
         }
         Ok(v1::CorrectOrderContactResponse {})
     }

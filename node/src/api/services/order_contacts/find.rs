@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use earlybird_core::contacts::{HolderContact, TicketHolder};
-use earlybird_core::mail::is_for_order_address;
+use earlybird_core::mail::{is_for_giver_address, is_for_order_address};
 use earlybird_core::sale::shard::Shard;
 use earlybird_engine::{HoldId, OrderId, Rejection};
-use earlybird_persistence::{self as store, MailFilter, MailState};
+use earlybird_persistence::{self as store, MailFilter, MailRow, MailState};
 use earlybird_proto::v1::{self, order_contact::Source};
 
 use crate::api::Api;
@@ -133,10 +133,14 @@ impl Api {
                 ..MailFilter::default()
             };
             let rows = self.node.store.list_mail(&filter, (END_OF_TIME, ""), MESSAGES_READ_MAX).await?;
-            let latest = rows.iter().find(|row| row.order == order.0 && is_for_order_address(row));
-            shown.undeliverable = latest.is_some_and(|row| {
-                row.progress.state == MailState::Failed && row.created_at >= found.contact.updated_at
-            });
+            let is_refused = |is_for_person: &dyn Fn(&MailRow) -> bool| {
+                rows.iter().find(|row| row.order == order.0 && is_for_person(row)).is_some_and(|row| {
+                    row.progress.state == MailState::Failed && row.created_at >= found.contact.updated_at
+                })
+            };
+            let is_for_giver = |row: &MailRow| found.giver().is_some() && is_for_giver_address(row);
+            shown.undeliverable = is_refused(&|row| is_for_order_address(row) && !is_for_giver(row));
+            shown.payer_undeliverable = is_refused(&is_for_giver);
         }
         Ok(shown)
     }

@@ -13,9 +13,10 @@ use crate::api::errors::Problem;
 use crate::api::services::contact_fields::wire_details;
 use crate::api::wire::names;
 
-/// Whether this visitor has stored the row, or the counter has stored it for the visitor's own hold.
+/// Whether this visitor has stored the row, or the counter has stored it for the visitor's own hold. A guest's form
+/// with another address may be that of another person at the computer.
 pub(in crate::api::services) fn is_own_row(visitor: &Visitor, row: &OrderContactRow) -> bool {
-    visitor.has_id(row.payer.as_ref().map_or(&row.key.buyer, |payer| &payer.id))
+    visitor.is_payer(row.payer.as_ref().map_or(&row.key.buyer, |payer| &payer.id), &row.payer_contact().email)
 }
 
 impl Api {

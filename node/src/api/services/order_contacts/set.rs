@@ -1,6 +1,6 @@
 //! Stores what a visitor has typed for a hold, a waitlist or a transfer.
 
-use earlybird_core::contacts::{HolderContact, TicketHolder};
+use earlybird_core::contacts::TicketHolder;
 use earlybird_core::payments::{LockedCheckout, read_unpaid_deadline};
 use earlybird_core::runtime::time::to_store;
 use earlybird_core::sale::contact_retention::REVIEW_AFTER;
@@ -89,7 +89,7 @@ impl Api {
         });
         let Some((holder, has_tickets)) = open else { return Ok(()) };
         let found = self.node.contacts.of_holder(holder).await?;
-        if has_tickets && changes_address(&found, &contact) {
+        if has_tickets && changes_address(&found.contact, &contact) {
             return Err(Problem::invalid_field(
                 "contact.email",
                 "must be that of the buyer's other tickets of this order",
@@ -135,8 +135,8 @@ impl Api {
 }
 
 /// Whether the holder has an address, and the typed one is another.
-pub(super) fn changes_address(found: &HolderContact, typed: &ContactRow) -> bool {
-    !found.contact.email.is_empty() && email_key(&found.contact.email) != email_key(&typed.email)
+pub(super) fn changes_address(holder: &ContactRow, typed: &ContactRow) -> bool {
+    !holder.email.is_empty() && email_key(&holder.email) != email_key(&typed.email)
 }
 
 pub(in crate::api::services) async fn find_unpaid_deadline(
