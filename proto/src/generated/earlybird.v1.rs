@@ -10261,6 +10261,9 @@ pub struct OrderContact {
     /// Set for a gift, whose recipient is in `details`. The recipient's own view has only the name.
     #[prost(message, optional, tag = "10")]
     pub payer_details: ::core::option::Option<ContactDetails>,
+    /// As `undeliverable`, for the payer of a gift.
+    #[prost(bool, tag = "11")]
+    pub payer_undeliverable: bool,
 }
 /// Nested message and enum types in `OrderContact`.
 pub mod order_contact {
@@ -15168,7 +15171,7 @@ pub struct CorrectOrderContactRequest {
     /// Leaves the codes valid after a replaced or removed address, as for a buyer who has the printed tickets.
     #[prost(bool, tag = "8")]
     pub keep_codes: bool,
-    /// For a gift, changes the details of its payer, and leaves its recipient and the codes. Other orders ignore it.
+    /// For a gift, changes the details of its payer in place of the recipient's. Other orders ignore it.
     #[prost(bool, tag = "9")]
     pub for_payer: bool,
 }
@@ -15696,7 +15699,7 @@ pub struct UpdateCheckoutRequest {
     /// `visitor`.
     #[prost(message, optional, tag = "4")]
     pub contact: ::core::option::Option<CheckoutContact>,
-    /// The version of the terms that the visitor has accepted; at most 200 characters.
+    /// The version of the terms that the visitor has accepted; at most 200 characters. It counts only with `contact`.
     #[prost(string, tag = "5")]
     pub terms_version: ::prost::alloc::string::String,
     /// A missing one is the checkout's `problem`.
