@@ -1,8 +1,10 @@
 // Checkouts and session tokens on two nodes, through the SDK.
 
 import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { after, before, test } from "node:test";
 import { CheckoutField, Job_State, Order_State } from "@earlybird/sdk";
 import { openCluster, skip } from "./cluster.mjs";
@@ -128,7 +130,12 @@ test("a mailbox's limit holds when its date moves to another node", { skip }, as
   assert.deepEqual((await Promise.all([early, late].map(pay => readReason(pay())))).sort(), ["LIMIT_REACHED", "OK"]);
 });
 
-test("a forged token opens nothing, and a revoked one ends on the other node", { skip }, async () => {
+test("a forged token opens nothing, and a revoked one ends on the other node", { skip }, async t => {
+  // An open transaction stalls the change feed meanwhile.
+  const psql = spawn("psql", ["--tuples-only", cluster.store], { stdio: ["pipe", "pipe", "inherit"] });
+  t.after(() => psql.stdin.end());
+  psql.stdin.write("BEGIN; SELECT pg_current_xact_id();\n");
+  for await (const line of createInterface(psql.stdout)) if (/\d/.test(line)) break;
   const open = sessionToken =>
     readReason(second.checkouts.openSale({ performance: dates[1], visitor: { sessionToken } }));
   const [dan, eve] = [await signIn("dan@example.com"), await signIn("eve@example.com")];

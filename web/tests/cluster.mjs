@@ -48,6 +48,7 @@ export async function openCluster() {
   await sell(nodes[0].api, join(PLANS, "club.json"), "late-set", "Late set at the club", concert);
   return {
     console: `http://${nodes[0].console}`,
+    store: postgres.url,
     urls: nodes.map(node => `http://${node.grpc}`),
     apis: nodes.map(node => node.api),
     async close() {

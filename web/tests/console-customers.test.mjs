@@ -390,7 +390,7 @@ test("a seat is refunded once, and a cashier hands the money back without a forb
   await press(till, "Money handed back");
   await showsState(till, "Partially refunded");
   const buttons = await till.getByRole("main").getByRole("button").allTextContents();
-  assert.deepEqual(buttons, ["Print tickets", "Paid by card instead", "Correct the address"]);
+  assert.deepEqual(buttons, ["Print tickets", "Paid by card instead", "Correct the address", "Edit contact"]);
   assert.deepEqual((await house.api.orders.getOrder({ name: order.name })).refunds.map(refund => refund.seats), [[1]]);
   assert.deepEqual(till.faults, []);
 });

@@ -262,9 +262,9 @@ export class HttpBrowser {
   }
 }
 
-export async function importMember({ api }, memberId, email, grade = "gold", more = {}) {
+export async function importMember({ api }, memberId, email, grade = "gold") {
   async function* messages() {
-    yield { members: [{ memberId, grade, contact: { email }, ...more }] };
+    yield { members: [{ memberId, grade, contact: { email } }] };
   }
   for await (const { rejected } of api.members.importMembers(messages())) assert.equal(Number(rejected), 0);
 }

@@ -79,12 +79,9 @@ test("past the budget, no page gives a guest or a second account a token or a tr
   for (const [page, form] of [[""], ["queue/"], ["turn/"], ["session/"], ["code/", { code: "GUESS" }]]) {
     assert.match((await arrive().open(page + performance, form)).text, /Many people are booking from your network/);
   }
-  const [link, viewers] = [await house.takeLink("eve@example.com"), new Set()];
-  for (const guest of [arrive(), arrive()]) {
-    await guest.open(link);
-    viewers.add(/ buyer="(.+?)"/.exec((await guest.open(`exchange/${order}?seat=0`)).text)[1]);
-  }
-  assert.equal(viewers.size, 1);
+  const viewer = arrive();
+  await viewer.open(await house.takeLink("eve@example.com"));
+  assert.equal((await viewer.open(`exchange/${order}?seat=0`)).status, 403);
   assert.equal((await (await arrive().signIn("eve@example.com")).open(performance)).path, performance);
   assert.equal((await (await arrive().signIn("eve+1@example.com")).open(performance)).path, "account/duplicate");
 });

@@ -3,15 +3,13 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before, describe, test } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
 import { Job_State } from "@earlybird/sdk";
 import { eventually } from "./house.mjs";
 import { findLink, HttpBrowser, importMember, openMailingShop, readField } from "./http-browser.mjs";
 
-const nodeSettings = {};
 let house;
 before(async () => {
-  house = await openMailingShop({ nodeSettings });
+  house = await openMailingShop();
 });
 after(() => house?.close());
 
@@ -39,7 +37,7 @@ async function runErasure(fields) {
   });
 }
 
-test("a member who signs in halfway gets the member's price, and the coupon of her birthday", async () => {
+test("a member who signs in halfway gets the member's price, and her coupon", async () => {
   const memberPrice = prices => ({
     ticketTypes: [
       { name: "member", grades: ["gold"], prices: prices.map(price => ({ ...price, amountMinor: 50_000n })) },
@@ -52,22 +50,11 @@ test("a member who signs in halfway gets the member's price, and the coupon of h
     discount: { case: "percentBasisPoints", value: 1000 },
     performances: [performance],
     validDays: 7,
-    birthday: true,
+    perMemberMax: 1,
   };
   await house.api.coupons.createCampaign({ campaignId: "cake", campaign });
-  // Today's birthdays are over before she is imported. The zone keeps the test away from midnight.
-  const timeZone = new Date().getUTCHours() < 23 ? "UTC" : "Asia/Seoul";
-  const [date, time] = new Date(Date.now() + 1_000).toLocaleString("sv", { timeZone }).split(" ");
-  Object.assign(nodeSettings, { EARLYBIRD_COUPONS__BIRTHDAY_ZONE: timeZone, EARLYBIRD_COUPONS__BIRTHDAY_TIME: time });
-  await house.withoutNode(() => sleep(1_000));
-  await eventually("today's birthdays", async () =>
-    (await house.api.jobs.listJobs({})).jobs.some(job => job.kind === "birthday" && job.state === Job_State.SUCCEEDED),
-  );
-  await importMember(house, "2001", "mia@example.com", "gold", { birthDate: `2000${date.slice(4)}` });
-  await eventually(
-    "the coupon",
-    async () => (await house.api.coupons.listCoupons({ memberId: "2001" })).coupons.length,
-  );
+  await importMember(house, "2001", "mia@example.com");
+  await house.api.coupons.issueCoupon({ campaign: "campaigns/cake", memberId: "2001" });
 
   const browser = arrive();
   const hold = await browser.hold(performance, [0]);

@@ -60,6 +60,7 @@ test("a correction by staff ends the stray link, its codes and its transfer", as
   const name = await openBrowser().buy(date, [0], "stray@example.com");
   const [link, [{ code }]] = [await house.takeLink("stray@example.com"), await listTickets(date)];
   await stranger.open(link);
+  await stranger.signIn("stray@example.com");
   await stranger.open(`transfer/${name}`, { seat: 0, request: randomUUID() });
   const { transfers: [{ token }] } = await house.api.tickets.listTransfers({ order: name });
   await house.api.orderContacts.correctOrderContact({ name, contact: { email: "di@example.com" }, reissueTickets: true });
@@ -80,11 +81,12 @@ test("the confirmation names a refused address, and the buyer corrects it", asyn
   await house.inbox.take("ed@example.com", /Your booking/);
 });
 
-test("no page behind a link has the buyer id, not even in a token", async () => {
+test("no page in another browser has the buyer id, not even in a token", async () => {
   const [date, buyer, friend] = [await house.sellDate(), openBrowser(), openBrowser()];
   const name = await buyer.buy(date, [0], "flo@example.com");
   const id = await buyer.readBuyer(date);
-  await friend.open(await house.takeLink("flo@example.com"));
+  assert.equal((await friend.open(await house.takeLink("flo@example.com"))).text.includes(id), false);
+  await friend.signIn("flo@example.com");
   for (const path of [name, ...["tickets", "calendar", "transfer", "refund", "resell", "exchange"].map(page => `${page}/${name}?old=0&seat=0`)]) {
     const { status, text } = await friend.open(path);
     const decoded = (text.match(/[\w-]{30,}/g) ?? []).flatMap(word => [0, 1, 2, 3].map(skip => Buffer.from(word.slice(skip), "base64url").toString()));

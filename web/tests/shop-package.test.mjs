@@ -100,7 +100,7 @@ test("a member signs in on a phone, queues, pays with 3-D Secure, gets the mail,
 
   await page.context().clearCookies();
   await page.goto(mail.text.match(/http:\S+/)[0]);
-  await page.getByText("Only the account that paid").waitFor();
+  await page.getByText("Only the person who booked").waitFor();
   await page.getByRole("main").getByRole("link", { name: "Sign in" }).click();
   await inbox.signIn(page, MEMBER);
   await page.getByRole("link", { name: "My tickets" }).click();

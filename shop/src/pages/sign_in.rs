@@ -26,7 +26,10 @@ const ERROR_CHARS_MAX: usize = 100;
 
 pub(crate) async fn show_form(visit: &Visit) -> Outcome<Answer> {
     if let Some(account) = &visit.account {
-        give_address_to_orders(visit, &account.email).await?;
+        // A sign-in that has brought the guest along has given the browser a new id.
+        for guest in account.guests.first().into_iter().chain([&visit.guest]) {
+            give_address_to_orders(visit, guest, &account.email).await?;
+        }
         return Ok(Answer::go_to(visit.form.next_page()));
     }
     render_form(visit, "", visit.form.text("failure"), false)
@@ -250,17 +253,17 @@ pub(crate) async fn sign_out(visit: &Visit) -> Outcome<Answer> {
 async fn finish(visit: &Visit, signed_in: v1::CompleteSignInResponse, next: &str) -> Answer {
     let email = signed_in.email.clone();
     visit.open_session(signed_in);
-    match give_address_to_orders(visit, &email).await {
+    match give_address_to_orders(visit, &visit.guest, &email).await {
         Ok(()) => Answer::go_to(next),
         Err(_) => Answer::go_to(&add_query("/sign-in", &[("next", next)])),
     }
 }
 
 /// Earlier orders of this browser that have no address get the verified one, or a sign-out would lose them.
-async fn give_address_to_orders(visit: &Visit, email: &str) -> Outcome<()> {
+async fn give_address_to_orders(visit: &Visit, guest: &str, email: &str) -> Outcome<()> {
     let of_guest = v1::ListOrdersRequest {
         parent: "performances/-".into(),
-        buyer_id: visit.guest.clone(),
+        buyer_id: guest.into(),
         page_size: 1,
         ..Default::default()
     };
@@ -273,11 +276,11 @@ async fn give_address_to_orders(visit: &Visit, email: &str) -> Outcome<()> {
     let mut contacts =
         list_orders(visit).await?.orders.into_iter().filter(has_tickets).filter_map(|access| access.contact);
     if contacts.any(|contact| {
-        contact.buyer_id == visit.guest && contact.details.is_none_or(|details| details.email.is_empty())
+        contact.buyer_id == guest && contact.details.is_none_or(|details| details.email.is_empty())
     }) {
         update_contact(
             visit,
-            v1::Contact { buyer_id: visit.guest.clone(), email: email.into(), ..Default::default() },
+            v1::Contact { buyer_id: guest.into(), email: email.into(), ..Default::default() },
             vec!["email"],
         )
         .await?;

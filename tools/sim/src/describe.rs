@@ -12,7 +12,7 @@ use crate::told::{Attempt, Call, Outcome};
 use crate::world::Moment;
 
 /// These fields have keys, salts or signatures in them, which differ between two processes with one seed.
-const UNSEEDED_FIELDS: [&str; 13] = [
+const UNSEEDED_FIELDS: [&str; 14] = [
     "accessCode",
     "accessCodes",
     "browserProof",
@@ -25,6 +25,7 @@ const UNSEEDED_FIELDS: [&str; 13] = [
     "pageToken",
     "pairingLink",
     "publicKey",
+    "sessionToken",
     "token",
 ];
 const MESSAGE_CHARS_MAX: usize = 700;

@@ -31,7 +31,7 @@ pub(crate) struct SentLetter {
     pub sent_at: u64,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Receipt {
     pub lines: Vec<ReceiptLine>,
     pub booking_fees_minor: i64,

@@ -15,11 +15,17 @@ use tokio::time::Instant;
 
 use super::RouteIndex;
 use super::Session;
-use super::background::FoundFacts;
 use crate::api::code_reservation::PendingReservation;
 use crate::api::errors::Problem;
 use crate::api::grade::FoundGrade;
 use crate::api::request::CheckedRequest;
+
+#[derive(Default)]
+pub(super) struct FoundFacts {
+    /// None if the command needed no look-up of its grade.
+    pub(super) grade: Option<FoundGrade>,
+    pub(super) claim: Option<ShareClaim>,
+}
 
 pub(super) struct CommandAwaitingGrade {
     pub(super) slot: u32,

@@ -15,24 +15,18 @@ use tokio_util::task::AbortOnDropHandle;
 
 use super::RouteIndex;
 use super::Session;
+use super::awaiting_grade::FoundFacts;
 use super::routes::{Route, RouteState, WaitingCommand};
 use super::wire::ClientReply;
 use crate::api::Api;
 use crate::api::errors::{Problem, is_owner_change};
-use crate::api::grade::{FoundGrade, GradeQuery};
+use crate::api::grade::GradeQuery;
 use crate::api::owner::PerformanceOwner;
 use crate::api::share::ShareLookup;
 
 /// A background task. There are at most as many as commands in flight. They are dropped with the session, but a settlement
 /// itself goes on in the node.
 pub(super) type BackgroundTask = Pin<Box<dyn Future<Output = Completed> + Send>>;
-
-#[derive(Default)]
-pub(super) struct FoundFacts {
-    /// None if the command needed no look-up of its grade.
-    pub(super) grade: Option<FoundGrade>,
-    pub(super) claim: Option<ShareClaim>,
-}
 
 /// The result of a background task.
 pub(super) enum Completed {

@@ -5,9 +5,14 @@ use earlybird_proto::v1;
 use earlybird_proto::v1::members_client::MembersClient;
 use earlybird_proto::v1::session_request::Command;
 use earlybird_proto::v1::session_response::Result as Reply;
+use serde_json::json;
 use tonic::transport::Channel;
 
-use super::house::{House, Plan, failure, general, hold_request, join_request, presale, request_id};
+use super::house::{
+    House, Plan, eventually, failure, general, hold_request, join_request, presale, request_id,
+};
+use crate::released::calls::call;
+use crate::support::{Options, Server};
 
 fn member(id: &str, grade: &str, birth_date: &str) -> v1::Member {
     v1::Member {
@@ -186,4 +191,43 @@ async fn a_session_knows_members_as_well() {
         };
     }
     assert!(outcomes.iter().enumerate().all(|(tag, held)| *held == (tag % 2 == 0)), "{outcomes:?}");
+}
+
+#[tokio::test]
+async fn member_who_is_imported_on_her_birthday_gets_its_coupon() {
+    let Some(library) = crate::faketime::library() else { return };
+    // In this zone, the next midnight is an hour away or more.
+    let now = jiff::Timestamp::now();
+    let zone = if now.to_zoned_datetime(jiff::tz::TimeZone::UTC).hour() < 23 { "UTC" } else { "Asia/Seoul" };
+    let options = Options::default()
+        .with("EARLYBIRD_COUPONS__BIRTHDAY_TIME", "00:00")
+        .with("EARLYBIRD_COUPONS__BIRTHDAY_ZONE", zone);
+    let mut server = Server::start_with(options).await;
+    let campaign =
+        json!({"display_name": "Cake", "percent_basis_points": 1000, "valid_days": 7, "birthday": true});
+    call(&server, "Coupons/CreateCampaign", json!({"campaign_id": "cake", "campaign": campaign})).await;
+    server.kill9().await;
+    for (name, value) in [("LD_PRELOAD", library), ("FAKETIME", "+1d"), ("FAKETIME_DONT_FAKE_MONOTONIC", "1")]
+    {
+        server.set_variable(name, value);
+    }
+    server.restart().await;
+    eventually("the day's birthdays are over", async || {
+        let jobs = call(&server, "Jobs/ListJobs", json!({})).await;
+        jobs["jobs"]
+            .as_array()?
+            .iter()
+            .find(|job| job["kind"] == "birthday" && job["state"] == "SUCCEEDED")
+            .map(drop)
+    })
+    .await;
+
+    let zone = jiff::tz::TimeZone::get(zone).unwrap();
+    let day = now.to_zoned_datetime(zone).date().tomorrow().unwrap();
+    let ann = json!({"member_id": "ann", "birth_date": format!("2000-{:02}-{:02}", day.month(), day.day())});
+    call(&server, "Members/ImportMembers", json!({"members": [ann]})).await;
+    eventually("she has a coupon", async || {
+        call(&server, "Coupons/ListCoupons", json!({"member_id": "ann"})).await["coupons"].get(0).map(drop)
+    })
+    .await;
 }

@@ -377,6 +377,11 @@ fn body(method: &str) -> Vec<u8> {
     let (performance, seats) = ("performances/night".to_owned(), vec![1]);
     let name = "performances/night/orders/1".to_owned();
     match method {
+        // A cashier gets only these.
+        "ListMail" => {
+            v1::ListMailRequest { state: v1::mail_message::State::Failed.into(), ..Default::default() }
+                .encode_to_vec()
+        }
         "BlockSeats" => {
             v1::BlockSeatsRequest { performance, seats, request_id: request_id() }.encode_to_vec()
         }
@@ -528,7 +533,7 @@ fn body(method: &str) -> Vec<u8> {
 }
 
 /// Methods that a token for one organiser opens whatever it asks for: lists have what is its own, and a member belongs to all.
-const OPEN_TO_ORGANISERS: [&str; 42] = [
+const OPEN_TO_ORGANISERS: [&str; 43] = [
     "ListVisitorOrders",
     "CheckSession",
     "EndSessions",
@@ -555,6 +560,7 @@ const OPEN_TO_ORGANISERS: [&str; 42] = [
     "ExportBuyer",
     "RequestErasure",
     "GetErasureRequest",
+    "GetSignInDelivery",
     "ListMail",
     "SendTestMail",
     "BeginSignIn",
@@ -691,6 +697,9 @@ async fn a_role_is_asked_for_before_the_request_has_arrived() {
         "GetOrderContact",
         "CorrectOrderContact",
         "SeparateAccount",
+        "OpenCheckout",
+        "UpdateCheckout",
+        "SubmitCheckout",
     ];
     for (service, methods) in METHODS {
         for (method, is_for) in methods {

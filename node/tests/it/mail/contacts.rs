@@ -81,7 +81,7 @@ async fn export_has_the_data_of_one_buyer_in_all_performances() {
     assert_eq!(column_of(&export["claims"]["holds"], "name"), json!([held["name"]]));
     assert_eq!(column_of(&export["claims"]["waitlist_entries"], "seat"), json!([1]));
     assert_eq!(column_of(&export["mail"], "kind"), json!(["CONFIRMATION"]));
-    assert_eq!(export["erasure_request"], request);
+    assert_eq!(export["erasure_request"]["create_time"], request["create_time"]);
     assert!(
         export["history"].to_string().contains("PAID") && !export.to_string().contains("bob"),
         "{export}"

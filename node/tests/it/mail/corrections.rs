@@ -66,15 +66,15 @@ async fn staff_correct_a_reservation_and_either_person_of_a_gift() {
 #[tokio::test]
 async fn crash_after_a_new_address_is_stored_leaves_no_mailed_code_valid() {
     let Some(mut theatre) = Theatre::open().await else { return };
-    theatre.update_contact(json!({"buyer_id": "ann", "email": STRANGER})).await;
+    let list = |email| json!({"members": [{"member_id": "ann", "contact": {"email": email}}]});
+    theatre.call("Members/ImportMembers", list(STRANGER)).await;
     buy(&theatre.server, CARMEN, "ann", 0).await;
     theatre.inbox.take(STRANGER, "Your booking").await;
     let stray = theatre.read_codes("ann").await[0].clone();
     theatre.server.kill9().await;
     theatre.server.set_variable("FAILPOINTS", "address-stored=return");
     theatre.server.restart().await;
-    let change = json!({"contact": {"buyer_id": "ann", "email": ANN}});
-    try_call(&theatre.server, "Contacts/UpdateContact", change).await.unwrap_err();
+    try_call(&theatre.server, "Members/ImportMembers", list(ANN)).await.unwrap_err();
     theatre.server.ended().await;
     theatre.server.restart().await;
     theatre.inbox.take(ANN, "Your booking").await;

@@ -79,8 +79,17 @@ fn list_orders<'s>(
 
 fn fits_receipt(letter: &SentLetter, buyer: &str, state: &SaleModel) -> bool {
     letter.receipt.as_ref().is_none_or(|told| {
-        list_orders(letter, buyer, state).any(|order| write_receipt(&order.wire, state) == *told)
+        list_orders(letter, buyer, state).any(|order| {
+            let receipt = write_receipt(&order.wire, state);
+            *told == if order.wire.buyer_id == buyer { receipt } else { hide_prices(receipt) }
+        })
     })
+}
+
+/// For the recipient of a transfer.
+fn hide_prices(receipt: Receipt) -> Receipt {
+    let lines = receipt.lines.into_iter().map(|line| ReceiptLine { price_minor: 0, paid_minor: 0, ..line });
+    Receipt { lines: lines.collect(), ..Receipt::default() }
 }
 
 fn write_receipt(order: &v1::Order, state: &SaleModel) -> Receipt {

@@ -19,6 +19,10 @@ pub(super) fn check_retries(records: &Records<'_>, allowances: &Allowances) -> V
             call.request.id().is_some() && call.attempts.len() > 1 && !call.request.is_new_hold()
         })
     {
+        // It shows the present checkout, and its id only keeps it from claiming a second coupon.
+        if matches!(*call.request, Request::UpdateCheckout(_)) {
+            continue;
+        }
         let Some(first) = call
             .first_reply()
             .filter(|_| !records.outside.erased.iter().any(|buyer| names_buyer(call, buyer)))

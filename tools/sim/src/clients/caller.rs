@@ -11,7 +11,7 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 use super::Crowd;
 use super::board::Board;
 use super::rare::count_situations;
-use super::shopper::write_checkout;
+use super::submission::write_checkout;
 use crate::describe::describe_attempt;
 use crate::dice::Dice;
 use crate::methods::{Request, Rpc};

@@ -23,6 +23,7 @@ mod repeater;
 mod scenes;
 mod season;
 mod shopper;
+mod submission;
 mod trader;
 mod usher;
 

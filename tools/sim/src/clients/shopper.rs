@@ -1,63 +1,11 @@
-//! A buyer at a shop: signs in, opens the sale and the checkout, and pays by `SubmitCheckout`.
+//! A buyer at a shop: signs in, and opens the sale and the checkout.
 //!
-//! The buyer's name is the browser's guest id, so the hold is a guest's and its payer an account. A payment is recorded
-//! as the `PayHold` or `BeginPayment` that it stands for, so all checks of payments apply, also to a retry in that
-//! form.
+//! The buyer's name is the browser's guest id, so the hold is a guest's and its payer an account.
 
-use earlybird_proto::v1::submit_checkout_request::{Own, Payment, Provider};
 use earlybird_proto::{Reason, v1};
 
 use super::caller::{Client, Step};
-use crate::methods::{Request, message};
-
-/// None for another request, and for a payment that relies on the grade of the buyer's id.
-pub(super) fn write_checkout(request: &Request, visitor: &v1::Visitor) -> Option<v1::SubmitCheckoutRequest> {
-    macro_rules! write_request {
-        ($sent:ident, $payment:expr) => {{
-            let needs_no_grade = $sent.tickets.is_empty() && $sent.grade.is_empty();
-            let (performance, _) = $sent
-                .hold
-                .split_once("/holds/")
-                .filter(|_| needs_no_grade && $sent.buyer_id == visitor.guest_id)?;
-            let part = message!(CheckoutPart {
-                hold: $sent.hold.clone(),
-                coupon: $sent.coupon.clone(),
-                access_code: $sent.access_code.clone()
-            });
-            Some(message!(SubmitCheckoutRequest {
-                performance: performance.into(),
-                parts: vec![part],
-                visitor: Some(visitor.clone()),
-                contact: Some(v1::CheckoutContact::default()),
-                amount_minor: $sent.amount_minor,
-                payment: Some($payment),
-                reference: $sent.reference.clone(),
-                request_id: $sent.request_id.clone()
-            }))
-        }};
-    }
-    match request {
-        Request::PayHold(sent) => {
-            write_request!(
-                sent,
-                Payment::Provider(Provider {
-                    payment_key: sent.payment_key.clone(),
-                    return_url: sent.return_url.clone()
-                })
-            )
-        }
-        Request::BeginPayment(sent) => {
-            write_request!(
-                sent,
-                Payment::Own(Own {
-                    payment_key: sent.payment_key.clone(),
-                    settle_within: sent.settle_within
-                })
-            )
-        }
-        _ => None,
-    }
-}
+use crate::methods::message;
 
 impl Client {
     /// Half of the buyers come through a shop. A failed sign-in leaves the buyer with a backend that has its own
@@ -100,6 +48,10 @@ impl Client {
 
     /// Requires that the checkout has the price of the hold, and sometimes stores the form before the payment.
     pub(super) async fn open_checkout(&self, hold: &v1::Hold) -> Step {
+        // An offer has gone to the guest's address, which the account does not have.
+        if hold.offer {
+            self.visitor.lock().take();
+        }
         let visitor = self.visitor.lock().clone();
         let Some((performance, _)) = hold.name.split_once("/holds/").filter(|_| visitor.is_some()) else {
             return Ok(());

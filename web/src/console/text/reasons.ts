@@ -103,6 +103,7 @@ export const REASONS: Record<string, string | undefined> = {
   SEAT_NOT_BLOCKED: t("Seat not blocked", "보류되지 않은 좌석 포함"),
   SEAT_NOT_FREE: t("Seat not available", "잔여석이 아닌 좌석 포함"),
   SEAT_TAKEN: t("Seat already taken", "이미 선택된 좌석"),
+  SESSION_ENDED: t("The customer's sign-in has ended", "고객의 로그인이 종료됨"),
   SHOW_EXISTS: t("This show exists", "이미 있는 작품"),
   SHOW_NOT_FOUND: t("Show not found", "작품을 찾을 수 없음"),
   SIGN_IN_CODE_INVALID: t("Wrong or expired code", "잘못되었거나 만료된 코드"),

@@ -29,7 +29,7 @@ const TURN_TIME_MAX: Duration = Duration::from_secs(2);
 
 /// The running claims of an id, the most valuable first.
 #[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
-struct Progress {
+struct BuyerProgress {
     has_hold: bool,
     is_admitted: bool,
     queue_number: Option<Reverse<u32>>,
@@ -161,7 +161,7 @@ impl SaleVisit<'_> {
             account_ids.is_empty() || !(self.schedule.requires_sign_in || self.request.account_only);
         let mut ids = account_ids.iter().chain(guest.iter().chain(brought_guests).filter(|_| takes_guests));
         let own = ids.next().ok_or_else(|| Problem::invalid_field("visitor", "needs an id"))?;
-        let (mut best, others) = ((Progress::default(), own), Vec::from_iter(ids));
+        let (mut best, others) = ((BuyerProgress::default(), own), Vec::from_iter(ids));
         if others.is_empty() || self.schedule.has_presale(self.find_member_grade(own).await?.as_ref()) {
             return Ok(own);
         }
@@ -175,7 +175,7 @@ impl SaleVisit<'_> {
     }
 
     /// Whether the browser's guest waits with another address than that of the person who has signed in there.
-    async fn is_other_person(&self, buyer: &BuyerId, progress: &Progress) -> Result<bool, Problem> {
+    async fn is_other_person(&self, buyer: &BuyerId, progress: &BuyerProgress) -> Result<bool, Problem> {
         let has_offer =
             self.shard.read_state(|state| state.holds_of(&buyer.as_str().into()).any(|hold| hold.is_offer));
         if self.visitor.guest.as_ref() != Some(buyer) || !(progress.is_waiting || has_offer) {
@@ -185,10 +185,10 @@ impl SaleVisit<'_> {
         Ok(!self.visitor.has_paid(&self.api.node.contacts.of_holder(waiter).await?))
     }
 
-    async fn read_progress(&self, buyer: &BuyerId) -> Result<Progress, Status> {
+    async fn read_progress(&self, buyer: &BuyerId) -> Result<BuyerProgress, Status> {
         let (has_hold, is_waiting) = self.read_claims(buyer);
         let has_code = self.schedule.asks_for_grade && self.request.code_buyer_id == buyer.as_str();
-        let mut progress = Progress { has_hold, is_waiting, has_code, ..Progress::default() };
+        let mut progress = BuyerProgress { has_hold, is_waiting, has_code, ..BuyerProgress::default() };
         let mut rooms = Vec::from_iter(self.schedule.phases.iter().filter_map(|(_, room)| room.as_deref()));
         rooms.dedup();
         for room in rooms {

@@ -1,15 +1,20 @@
 //! Takes an account through its life: sign-in by code and by identity, duplicates, the end of sessions, and a new address.
 
+use std::time::Duration;
+
 use anyhow::{Result, ensure};
 use earlybird_proto::v1::SignInPurpose::{self, SignInBuyer, SignInNewAddress, SignInStaff};
 use earlybird_proto::v1::mail_message::Kind;
 use earlybird_proto::{Reason, v1};
+use tokio::time::sleep;
 
 use super::Client;
 use crate::mail_server::address_of;
 use crate::methods::message;
 use crate::model::to_time;
 
+/// After this time, a change of an account is in force on every node.
+const CHANGE_SPREADS_WITHIN: Duration = Duration::from_secs(5);
 const CODE_LIFE_MS: u64 = 600_000;
 const CODE_ATTEMPTS: u64 = 5;
 const MESSAGES_PER_HOUR: usize = 5;
@@ -111,10 +116,12 @@ impl Client {
             "an identity does not keep its own buyer"
         );
         let check = |session: &Session| v1::CheckSessionRequest { session: Some(session.clone()) };
+        sleep(CHANGE_SPREADS_WITHIN).await;
         self.demand_such(check(first), |told| told.buyer_id == first.buyer_id && !told.duplicate).await?;
         self.demand_such(check(&second), |told| told.duplicate && told.first_email == first.email).await?;
         for undo in [false, true] {
             self.demand(v1::SeparateAccountRequest { buyer_id: second.buyer_id.clone(), undo }).await?;
+            sleep(CHANGE_SPREADS_WITHIN).await;
             self.demand_such(check(&second), |told| told.duplicate == undo).await?;
         }
         Ok(second)
@@ -124,6 +131,7 @@ impl Client {
     async fn end_sessions(&self, old: Session) -> Result<Session> {
         let end = v1::EndSessionsRequest { session: Some(old.clone()) };
         self.demand(end.clone()).await?;
+        sleep(CHANGE_SPREADS_WITHIN).await;
         let new = self.sign_in_as(&old.email, &old.email).await?;
         ensure!(new.buyer_id == old.buyer_id, "an identity does not get the buyer of its address");
         self.demand_refusal(v1::CheckSessionRequest { session: Some(old) }, Reason::SessionEnded).await?;
@@ -147,6 +155,7 @@ impl Client {
         let (email, known) = (address_of(&self.draw_spare_id()), self.count_letters());
         let is_moved = |new: &Session| new.buyer_id == old.buyer_id && new.email == email;
         let new = self.demand_such(self.draft_change(old, &email).await?, is_moved).await?;
+        sleep(CHANGE_SPREADS_WITHIN).await;
         self.demand_refusal(v1::CheckSessionRequest { session: Some(old.clone()) }, Reason::SessionEnded)
             .await?;
         self.demand(v1::CheckSessionRequest { session: Some(new) }).await?;
