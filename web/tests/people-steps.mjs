@@ -157,8 +157,9 @@ export const STEPS = {
     model.mail.push([model.findPayer(order.share).address, /transfer was accepted/]);
     if (order.share.giver) model.mail.push([order.share.address, /no longer valid/]);
   },
-  async postpone({ house, model, performance: name }) {
-    const startTime = timestampFromDate(new Date(Date.now() + (100 + ++model.lastId) * 86_400_000));
+  async postpone({ house, model, seed, performance: name }) {
+    // The seeds share a hall, which has one date for each start.
+    const startTime = timestampFromDate(new Date(Date.UTC(2100, 0, ++model.lastId, 0, seed)));
     await house.api.admin.updatePerformance({
       performance: { name, startTime },
       updateMask: { paths: ["start_time"] },

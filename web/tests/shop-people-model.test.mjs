@@ -23,12 +23,13 @@ const SEEDS_AT_ONCE = 4;
 async function compareReach(model) {
   for (const [index, browser] of model.browsers.entries()) {
     const listed = [];
-    for (const { name, share, received, isOver, isCash } of model.orders) {
+    for (const { name, share, received, isOver } of model.orders) {
       const [page, what] = [await browser.real.open(name), `browser ${index} and ${name}`];
       const shown = model.opens(browser, share) && (model.seesPrices(browser, share) ? name : `tickets/${name}`);
       assert.equal(page.status === 200 && !page.path.startsWith("received/") && page.path, shown, `opening: ${what}`);
       if (shown !== name) assert.doesNotMatch(page.words, /₩\d/, `prices: ${what}`);
-      assert.equal(page.text.includes("Refund this ticket"), !isOver && !isCash && model.refunds(browser, share), `refunding: ${what}`);
+      const mayRefund = !isOver && model.refunds(browser, share);
+      assert.equal(page.text.includes("Refund this ticket"), mayRefund, `refunding: ${what}`);
       if (received) assert.equal(await browser.real.canOpen(`received/${name}`), model.opens(browser, received), `received: ${what}`);
       if (model.lists(browser, share)) listed.push(name);
       if (model.lists(browser, received)) listed.push(`received/${name}`);

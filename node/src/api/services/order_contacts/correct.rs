@@ -136,7 +136,10 @@ impl Api {
                 .map_err(Problem::after_execution)?;
         }
         if giver.is_some() && order.state() != v1::order::State::AwaitingDeposit {
-            self.node.mail.send_receipt_again(&request_id, &row.key, holders.order).await?;
+            self.node
+                .mail
+                .send_receipt_again(&format!("{request_id}/payer"), &row.key, holders.order)
+                .await?;
             // The recipient needs mail only for new codes.
             if !row.corrections.lines().next().is_some_and(|line| line.contains(VOIDED_AT)) {
                 return Ok(v1::CorrectOrderContactResponse {});
