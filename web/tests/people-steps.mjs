@@ -115,6 +115,12 @@ export const STEPS = {
     if (!order) return;
     await browser.real.open(`address/${order.name}`, { email: address, request: randomUUID() });
     if (model.hasPaid(browser, order.share) && order.share.corrections < 5) expectCorrection(world);
+    const { received } = order;
+    if (model.opens(browser, order.share) || !model.opens(browser, received)) return;
+    if (!model.hasPaid(browser, received) || received.corrections++ >= 5) return;
+    if (received.address !== address) model.mail.push([received.address, CHANGED]);
+    model.readdress(received, address);
+    model.mail.push([address, /^Your tickets for/, received.link]);
   },
   async correctAtCounter(world) {
     const { house, order, address, pick } = world;
@@ -152,7 +158,7 @@ export const STEPS = {
     // A second person at the sender's computer gets an id of their own.
     if (isSender) Object.assign(taker, { formerGuests: [taker.guest, ...taker.formerGuests] }, model.drawGuest());
     const buyer = isSender ? taker.guest : model.findBuyer(taker);
-    order.received = { buyer, payer: buyer, address, link: {} };
+    order.received = { buyer, payer: buyer, address, link: {}, corrections: 0 };
     model.mail.push([address, /^Your tickets for/, order.received.link]);
     model.mail.push([model.findPayer(order.share).address, /transfer was accepted/]);
     if (order.share.giver) model.mail.push([order.share.address, /no longer valid/]);

@@ -11,7 +11,8 @@ const inDays = days => ({ seconds: BigInt(Math.floor(Date.now() / 1000) + days *
 /** The change feed, the search index, and what a node reads by its clock, whatever the crowd. */
 const BACKGROUND = new RegExp(
   [
-    "^(BEGIN|COMMIT)|commit_number|synchronous_standby_names|mail_cursor|search_(progress|queue)|_search|enable_hashjoin|AS scope|string_agg",
+    "^(BEGIN|COMMIT)|commit_number|synchronous_standby_names|mail_cursor",
+    "search_(progress|queue)|_search|enable_hashjoin|AS scope|string_agg",
     "^WITH RECURSIVE queues|cluster_view|account_change|listing_change|venue_changes|ticket_key",
     "(FROM|UPDATE) (api_key|ballot|job|node|receiver|seller|staff)",
   ].join("|"),

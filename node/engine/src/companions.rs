@@ -65,6 +65,14 @@ impl<'s> Candidates<'s> {
     }
 
     /// Whether the seat could be chosen.
+    /// An avoided wheelchair place takes its companion seats with it.
+    pub(crate) fn count_without(&self, avoided: &[SeatIndex]) -> u32 {
+        let singles = avoided.iter().filter(|&&seat| self.is_single(seat));
+        let pairs =
+            self.pairs.iter().filter(|(place, seat)| avoided.contains(place) || avoided.contains(seat));
+        self.count() - (singles.count() + pairs.count()) as u32
+    }
+
     pub(crate) fn contains(&self, seat: SeatIndex) -> bool {
         self.is_single(seat) || self.pairs.iter().any(|&(_, companion)| companion == seat)
     }

@@ -372,7 +372,7 @@ class Sale:
                 return {"name": self.message}
             case "ListMail":
                 assert self.message
-                return {"buyerId": "", "performance": self.performance}
+                return {"buyerId": "", "performance": self.performance, "state": "FAILED"}
             case "SendTestMail" | "BeginSignIn" | "GetSignInDelivery" | "BeginStaffSignIn":
                 return {"email": f"{new_id()}@example.com"}
             case "SignInWithIdentity":
@@ -390,7 +390,8 @@ class Sale:
             case "OpenCheckout" | "UpdateCheckout":
                 return {"parts": [{"hold": self.hold}], "visitor": VISITOR}
             case "SubmitCheckout":
-                return {"parts": [{"hold": self.hold}], "visitor": VISITOR, "own": {"paymentKey": new_id()}}
+                own = {"paymentKey": new_id()}
+                return {"parts": [{"hold": self.hold}], "visitor": VISITOR, "amountMinor": PRICE, "own": own}
             case "ClaimShare":
                 return {"name": self.hold, "visitor": VISITOR}
             case "ListDuplicates":

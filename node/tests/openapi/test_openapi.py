@@ -43,6 +43,9 @@ NOT_FOR_BUYERS = {
     "GetOrderContact": "bff",
     "CorrectOrderContact": "cashier",
     "SeparateAccount": "cashier",
+    "OpenCheckout": "bff",
+    "UpdateCheckout": "bff",
+    "SubmitCheckout": "bff",
 }
 
 

@@ -99,7 +99,7 @@ pub(super) fn choose_for_box_office(
         SeatChoice::Best(wish) => {
             let candidates = Candidates::new(state, now, state.seats.free_map_of(position), wish);
             let avoided: Vec<_> = avoided.iter().copied().filter(|&seat| candidates.contains(seat)).collect();
-            let free = candidates.count() - avoided.len() as u32;
+            let free = candidates.count_without(&avoided);
             let choice = (free >= wish.count)
                 .then(|| candidates.choose(&avoided))
                 .flatten()

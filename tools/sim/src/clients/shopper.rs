@@ -31,8 +31,7 @@ impl Client {
         match self.ask(message!(OpenSaleRequest { performance: self.target(), visitor })).await? {
             Ok(sale) => {
                 let account = sale.account.unwrap_or_default();
-                let is_own =
-                    sale.buyer_id == account.buyer_id || sale.buyer_id == self.name && sale.has_claims;
+                let is_own = [&account.buyer_id, &self.name].contains(&&sale.buyer_id);
                 self.expect(is_own, || format!("{} is to go on as {}", self.name, sale.buyer_id));
                 self.visitor
                     .lock()
