@@ -387,11 +387,10 @@ class Sale:
                 return {"name": self.hold, "visitor": VISITOR, "contact": {"email": "bob@example.com"}}
             case "OpenSale":
                 return {"visitor": VISITOR, "origin": "", "accessCode": ""}
-            case "OpenCheckout" | "UpdateCheckout":
-                return {"parts": [{"hold": self.hold}], "visitor": VISITOR}
-            case "SubmitCheckout":
-                own = {"paymentKey": new_id()}
-                return {"parts": [{"hold": self.hold}], "visitor": VISITOR, "amountMinor": PRICE, "own": own}
+            case "OpenCheckout" | "UpdateCheckout" | "SubmitCheckout":
+                checkout = {"performance": self.performance, "parts": [{"hold": self.hold}], "visitor": VISITOR}
+                payment = {"amountMinor": PRICE, "own": {"paymentKey": new_id()}}
+                return checkout | (payment if method == "SubmitCheckout" else {})
             case "ClaimShare":
                 return {"name": self.hold, "visitor": VISITOR}
             case "ListDuplicates":

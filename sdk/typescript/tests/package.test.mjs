@@ -43,5 +43,6 @@ test("the installed package buys seats, and the page's examples compile and run"
   const order = JSON.parse(first);
   assert.deepEqual([order.state, order.seats, order.amountMinor], ["PAID", [20, 21], String(2n * PRICE)]);
   for (const line of ["taken: [ 21 ]", "genuine: 21", `paid: ${order.name}`]) assert.ok(lines.includes(line), `${line} in ${lines}`);
-  assert.deepEqual((await node.readPayments()).map(payment => payment.captured_amount), [2 * Number(PRICE)]);
+  const captured = (await node.readPayments()).map(payment => payment.captured_amount);
+  assert.deepEqual(captured.sort((a, b) => b - a), [2 * Number(PRICE), Number(PRICE)]);
 });
