@@ -118,7 +118,7 @@ pub use journal::fuzz::{check_stored_row, check_written_row};
 pub use journal::hashes::{Hash, StateHash};
 pub use journal::names::new_alias;
 pub use mail::{MailBatch, MailFilter, MailProgress, MailRow, MailState, MailStore};
-pub use members::{BirthDate, MEMBERS_MAX, MemberFilter, MemberRow, MemberStore, MonthDay};
+pub use members::{BirthDate, ImportTurn, MEMBERS_MAX, MemberFilter, MemberRow, MemberStore, MonthDay};
 #[cfg(feature = "memory")]
 pub use memory::{DatabaseCopy, Delivery, LateWrite, MemoryDatabase, StoreCall, StoreLink};
 pub use open::{check_postgres_address, inspect_store, open, open_and_upgrade, open_with, upgrade_store};

@@ -130,6 +130,23 @@ test("a mailbox's limit holds when its date moves to another node", { skip }, as
   assert.deepEqual((await Promise.all([early, late].map(pay => readReason(pay())))).sort(), ["LIMIT_REACHED", "OK"]);
 });
 
+test("two imports through two nodes keep the fields of both", { skip }, async () => {
+  const ids = Array.from({ length: 300 }, (_, number) => `member-${number}`);
+  const importAll = async (api, fields) => {
+    async function* messages() {
+      yield { members: ids.map(memberId => ({ memberId, ...fields })) };
+    }
+    await Array.fromAsync(api.members.importMembers(messages()));
+  };
+  await Promise.all([
+    importAll(first, { grade: "gold", contact: { name: "Ann" } }),
+    importAll(second, { birthDate: "2000-01-02", contact: { phone: "555 0100" } }),
+  ]);
+  const { grade, birthDate } = await first.members.getMember({ memberId: ids[0] });
+  const { name, phone } = await first.contacts.getContact({ buyerId: ids[0] });
+  assert.deepEqual([grade, birthDate, name, phone], ["gold", "2000-01-02", "Ann", "555 0100"]);
+});
+
 test("a forged token opens nothing, and a revoked one ends on the other node", { skip }, async t => {
   // An open transaction stalls the change feed meanwhile.
   const psql = spawn("psql", ["--tuples-only", cluster.store], { stdio: ["pipe", "pipe", "inherit"] });

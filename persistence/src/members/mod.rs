@@ -57,9 +57,18 @@ pub enum MemberFilter {
     Birthday(MonthDay),
 }
 
+/// Other nodes' imports wait until it is dropped.
+pub type ImportTurn = Box<dyn Send>;
+
 /// `by` is who causes a change: see [`PersonChange::by`](crate::PersonChange::by).
 #[async_trait]
 pub trait MemberStore: Debug + Send + Sync {
+    /// Waits until no other node imports. An import reads rows before it replaces them, so two could lose a field.
+    ///
+    /// # Errors
+    /// [`StoreError::Unavailable`].
+    async fn wait_for_import_turn(&self) -> Result<ImportTurn, StoreError>;
+
     /// Adds members, or replaces what is known of them; the last of several with one id counts. At most [`MEMBERS_MAX`].
     /// Returns how many rows were written: one that is as it was is not. May be repeated.
     ///

@@ -10,7 +10,7 @@ use crate::base::error::StoreError;
 use crate::base::ids::{BuyerId, UnixMillis};
 use crate::commits::PersonChange;
 use crate::members::queries::{check_count, fold_address, keep_last_rows};
-use crate::members::{MemberFilter, MemberRow, MemberStore};
+use crate::members::{ImportTurn, MemberFilter, MemberRow, MemberStore};
 
 use super::pages::{rows_after, take_page};
 use super::{MemoryStore, Tables};
@@ -49,6 +49,10 @@ impl Tables {
 
 #[async_trait]
 impl MemberStore for MemoryStore {
+    async fn wait_for_import_turn(&self) -> Result<ImportTurn, StoreError> {
+        Ok(Box::new(()))
+    }
+
     async fn put_members(&self, members: &[MemberRow], by: &str) -> Result<u64, StoreError> {
         self.write("put_members", |tables, now| {
             let mut changed = keep_last_rows(members)?;

@@ -17,6 +17,7 @@ mod append;
 mod columns;
 mod commits;
 mod errors;
+mod import_lock;
 mod indexes;
 mod lanes;
 mod migration;

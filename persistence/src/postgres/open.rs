@@ -25,7 +25,10 @@ const SEARCH_INDEX_WAIT: Duration = Duration::from_secs(3_600);
 /// The oldest server that has what the statements use (`pg_terminate_backend` with a time-out).
 const SERVER_VERSION_MIN: i64 = 140_000;
 
-async fn connect(address: &PgConnectOptions, options: &StoreOptions) -> Result<PgConnection, Cause> {
+pub(super) async fn connect(
+    address: &PgConnectOptions,
+    options: &StoreOptions,
+) -> Result<PgConnection, Cause> {
     let connected = answer_within(options.connect_timeout, address.connect()).await?;
     Ok(connected.map_err(|error| explain_tls_failure(address, error))?)
 }

@@ -11,7 +11,7 @@ use crate::base::ids::{BuyerId, UnixMillis};
 use crate::base::json_rows::encode_rows;
 use crate::members::queries::{check_count, fold_address};
 use crate::members::{BirthDate, MonthDay, queries};
-use crate::members::{MemberFilter, MemberRow, MemberStore};
+use crate::members::{ImportTurn, MemberFilter, MemberRow, MemberStore};
 
 /// How many distinct grades are searched for other spellings of a grade. An import of the wrong column can store a
 /// million, and appends to an SQLite file wait for the search.
@@ -51,6 +51,10 @@ fn select_spellings(grade: &str, mut stored: Vec<String>) -> Vec<String> {
 for_both_stores!(
     #[async_trait]
     impl MemberStore for SqlStore {
+        async fn wait_for_import_turn(&self) -> Result<ImportTurn, StoreError> {
+            self.take_import_lock().await
+        }
+
         async fn put_members(&self, members: &[MemberRow], by: &str) -> Result<u64, StoreError> {
             on!(self.workers, |connection| queries::put_members(connection, members, by))
         }

@@ -28,6 +28,7 @@ use crate::journal::batch::{AppendBatch, JournalRecord, SnapshotRow};
 use crate::journal::hashes::StateHash;
 use crate::journal::plan::Plan;
 use crate::journal::queries::sqlite as queries;
+use crate::members::ImportTurn;
 use crate::store::Store;
 use crate::waiting_rooms::RoomBatch;
 use crate::waiting_rooms::queries::sqlite as rooms;
@@ -95,6 +96,11 @@ impl SqliteStore {
     pub(crate) async fn empty_log(&self) -> Result<(), StoreError> {
         let query = sqlx::query("PRAGMA wal_checkpoint(TRUNCATE)");
         run!(self.workers, query.execute).map(drop)
+    }
+
+    /// A file has one node.
+    pub(crate) async fn take_import_lock(&self) -> Result<ImportTurn, StoreError> {
+        Ok(Box::new(()))
     }
 
     /// FTS5 is filled together with its table, so nothing is left to build.

@@ -83,6 +83,7 @@ impl Contacts {
         now: UnixMillis,
     ) -> Result<ContactImport, StoreError> {
         let _changing = self.lock_changes().await;
+        let _turn = self.store.wait_for_import_turn().await?;
         let ImportPlan { changed, addresses, replaced, refusals } =
             self.plan_import(listed, &self.read_stored(listed).await?).await?;
         if !addresses.is_empty() {

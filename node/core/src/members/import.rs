@@ -72,6 +72,7 @@ impl Members {
         by: &str,
     ) -> Result<u64, StoreError> {
         let _importing = self.importing.lock().await;
+        let _turn = self.store.wait_for_import_turn().await?;
         let keeps_a_field =
             |change: &&MemberChange| change.grade == FieldChange::Keep || change.birth == FieldChange::Keep;
         let partial = Vec::from_iter(changes.iter().filter(keeps_a_field).map(|change| change.id.clone()));

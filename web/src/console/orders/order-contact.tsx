@@ -71,6 +71,12 @@ export function OrderAddress({ order, contact }: { order: Order; contact: OrderC
         {joinFacts([email || words.noAddress, phone])}{" "}
         {contact.undeliverable && <Badge tone="danger">{words.undeliverable}</Badge>}
       </p>
+      {contact.payerDetails && (
+        <p>
+          {words.giftFrom(joinFacts([contact.payerDetails.name, contact.payerDetails.email]))}{" "}
+          {contact.payerUndeliverable && <Badge tone="danger">{words.undeliverable}</Badge>}
+        </p>
+      )}
       {state !== Order_State.DECLINED && (
         <Action
           opener={words.correct}

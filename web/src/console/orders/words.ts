@@ -100,6 +100,7 @@ export const words = {
 
   phone: t("Phone", "전화번호"),
   noAddress: t("No e-mail address", "이메일 주소 없음"),
+  giftFrom: (payer: string): string => t(`A gift from ${payer}`, `선물한 사람: ${payer}`),
   undeliverable: t("Mail does not arrive", "메일 수신 불가"),
   mailOff: t("Mail is not set up.", "메일이 설정되지 않았습니다."),
   correct: t("Correct the address", "주소 정정"),

@@ -40,14 +40,9 @@ async function toTask({ name: key, kind, order, buyerId, createTime }: MailMessa
       payer && payer.buyerId !== buyerId
         ? await unless(api.orderContacts.getOrderContact({ name: order, buyerId }), "TICKET_NOT_FOUND")
         : payer;
-    if (!holder?.undeliverable || !holder.details) return null;
-    return {
-      key,
-      title: text.mailFailed(holder.details.email),
-      path: `/${order}`,
-      about: holder.details.name,
-      date: order,
-    };
+    const person = holder?.undeliverable ? holder.details : holder?.payerUndeliverable && holder.payerDetails;
+    if (!person) return null;
+    return { key, title: text.mailFailed(person.email), path: `/${order}`, about: person.name, date: order };
   }
   if (!buyerId) return null;
   if (kind === Kind.RESERVATION) return toReservationTask(key, buyerId, toMs(createTime));
