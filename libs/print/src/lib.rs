@@ -9,8 +9,8 @@ mod typeset;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use krilla::Document;
 use krilla::metadata::Metadata;
-use krilla::{Document, SerializeSettings};
 
 pub use fonts::Fonts;
 pub use picture::{PictureError, PreparedPicture, prepare_picture};
@@ -60,9 +60,7 @@ pub fn print_tickets(
     brand: &TicketBrand,
     pages: &[TicketPage],
 ) -> Result<TicketFile, PrintError> {
-    // A page's drawing has a few kilobytes. Fonts and pictures are still compressed.
-    let settings = SerializeSettings { compress_content_streams: false, ..SerializeSettings::default() };
-    let (mut document, mut typesetter) = (Document::new_with(settings), Typesetter::new(fonts));
+    let (mut document, mut typesetter) = (Document::new(), Typesetter::new(fonts));
     if let Some(first) = pages.first() {
         document.set_metadata(Metadata::new().title(first.title.clone()));
     }

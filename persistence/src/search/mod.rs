@@ -17,8 +17,6 @@ use crate::base::error::StoreError;
 pub enum IndexWork {
     /// None that this node can do.
     Idle,
-    /// Fewer changed rows than a step can take.
-    FewChanges,
     /// Rows that have changed.
     Changes,
     /// Rows from before the index.

@@ -83,11 +83,7 @@ for_both_stores!(
             if !state.is_built {
                 self.build_search_indexes().await?;
             }
-            Ok(match state.backlog {
-                0 => IndexWork::Idle,
-                1..CHANGES_PER_STEP => IndexWork::FewChanges,
-                _ => IndexWork::Changes,
-            })
+            Ok(if state.backlog > 0 { IndexWork::Changes } else { IndexWork::Idle })
         }
 
         /// Enters a short backlog. Returns whether the index then has every change from before the call.

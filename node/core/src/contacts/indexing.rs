@@ -7,8 +7,6 @@ use earlybird_persistence::{IndexWork, SearchStore};
 use tokio::time::{Instant, sleep};
 
 const IDLE_PAUSE: Duration = Duration::from_secs(2);
-/// A step has a dozen statements however few its rows, so the changes of a running sale gather for this long.
-const GATHERING_PAUSE: Duration = Duration::from_millis(500);
 
 /// Runs for as long as the node does.
 pub(crate) async fn keep_indexing(store: Arc<dyn SearchStore>) {
@@ -33,7 +31,6 @@ pub(crate) async fn keep_indexing(store: Arc<dyn SearchStore>) {
         has_failed = step.is_err();
         // Many changes are the sign of a busy sale, which keeps three quarters of the time.
         let pause = match step {
-            Ok(IndexWork::FewChanges) => GATHERING_PAUSE,
             Ok(IndexWork::Changes) => began.elapsed() * 3,
             Ok(IndexWork::History) => began.elapsed() / 2,
             Ok(IndexWork::Idle) | Err(_) => IDLE_PAUSE,
