@@ -211,15 +211,8 @@ for_both_stores!(
             members: &[BuyerId],
             limit: usize,
         ) -> Result<Vec<CouponOffer>, StoreError> {
-            // PostgreSQL plans a list for a hundred members.
-            let (condition, members) = match members {
-                [member] => ("member_id = $1", member.to_string()),
-                _ => ("member_id IN (SELECT value ->> 0 FROM {rows})", encode_ids(members)),
-            };
-            let sql = with_rows(
-                &include_str!("../../sql/shared/coupon_offers.sql").replace("{members}", condition),
-            );
-            let query = sqlx::query(AssertSqlSafe(sql)).bind(members).bind(page_limit(limit));
+            let sql = with_rows(include_str!("../../sql/shared/coupon_offers.sql"));
+            let query = sqlx::query(AssertSqlSafe(sql)).bind(encode_ids(members)).bind(page_limit(limit));
             let read = |row: &SqlRow| {
                 let terms = row.try_get::<Vec<u8>, _>("terms")?.into();
                 Ok(CouponOffer {
@@ -294,7 +287,7 @@ for_both_stores!(
         accounts: &[BuyerId],
         mailbox_key: Option<&str>,
     ) -> Result<Vec<CouponRow>, StoreError> {
-        let sql = with_rows(include_str!("../../sql/shared/coupons_near_mailbox.sql"));
+        let sql = with_rows(include_str!(concat!("../../sql/", dialect!(), "/coupons_near_mailbox.sql")));
         let query = sqlx::query(AssertSqlSafe(sql))
             .bind(encode_ids(accounts))
             .bind(mailbox_key)
