@@ -76,6 +76,11 @@ impl Allowances {
         })
     }
 
+    /// Whether a failover may have lost the change of owner by which this node has answered.
+    pub(super) fn may_lose_ownership(&self, attempt: &Attempt) -> bool {
+        self.failovers().any(|failover| failover.from < attempt.ended && attempt.sent < failover.until)
+    }
+
     /// Whether a former owner may give out the numbers of this answer again. This is a known gap of the product: if a failover loses
     /// the replacement of a paused or cut-off node, that node still commits what it has decided under its old epoch.
     pub(super) fn may_repeat_numbers(&self, attempt: &Attempt) -> bool {
@@ -85,9 +90,7 @@ impl Allowances {
                     && (fault.from..fault.until).contains(&moment)
             })
         };
-        self.failovers().any(|failover| {
-            failover.from < attempt.ended && attempt.sent < failover.until && is_absent_at(attempt.ended)
-        })
+        self.may_lose_ownership(attempt) && is_absent_at(attempt.ended)
     }
 
     /// Whether no fault, and no aftermath of one, falls into a span of `Moment::ms`. Wrong clocks and lost commits last for good.

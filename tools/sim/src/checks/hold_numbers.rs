@@ -26,7 +26,8 @@ pub(super) fn check_hold_numbers(evidence: &Evidence<'_>) -> Vec<String> {
             let is_reused = number == *earlier_number && (is_newer || buyer != earlier_buyer);
             // A paused former owner may load the new owner's entries, and then skip numbers beyond them.
             let may_be_stale =
-                [attempt, earlier].iter().any(|told| evidence.allowances.may_outlive_lease(told));
+                [attempt, earlier].iter().any(|told| evidence.allowances.may_outlive_lease(told))
+                    || evidence.allowances.may_lose_ownership(earlier);
             let is_lower = number < *earlier_number && is_newer && !may_be_stale;
             (is_reused || is_lower) && !evidence.allowances.may_repeat_numbers(earlier)
         });

@@ -226,6 +226,9 @@ impl<'m> Judge<'m> {
     fn judge_acceptance(&mut self, sent: &v1::AcceptTransferRequest) {
         let model = self.model;
         let Some((order, link)) = self.find_link(&sent.token, "") else { return };
+        // A refund that had failed can still be settled, which voids the tickets of a later link.
+        let is_void = link.seats.iter().any(|seat| !order.wire.seats_left.contains(seat));
+        self.object_if(is_void, Reason::TransferNotFound);
         self.check_not_cancelled();
         self.check_unused(order, &link.seats);
         let is_late = link.deadline_ms.min(model.find_transfer_close()) <= self.now;
