@@ -76,9 +76,11 @@ impl Allowances {
         })
     }
 
-    /// Whether a failover may have lost the change of owner by which this node has answered.
+    /// Whether a failover may have lost the change of owner by which this node has answered. The node goes on until it
+    /// reads the store again, or its lease ends.
     pub(super) fn may_lose_ownership(&self, attempt: &Attempt) -> bool {
-        self.failovers().any(|failover| failover.from < attempt.ended && attempt.sent < failover.until)
+        self.failovers()
+            .any(|failover| failover.from < attempt.ended && attempt.sent.ms <= failover.until.ms + LEASE_MS)
     }
 
     /// Whether a former owner may give out the numbers of this answer again. This is a known gap of the product: if a failover loses
@@ -90,7 +92,9 @@ impl Allowances {
                     && (fault.from..fault.until).contains(&moment)
             })
         };
-        self.may_lose_ownership(attempt) && is_absent_at(attempt.ended)
+        self.failovers().any(|failover| {
+            failover.from < attempt.ended && attempt.sent < failover.until && is_absent_at(attempt.ended)
+        })
     }
 
     /// Whether no fault, and no aftermath of one, falls into a span of `Moment::ms`. Wrong clocks and lost commits last for good.
