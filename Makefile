@@ -183,11 +183,11 @@ test-scripts: ## The selection and the order of the stages of `make test`
 	PYTHONPATH=scripts $(PYTHON) -m unittest discover --start-directory scripts/tests
 
 .PHONY: test-simulation
-test-simulation: ## Whether simulated runs repeat, the kept seeds, and seeds 1 to 300, with the program that test-rust has built
+test-simulation: ## Whether runs repeat, the kept seeds, and SEEDS=100 seeds, with the program that test-rust has built
 	"$(TARGET)/programs/simulate" compare {1..7} {1000001..1000003}
 	grep -o '^[0-9]*' tools/sim/kept-seeds.txt | \
 	xargs -t -n 1 "$(TARGET)/programs/simulate" search --json --seeds 1 --first
-	"$(TARGET)/programs/simulate" search --seeds 300
+	"$(TARGET)/programs/simulate" search --seeds $(or $(SEEDS),100)
 
 .PHONY: simulate
 simulate: ## Run up to seven nodes under simulated faults: SEEDS=1000 tries seeds from FIRST=1 on, and SEED=17 replays one
@@ -265,7 +265,7 @@ SOAK_ROUNDS ?= 10
 .PHONY: soak
 soak: export SOAK = 1
 soak: setup programs ## The tests with large crowds, each chaos test with its promised times, and random faults
-	$(MAKE) --old-file=programs check-web test-rust test-web test-openapi OPENAPI_EXAMPLES=30
+	$(MAKE) --old-file=programs check-web test-rust test-web test-openapi test-simulation OPENAPI_EXAMPLES=30 SEEDS=300
 	postgres=$$(scripts/ensure-postgres.sh --find-only || true); \
 	export EARLYBIRD_CHAOS_TIMED=1 PROGRAMS="$(TARGET)/programs" PATH="$$PATH$${postgres:+:$$postgres}"; \
 	$(CARGO_TEST) --tests chaos:: -- --test-threads 1; \
